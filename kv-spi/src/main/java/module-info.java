@@ -6,6 +6,7 @@ module dev.quoin.kv.spi {
   requires transitive dev.quoin.kv.api;
   requires static transitive org.jspecify;
 
+  exports dev.quoin.kv.spi.backup;
   exports dev.quoin.kv.spi.codec;
   exports dev.quoin.kv.spi.event;
   exports dev.quoin.kv.spi.lease;
