@@ -26,6 +26,7 @@
     <module>kv-spi</module>
     <module>kv-tck</module>
     <module>kv-core</module>
+    <module>kv-backup</module>
     <module>kv-consensus</module>
     <module>kv-log</module>
     <module>kv-storage-rocks</module>
@@ -91,6 +92,7 @@
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <microraft.version>0.7</microraft.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
 
     <!-- Tests. -->
@@ -161,6 +163,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -385,6 +392,11 @@
         <groupId>io.github.resilience4j</groupId>
         <artifactId>resilience4j-circuitbreaker</artifactId>
         <version>${resilience4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>com.typesafe</groupId>

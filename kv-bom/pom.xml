@@ -45,6 +45,11 @@
       </dependency>
       <dependency>
         <groupId>dev.quoin</groupId>
+        <artifactId>kv-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
         <artifactId>kv-consensus</artifactId>
         <version>${project.version}</version>
       </dependency>

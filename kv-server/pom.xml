@@ -29,6 +29,14 @@
       <artifactId>kv-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+    </dependency>
+    <dependency>
       <!-- Found as a service: what a node of a cluster needs whatever its engine. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-log</artifactId>

@@ -9,6 +9,7 @@ module dev.quoin.kv.core {
   exports dev.quoin.kv.core;
   exports dev.quoin.kv.core.command;
   exports dev.quoin.kv.core.entry;
+  exports dev.quoin.kv.core.export;
   exports dev.quoin.kv.core.history;
   exports dev.quoin.kv.core.session;
   exports dev.quoin.kv.core.state;

@@ -1,6 +1,8 @@
 /** A node: start at {@link dev.quoin.kv.server.Node}. */
 module dev.quoin.kv.server {
+  requires transitive dev.quoin.kv.backup;
   requires transitive dev.quoin.kv.consensus;
+  requires com.cronutils;
   // Guice needs both, and cannot say so as an automatic module.
   requires com.google.common;
   requires jakarta.inject;
@@ -16,6 +18,7 @@ module dev.quoin.kv.server {
 
   exports dev.quoin.kv.server;
   exports dev.quoin.kv.server.access;
+  exports dev.quoin.kv.server.backup;
   exports dev.quoin.kv.server.cluster;
   exports dev.quoin.kv.server.config;
   exports dev.quoin.kv.server.dispatch;

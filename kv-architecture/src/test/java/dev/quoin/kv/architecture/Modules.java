@@ -27,6 +27,7 @@ final class Modules {
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");
     module("kv-tck", "dev.quoin.kv.tck..", "kv-spi");
     module("kv-core", "dev.quoin.kv.core..", "kv-spi");
+    module("kv-backup", "dev.quoin.kv.backup", "kv-core");
     module("kv-consensus", "dev.quoin.kv.consensus..", "kv-core");
     module("kv-log", "dev.quoin.kv.storage.mmap.log..", "kv-spi");
     module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-spi");
@@ -36,7 +37,7 @@ final class Modules {
     module("kv-transport-grpc", "dev.quoin.kv.transport.grpc..", "kv-spi");
     module("kv-http", "dev.quoin.kv.http..", "kv-transport-netty");
     module("kv-client", "dev.quoin.kv.client..", "kv-spi");
-    module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log");
+    module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log", "kv-backup");
     module(
         "kv-testkit",
         "dev.quoin.kv.testkit..",

@@ -46,6 +46,7 @@ final class Rules {
   /** Modules whose time, threads, randomness and files come from {@code spi.runtime}. */
   private static final String[] SIMULATED = {
     "dev.quoin.kv.core..",
+    "dev.quoin.kv.backup",
     "dev.quoin.kv.consensus..",
     "dev.quoin.kv.storage..",
     "dev.quoin.kv.client.."

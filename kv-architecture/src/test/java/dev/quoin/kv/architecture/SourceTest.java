@@ -37,10 +37,16 @@ final class SourceTest {
   /** What replicates is tried on real logs, engines and wires, which it must not know. */
   private static final Map<String, Set<String>> TRIED_ON =
       Map.of(
-          "kv-consensus", Set.of("kv-storage-mmap"),
-          "kv-server", Set.of("kv-storage-mmap"),
-          "kv-http", Set.of("kv-server", "kv-storage-mmap"),
-          "kv-testkit", Set.of("kv-storage-rocks", "kv-transport-netty"));
+          "kv-backup",
+          Set.of("kv-storage-mmap"),
+          "kv-consensus",
+          Set.of("kv-storage-mmap"),
+          "kv-server",
+          Set.of("kv-storage-mmap"),
+          "kv-http",
+          Set.of("kv-server", "kv-storage-mmap"),
+          "kv-testkit",
+          Set.of("kv-storage-rocks", "kv-transport-netty"));
 
   static List<Module> modules() {
     return Modules.all();

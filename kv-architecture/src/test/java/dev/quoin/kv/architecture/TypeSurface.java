@@ -31,6 +31,7 @@ final class TypeSurface {
           "dev.quoin.kv.json",
           "dev.quoin.kv.opentelemetry",
           "dev.quoin.kv.core",
+          "dev.quoin.kv.backup",
           "dev.quoin.kv.storage.mmap",
           "dev.quoin.kv.storage.mmap.log",
           "dev.quoin.kv.storage.rocks",
@@ -49,7 +50,8 @@ final class TypeSurface {
       Set.of(
           "dev.quoin.kv.core.AnswerBudget",
           "dev.quoin.kv.core.PagedScan",
-          "dev.quoin.kv.core.ReplicaSeed");
+          "dev.quoin.kv.core.ReplicaSeed",
+          "dev.quoin.kv.core.StoreExport");
 
   private TypeSurface() {}
 

@@ -1,11 +1,13 @@
 package dev.quoin.kv.client;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The client owns the transport it was built with, unless {@link KvClientBuilder#keepTransport}
  * was asked for.
  */
-public final class KvClient implements Kv {
+public final class KvClient implements Kv, BackupSource {
   private final Calls calls;
   private final Bulkhead bulkhead;
   private final Nodes nodes;
@@ -175,6 +177,16 @@ public final class KvClient implements Kv {
             calls.call(
                 Arguments.nanos(timeout), new Request.Ping(), Response.Done.class, it -> it));
     assert done != null;
+  }
+
+  @Override
+  public Bytes export(Bytes call) {
+    return Calls.await(
+        calls.call(
+            Arguments.nanos(timeout),
+            new Request.Export(call),
+            Response.Exported.class,
+            Response.Exported::answer));
   }
 
   /** Returns what somebody who looks after the cluster needs; as long as this client is open. */

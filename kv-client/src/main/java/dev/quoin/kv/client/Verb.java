@@ -54,7 +54,9 @@ public enum Verb {
   /** A decision on a node. */
   CHANGE_NODE(Request.ChangeNode.class),
   /** The end of an upgrade. */
-  FINISH_UPGRADE(Request.FinishUpgrade.class);
+  FINISH_UPGRADE(Request.FinishUpgrade.class),
+  /** A read for a backup. */
+  EXPORT(Request.Export.class);
 
   private static final Map<Class<?>, Verb> BY_REQUEST =
       Stream.of(values()).collect(Collectors.toMap(verb -> verb.request, verb -> verb));

@@ -44,7 +44,7 @@ final class EmbeddedStore {
     engine.keepRoomFor(meta);
     StoreLayout.claim(engine, meta, StoreLayout.EMBEDDED, Durability.SYNC);
     this.directory =
-        new KeyspaceDirectory(engine, meta, options.valueLimitBytes(), options.route());
+        new KeyspaceDirectory(engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(engine, meta, options.platform());
     this.feed = new WriteFeed(options.platform(), locks, revisions, this::judgedAt);
     this.expiries =

@@ -55,8 +55,11 @@ final class EmbeddedTransactions implements TransactionalStore {
           String.valueOf(name),
           each -> {
             Arguments.checkKeyspace(each);
+            KeyspaceTable table = store.directory.findOrMake(each);
             LockedView made =
-                new LockedView(store, store.directory.findOrMake(each), durability, batch);
+                byNumber.isEmpty()
+                    ? new LockedView(store, table, durability, batch)
+                    : byNumber.values().iterator().next().beside(table);
             byNumber.put(made.keyspace().number(), made);
             return made;
           });

@@ -8,8 +8,10 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineLimits;
@@ -18,6 +20,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -36,19 +39,22 @@ final class KeyspaceDirectory {
   private static final Bytes PREFIX = Bytes.utf8("keyspace/");
   private static final Bytes LAST_NUMBER = Bytes.utf8("keyspaces");
 
-  private static final String NO_POOL = "";
+  static final String NO_POOL = "";
 
   private final StorageEngine engine;
   private final Table meta;
   private final int valueLimitBytes;
   private final RouteRule route;
+  private final KeyspaceLifetimes lifetimes;
   private final ConcurrentHashMap<String, KeyspaceTable> known = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, KeyspaceTable> byNumber = new ConcurrentHashMap<>();
   private final ReentrantLock making = new ReentrantLock();
   private volatile int limit = Integer.MAX_VALUE;
-  private int lastNumber;
+  private volatile int lastNumber;
 
-  KeyspaceDirectory(StorageEngine engine, Table meta, int valueLimitBytes, RouteRule route) {
+  KeyspaceDirectory(
+      StorageEngine engine, Table meta, int valueLimitBytes, RouteRule route, Clock clock) {
+    this.lifetimes = new KeyspaceLifetimes(clock);
     this.engine = engine;
     this.meta = meta;
     this.valueLimitBytes = valueLimitBytes;
@@ -91,6 +97,7 @@ final class KeyspaceDirectory {
 
   private void add(KeyspaceTable keyspace) {
     byNumber.put(keyspace.route().number(), keyspace);
+    lifetimes.created(keyspace.route());
     known.put(keyspace.route().name(), keyspace);
   }
 
@@ -110,6 +117,10 @@ final class KeyspaceDirectory {
 
   List<KeyspaceRoute> routes() {
     return known.values().stream().map(KeyspaceTable::route).toList();
+  }
+
+  KeyspaceLifetimes lifetimes() {
+    return lifetimes;
   }
 
   /** Returns the highest number a keyspace ever had. */
@@ -185,6 +196,7 @@ final class KeyspaceDirectory {
         batch.delete(meta, PREFIX.concat(Bytes.utf8(name)));
         engine.write(batch, Durability.SYNC);
       }
+      lifetimes.dropped(dropped.route());
       known.remove(name);
       byNumber.remove(dropped.route().number());
       dropped.drop();
@@ -230,23 +242,31 @@ final class KeyspaceDirectory {
     int keyLimit = EngineLimits.GUARANTEED_KEY_BYTES;
     KeyspaceTable made =
         table(new KeyspaceRoute(name, number, NO_POOL, rule, keyLimit, valueLimitBytes));
-    Bytes key = PREFIX.concat(Bytes.utf8(name));
-    Bytes text = rule.equals(RouteRule.single()) ? Bytes.EMPTY : Bytes.utf8(rule.toString());
-    ByteBuffer fields =
-        ByteBuffer.allocate(3 * Integer.BYTES + text.length())
-            .putInt(number)
-            .putInt(keyLimit)
-            .putInt(valueLimitBytes)
-            .put(text.asByteBuffer());
+    save(engine, meta, List.of(made.route()), number);
+    lastNumber = number;
+    return made;
+  }
+
+  /** Writes down keyspaces and the last number given, durably and in one step. */
+  static void save(StorageEngine engine, Table meta, Collection<KeyspaceRoute> routes, int last) {
     try (WriteBatch batch = engine.newBatch()) {
-      batch.put(meta, key, MetaRecord.seal(key, fields));
+      for (KeyspaceRoute route : routes) {
+        Bytes key = PREFIX.concat(Bytes.utf8(route.name()));
+        RouteRule rule = route.rule();
+        Bytes text = rule.equals(RouteRule.single()) ? Bytes.EMPTY : Bytes.utf8(rule.toString());
+        ByteBuffer fields =
+            ByteBuffer.allocate(3 * Integer.BYTES + text.length())
+                .putInt(route.number())
+                .putInt(route.keyLimitBytes())
+                .putInt(route.valueLimitBytes())
+                .put(text.asByteBuffer());
+        batch.put(meta, key, MetaRecord.seal(key, fields));
+      }
       batch.put(
           meta,
           LAST_NUMBER,
-          MetaRecord.seal(LAST_NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(number)));
+          MetaRecord.seal(LAST_NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(last)));
       engine.write(batch, Durability.SYNC);
     }
-    lastNumber = number;
-    return made;
   }
 }

@@ -36,6 +36,9 @@ final class LockedView implements WriteView {
   private @Nullable Bytes missing;
   private WriteFeed.@Nullable Write told;
 
+  /** The view that records the changes of this one too, as they are one write. */
+  private @Nullable LockedView first;
+
   /**
    * Makes the view of one command.
    *
@@ -51,6 +54,13 @@ final class LockedView implements WriteView {
     this.keyspace = keyspace;
     this.durability = durability;
     this.batch = batch;
+  }
+
+  /** Returns the view of another keyspace in the same write. */
+  LockedView beside(KeyspaceTable other) {
+    LockedView view = new LockedView(store, other, durability, batch);
+    view.first = first == null ? this : first;
+    return view;
   }
 
   KeyspaceRoute keyspace() {
@@ -82,6 +92,9 @@ final class LockedView implements WriteView {
   }
 
   private WriteFeed.@Nullable Write told() {
+    if (first != null) {
+      return first.told();
+    }
     if (told == null) {
       told = store.feed.begin();
     }

@@ -40,7 +40,11 @@ public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKey
     StoreLayout.claim(copy, meta, StoreLayout.EMBEDDED, Durability.SYNC);
     KeyspaceDirectory directory =
         new KeyspaceDirectory(
-            copy, meta, EmbeddedOptions.MAX_VALUE_LIMIT_BYTES, RouteRule.single());
+            copy,
+            meta,
+            EmbeddedOptions.MAX_VALUE_LIMIT_BYTES,
+            RouteRule.single(),
+            platform.clock());
     RevisionSource revisions = new RevisionSource(copy, meta, platform);
     ReplicaSeed seed =
         new ReplicaSeed(

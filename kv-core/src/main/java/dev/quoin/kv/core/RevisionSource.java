@@ -108,8 +108,7 @@ final class RevisionSource {
         return;
       }
       long higher = revision + RESERVED;
-      ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(higher).putLong(time.next());
-      engine.put(meta, KEY, MetaRecord.seal(KEY, fields), Durability.SYNC);
+      save(engine, meta, higher, time.next());
       ceiling = higher;
     } catch (KvException e) {
       throw KvException.notApplied(
@@ -117,5 +116,11 @@ final class RevisionSource {
     } finally {
       reserving.unlock();
     }
+  }
+
+  /** Writes down a ceiling and a hybrid time, durably. */
+  static void save(StorageEngine engine, Table meta, long ceiling, long time) {
+    ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(ceiling).putLong(time);
+    engine.put(meta, KEY, MetaRecord.seal(KEY, fields), Durability.SYNC);
   }
 }

@@ -66,7 +66,7 @@ final class WriteFeed {
       return null;
     }
     synchronized (underWay) {
-      Write write = new Write(++last);
+      Write write = new Write(++last, revisions.timestamp());
       underWay.add(write);
       return write;
     }
@@ -89,6 +89,18 @@ final class WriteFeed {
     return history.read(query);
   }
 
+  /** Keeps changes from now on, and returns the last position. The caller holds all locks. */
+  long turnOn() {
+    isOn = true;
+    synchronized (underWay) {
+      return StoredChange.endOf(last);
+    }
+  }
+
+  ChangeHistory history() {
+    return history;
+  }
+
   void close() {
     history.close();
   }
@@ -96,13 +108,18 @@ final class WriteFeed {
   /** One write of the engine. */
   final class Write {
     private final long number;
+
+    /** All its changes have this time, so that no restore splits them. */
+    private final long timestamp;
+
     private final List<StoredChange> changes = new ArrayList<>(1);
     private final List<KeyspaceTable> keyspaces = new ArrayList<>(1);
     private List<StoredChange> told = List.of();
     private boolean hasEnded;
 
-    Write(long number) {
+    Write(long number, long timestamp) {
       this.number = number;
+      this.timestamp = timestamp;
     }
 
     /** Takes note of a value, before the engine is given it. */
@@ -123,7 +140,7 @@ final class WriteFeed {
     }
 
     private ValueHeader removal() {
-      return new ValueHeader(revisions.nextUnstored(), 0, revisions.timestamp(), ValueHeader.NEVER);
+      return new ValueHeader(revisions.nextUnstored(), 0, timestamp, ValueHeader.NEVER);
     }
 
     private void add(
@@ -133,8 +150,10 @@ final class WriteFeed {
         ValueHeader header,
         @Nullable Bytes previous) {
       int number = keyspace.route().number();
+      ValueHeader timed =
+          new ValueHeader(header.index(), header.ordinal(), timestamp, header.expiresAtMillis());
       changes.add(
-          StoredChange.of(this.number, changes.size(), number, key, value, header, previous));
+          StoredChange.of(this.number, changes.size(), number, key, value, timed, previous));
       keyspaces.add(keyspace);
     }
 

@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.server.cluster.ClusterRequests;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -132,6 +133,11 @@ final class ClusterBackend implements NodeBackend {
   @Override
   public int sessions() {
     return cluster.sessions();
+  }
+
+  @Override
+  public Export export() {
+    return cluster.export();
   }
 
   @Override

@@ -6,7 +6,11 @@ import com.google.inject.Stage;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.NodeStorage;
 import dev.quoin.kv.server.access.AccessControl;
+import dev.quoin.kv.server.backup.ExportRequests;
+import dev.quoin.kv.server.backup.NodeBackups;
+import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -141,12 +145,25 @@ public final class Node implements AutoCloseable {
             ? StoreBackend.open(config, parts, events, closers)
             : ClusterBackend.open(config, config.cluster(), parts, closers);
     NodeFacts facts = new NodeFacts(config, backing::facts, platform.clock());
+    BackupConfig backup = config.backup();
+    if (backup != null) {
+      NodeStorage storage =
+          new NodeStorage(
+              platform,
+              given.log(),
+              given.engine(config.store().engine()),
+              config.store().settings());
+      NodeBackups backups = new NodeBackups(backup, backing.export(), backing.cluster(), storage);
+      closers.add(backups::close);
+      facts.add(backups::facts);
+      telemetry.watch(backups);
+    }
     CompletableFuture<Dispatcher> made = new CompletableFuture<>();
     Supplier<Map<String, String>> described = () -> describe(facts, made.join());
     Map<String, Endpoint> served = new ConcurrentHashMap<>();
     Overviews requests =
         Overviews.start(
-            backing.requests(described),
+            new ExportRequests(backing.requests(described), backing.export()),
             new Overviews.Self(
                 config.name(),
                 described,

@@ -2,6 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;
@@ -26,6 +27,9 @@ interface NodeBackend {
 
   /** Returns how many sessions of clients there are. */
   int sessions();
+
+  /** Returns the store or the cluster, as backups read it. */
+  Export export();
 
   /** Returns the cluster, or null if this is a store of the node's own. */
   @Nullable Cluster cluster();

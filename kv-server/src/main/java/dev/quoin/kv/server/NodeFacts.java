@@ -17,16 +17,20 @@ import java.util.function.Supplier;
 /** What a node says of itself. Thread-safe; who listens is told while it starts. */
 final class NodeFacts {
   private final NodeConfig config;
-  private final Supplier<Map<String, String>> backing;
+  private final List<Supplier<Map<String, String>>> sources = new CopyOnWriteArrayList<>();
   private final Clock clock;
   private final long startedNanos;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   NodeFacts(NodeConfig config, Supplier<Map<String, String>> backing, Clock clock) {
     this.config = config;
-    this.backing = backing;
+    sources.add(backing);
     this.clock = clock;
     this.startedNanos = clock.nanos();
+  }
+
+  void add(Supplier<Map<String, String>> source) {
+    sources.add(source);
   }
 
   void listens(Listener listener) {
@@ -43,7 +47,7 @@ final class NodeFacts {
     facts.put("version", version());
     facts.put("node", config.name());
     facts.put("cluster", config.clusterId());
-    facts.putAll(backing.get());
+    sources.forEach(source -> facts.putAll(source.get()));
     facts.put("execution", config.dispatch().model());
     facts.put(
         "uptime_seconds",

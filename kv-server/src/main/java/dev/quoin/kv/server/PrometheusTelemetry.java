@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
@@ -12,6 +13,7 @@ import dev.quoin.kv.spi.runtime.Closers;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Instant;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,29 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
       beforeReading = () -> replicas.set(cluster.replicas());
     }
     closers.add(ProcessMetrics.in(registry, config.store().data())::close);
+  }
+
+  @Override
+  public void watch(NodeBackups backups) {
+    Gauges<NodeBackups> gauges =
+        new Gauges<>(registry, "quoin.backup.", config.name(), backups)
+            .add(
+                "failing",
+                "How many of backup, archiving and trial restore are failing",
+                its -> its.status().failures().size())
+            .add(
+                "latest.timestamp.seconds",
+                "The moment of the newest backup; 0 on nodes that are not on duty",
+                its -> seconds(its.status().backup()))
+            .add(
+                "archived.timestamp.seconds",
+                "Up to when changes are archived; 0 on nodes that are not on duty",
+                its -> seconds(its.status().archived()));
+    closers.add(gauges::remove);
+  }
+
+  private static double seconds(@Nullable Instant moment) {
+    return moment == null ? 0 : moment.toEpochMilli() / 1000.0;
   }
 
   @Override

@@ -4,7 +4,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.core.StoreExport;
 import dev.quoin.kv.core.StoreService;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.config.StoreConfig;
@@ -21,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A store of the node's own. */
 final class StoreBackend implements NodeBackend {
+  private final EmbeddedKv store;
   private final StoreService service;
   private final DeviceWatch device;
   private final Tracer tracer;
 
-  private StoreBackend(StoreService service, DeviceWatch device, Tracer tracer) {
+  private StoreBackend(EmbeddedKv store, StoreService service, DeviceWatch device, Tracer tracer) {
+    this.store = store;
     this.service = service;
     this.device = device;
     this.tracer = tracer;
@@ -40,7 +44,7 @@ final class StoreBackend implements NodeBackend {
     StoreService service = StoreService.open(store, config.sessions(), sessions);
     closers.add(service::close);
     service.limitKeyspaces(config.store().keyspaceLimit());
-    return new StoreBackend(service, device, parts.platform().tracer());
+    return new StoreBackend(store, service, device, parts.platform().tracer());
   }
 
   private static EmbeddedKv store(StoreConfig config, NodeParts parts, DeviceWatch device) {
@@ -75,6 +79,11 @@ final class StoreBackend implements NodeBackend {
   @Override
   public int sessions() {
     return service.sessions();
+  }
+
+  @Override
+  public Export export() {
+    return StoreExport.live(store);
   }
 
   @Override

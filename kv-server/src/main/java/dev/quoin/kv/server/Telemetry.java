@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.overview.RequestCounts;
@@ -65,6 +66,9 @@ interface Telemetry extends RequestCounts, AutoCloseable {
 
   /** Measures what can be seen of a node that runs. */
   void watch(Node node, NodeBackend backing, Probe probe);
+
+  /** Measures how the backups of a node are going. */
+  default void watch(NodeBackups backups) {}
 
   /** Returns all in the text format of Prometheus. */
   String text();

@@ -17,8 +17,11 @@ public final class FeatureLevel {
   /** Pools whose shards need no leader. */
   public static final int EVENTUAL_POOLS = 4;
 
+  /** Commit times that follow the order of transactions, as a restore to a moment needs. */
+  public static final int COMMIT_TIMES = 5;
+
   /** The highest level that this software understands. */
-  public static final int LATEST = EVENTUAL_POOLS;
+  public static final int LATEST = COMMIT_TIMES;
 
   private FeatureLevel() {}
 }

@@ -1,6 +1,9 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.core.export.KeyspaceLifetimes;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +18,22 @@ final class CatalogView {
   private volatile CatalogState state = CatalogState.EMPTY;
   private final List<Waiter> waiters = new ArrayList<>();
 
+  private final KeyspaceLifetimes lifetimes;
+
+  CatalogView(Clock clock) {
+    this.lifetimes = new KeyspaceLifetimes(clock);
+  }
+
+  /** Returns when this node learned of keyspaces, and of their end. */
+  synchronized List<Layout.Lifetime> lifetimes() {
+    return lifetimes.all();
+  }
+
+  /** Returns the time of day, but none before those in {@link #lifetimes}. */
+  long now() {
+    return lifetimes.now();
+  }
+
   CatalogState state() {
     return state;
   }
@@ -26,6 +45,10 @@ final class CatalogView {
       if (decided.epoch() <= state.epoch()) {
         return;
       }
+      state.keyspaces().values().stream()
+          .filter(known -> !known.equals(decided.keyspaces().get(known.name())))
+          .forEach(lifetimes::dropped);
+      decided.keyspaces().values().forEach(lifetimes::created);
       state = decided;
       waiters.removeIf(waiter -> waiter.epoch <= decided.epoch() && reached.add(waiter));
     }

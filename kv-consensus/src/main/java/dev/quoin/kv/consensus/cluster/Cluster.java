@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -53,6 +54,11 @@ public interface Cluster extends AutoCloseable {
   /** Returns how many sessions of clients the replicas on this node know of. */
   default int sessions() {
     return 0;
+  }
+
+  /** Returns the whole cluster, as backups read it. */
+  default Export export() {
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster cannot be backed up");
   }
 
   /** Returns about how many bytes the log has on disk that all replicas on this node share. */

@@ -1,11 +1,14 @@
 package dev.quoin.kv.consensus.cluster;
 
+import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.peer.ShardService;
+import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.PeerLink;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,12 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
               Replication own = replication.get();
               return own == null ? null : own.catalog();
             });
+    ReplicaExport export = new ReplicaExport(replication, platform.clock());
+    calls.serve(
+        Kind.EXPORT,
+        (from, call) ->
+            CompletableFuture.supplyAsync(
+                () -> RemoteExport.answer(export, call), platform.scheduler()::execute));
     ShardService.start(
         calls,
         platform.clock(),

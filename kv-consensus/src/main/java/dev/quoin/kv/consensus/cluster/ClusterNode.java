@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ public final class ClusterNode implements Cluster {
   private final Closers opened = new Closers();
   private final CompletableFuture<KvException> failure = new CompletableFuture<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-  private final CatalogView view = new CatalogView();
+  private final CatalogView view;
   private final Map<Long, Shard> shards = new ConcurrentHashMap<>();
   private final NodeDirectory directory;
   private final CatalogFile file;
@@ -51,7 +51,7 @@ public final class ClusterNode implements Cluster {
   private final Membership membership;
   private final ShardMapCache map;
   private final UnresolvedTransactions unresolved;
-  private CatalogState met = CatalogState.EMPTY;
+  private final NodeAddresses addresses;
   private CompletableFuture<?> handingOver = CompletableFuture.completedFuture(null);
   private long handedOverNanos;
   private volatile boolean leaving;
@@ -60,6 +60,7 @@ public final class ClusterNode implements Cluster {
   private ClusterNode(ClusterOptions options, ClusterParts parts) {
     this.options = options;
     this.platform = parts.platform();
+    this.view = new CatalogView(platform.clock());
     this.unresolved = new UnresolvedTransactions(platform.clock(), this::shard);
     opened.add(parts.peers()::close);
     boolean complete = false;
@@ -78,6 +79,7 @@ public final class ClusterNode implements Cluster {
               at -> parts.peers().link(at, options.wireId(), options.node()),
               this::greeting);
       opened.add(neighbours::close);
+      addresses = new NodeAddresses(options, neighbours);
       ChannelRouter switchboard = new ChannelRouter();
       switchboard.connect(PeerNodes.CHANNEL, neighbours.handler());
       membership =
@@ -183,58 +185,16 @@ public final class ClusterNode implements Cluster {
     membership.advance(leaving);
     leaveLeading();
     CatalogState state = view.state();
-    if (state.epoch() != met.epoch()) {
-      meet(state);
+    if (addresses.follow(state)) {
       file.save(state);
     }
     Replication own = membership.replication();
     if (own != null && !leaving) {
       unresolved.tick(own.groups());
     }
-    neighbours.lookElsewhere(places(state));
-    neighbours.forgetLost(this::isExpected);
     // Who leads what this node has no replica of is told by greetings.
     map.leadersChanged();
     return CHORES;
-  }
-
-  /** Goes where the catalog says that nodes have moved to; where they were may be somebody else. */
-  private void meet(CatalogState state) {
-    for (CatalogState.Node node : state.nodes().values()) {
-      CatalogState.Node before = met.nodes().get(node.name());
-      Endpoint peer = node.endpoints().get(Registration.PEER);
-      if (peer != null
-          && (before == null || !peer.equals(before.endpoints().get(Registration.PEER)))) {
-        neighbours.meet(node.name(), peer);
-      }
-    }
-    met = state;
-  }
-
-  /**
-   * Returns the founders that may be in two places. The catalog knows of each node that has moved,
-   * but not if all have: then only their configuration says where they are.
-   */
-  private Map<String, List<Endpoint>> places(CatalogState state) {
-    Map<String, List<Endpoint>> places = new TreeMap<>();
-    options
-        .founders()
-        .forEach(
-            (name, configured) -> {
-              CatalogState.Node known = state.nodes().get(name);
-              Endpoint last = known == null ? null : known.endpoints().get(Registration.PEER);
-              if (last != null && !last.equals(configured) && !name.equals(options.node())) {
-                places.put(name, List.of(last, configured));
-              }
-            });
-    return places;
-  }
-
-  private boolean isExpected(String node) {
-    CatalogState.Node known = met.nodes().get(node);
-    return known == null
-        ? options.founders().containsKey(node)
-        : known.state() != CatalogState.NodeState.REMOVED;
   }
 
   private void fail(Throwable why) {
@@ -343,6 +303,11 @@ public final class ClusterNode implements Cluster {
   public int sessions() {
     Replication own = membership.replication();
     return own == null ? 0 : own.sessions();
+  }
+
+  @Override
+  public Export export() {
+    return new ClusterExport(this, membership, view, neighbours, platform.clock());
   }
 
   @Override

@@ -137,6 +137,11 @@ final class EventualGroups {
     return replicas.containsKey(group);
   }
 
+  /** Returns the replica of a group, unless there is none here or it is catching up. */
+  @Nullable EventualReplica upToDate(long group) {
+    return has(group) && !repair.isBehind(group) ? replicas.get(group) : null;
+  }
+
   Collection<EventualReplica> all() {
     return replicas.values();
   }

@@ -24,4 +24,13 @@ final class Failure {
   static <T> CompletableFuture<T> unavailable(String why) {
     return CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.UNAVAILABLE, why));
   }
+
+  /** Waits for a future that has a deadline, and throws what it has failed with. */
+  static <T> T await(CompletableFuture<T> future) {
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw of(e);
+    }
+  }
 }

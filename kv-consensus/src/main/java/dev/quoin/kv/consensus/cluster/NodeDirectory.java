@@ -3,9 +3,15 @@ package dev.quoin.kv.consensus.cluster;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
+import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.spi.log.PhysicalLogFactory;
+import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.io.IOException;
@@ -17,7 +23,7 @@ import java.nio.file.Path;
  *
  * <pre>
  *   node       who it is
- *   source     the store that is being copied, while a cluster is made of one
+ *   source     the store that is being copied, while a cluster is made of one; empty for a restore
  *   catalog    a copy of what it knows of the cluster
  *   log/       the log of all its replicas
  *   groups/N/  the engine of its replica of group N
@@ -91,6 +97,25 @@ final class NodeDirectory implements AutoCloseable {
     }
   }
 
+  /** Takes hold of the directory of a member of a cluster, whatever its name. */
+  static NodeDirectory openMember(FileStore files, Path path, RandomSource random) {
+    try {
+      if (files.exists(path.resolve(IDENTITY))
+          && KIND.equals(EngineDirectory.engineAt(files, path))) {
+        NodeIdentity found =
+            NodeIdentity.decode(Bytes.copyOf(files.readAll(path.resolve(IDENTITY))));
+        if (found.isMember()) {
+          return open(files, path, found.node(), random);
+        }
+      }
+    } catch (IOException e) {
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot open " + path + ": " + e, e);
+    }
+    throw KvException.notApplied(
+        ErrorCode.INVALID_ARGUMENT,
+        path + " holds no member of a cluster (expected: the quoin.store.data of a node)");
+  }
+
   /** A node that is in no cluster has what an attempt to begin one has left. */
   private void removeUnfinished() throws IOException {
     if (files.exists(groups())) {
@@ -121,6 +146,11 @@ final class NodeDirectory implements AutoCloseable {
     write(SOURCE, store.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Notes durably that the node is being restored, until {@link #save} says into which cluster. */
+  void beginRestore() {
+    write(SOURCE, new byte[0]);
+  }
+
   /**
    * Refuses to go on with a directory that is to get the entries of a store and has not.
    *
@@ -132,6 +162,12 @@ final class NodeDirectory implements AutoCloseable {
       return;
     }
     try {
+      if (files.size(source) == 0) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "the restore into %s was cut off (expected: a finished one); remove the directory and restore again"
+                .formatted(directory.path()));
+      }
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           ("directory %s lacks the entries of store %s, as `kv cluster create` was cut off (expected:"
@@ -178,6 +214,18 @@ final class NodeDirectory implements AutoCloseable {
 
   Path groups() {
     return directory.path().resolve("groups");
+  }
+
+  /** Returns the directory of a group's engine, for work on a node that is not running. */
+  Path engine(long group) {
+    return EngineHome.open(files, groups().resolve(Long.toString(group))).engine();
+  }
+
+  /** Opens the log of a node that is not running; nothing is cut from it. */
+  SharedLog openLog(PhysicalLogFactory factory, Platform platform, Closers opened) {
+    PhysicalLog physical = factory.open(log(), platform);
+    opened.add(physical::close);
+    return SharedLog.open(physical, Integer.MAX_VALUE, SharedLogListener.NONE);
   }
 
   /** Lets go of the directory. May be called twice. */

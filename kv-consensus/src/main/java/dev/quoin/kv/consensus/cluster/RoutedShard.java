@@ -225,7 +225,7 @@ final class RoutedShard implements Shard {
     long soon = Math.min(deadlineNanos, ways.attempts.until(SOON));
     GroupReplica own = ways.groups.get(group);
     if (own != null) {
-      var unused = own.changes(query.begin());
+      var unused = own.replica().changes(query.begin());
     }
     return CompletableFuture.allOf(
         replicas.get().stream()
@@ -251,7 +251,7 @@ final class RoutedShard implements Shard {
       @Nullable GroupReplica own, Query.ReadChanges query, long deadlineNanos) {
     // One that has lost the others would have nothing to tell, for as long as that lasts.
     CompletableFuture<Response.Changes.Part> here =
-        own == null || own.member().leader() == null ? nobody() : own.changes(query);
+        own == null || own.member().leader() == null ? nobody() : own.replica().changes(query);
     if (!here.isCompletedExceptionally()) {
       return here;
     }

@@ -12,7 +12,6 @@ import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
-import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
 import dev.quoin.kv.core.ReplicaSeed;
 import dev.quoin.kv.core.command.CommandCodec;
 import dev.quoin.kv.spi.log.PhysicalLog;
@@ -90,9 +89,10 @@ final class StoreFounding {
       SeededGroup.write(
           log.group(CatalogState.CATALOG_GROUP),
           id,
+          List.of(id),
           1,
           CatalogReplica.chunks(Catalog.snapshotOf(state)));
-      SeededGroup.write(log.group(group), id, seed.index(), List.of(Bytes.EMPTY));
+      SeededGroup.write(log.group(group), id, List.of(id), seed.index(), List.of(Bytes.EMPTY));
       log.sync();
     } finally {
       physical.close();
@@ -101,7 +101,8 @@ final class StoreFounding {
     return seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
   }
 
-  private static void change(Catalog catalog, long index, Bytes command) {
+  /** Carries out a command on a catalog that is in no group yet; a refusal is thrown. */
+  static void change(Catalog catalog, long index, Bytes command) {
     CatalogResult result = CatalogResult.decode(catalog.apply(index, command));
     if (result instanceof CatalogResult.Refused refused) {
       throw refused.toException();
@@ -109,12 +110,11 @@ final class StoreFounding {
   }
 
   private ReplicaSeed copy(Path store, long group) {
-    EngineHome home =
-        EngineHome.open(parts.platform().files(), directory.groups().resolve(Long.toString(group)));
+    Path home = directory.engine(group);
     try (StorageEngine engine = open(store)) {
-      engine.checkpoint(home.engine());
+      engine.checkpoint(home);
     }
-    try (StorageEngine copy = open(home.engine())) {
+    try (StorageEngine copy = open(home)) {
       return ReplicaSeed.convert(copy, parts.platform());
     }
   }

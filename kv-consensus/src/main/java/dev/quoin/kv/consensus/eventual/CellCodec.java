@@ -12,7 +12,7 @@ import java.util.List;
  * The binary form of writes, in the log and between nodes: how many, and for each the number of its
  * keyspace, the key, and what stands in the engine.
  */
-final class CellCodec {
+public final class CellCodec {
   private static final int FORMAT = 1;
   private static final int MAX_FIELD_BYTES = 17 << 20;
 
@@ -24,7 +24,7 @@ final class CellCodec {
     return out.finish();
   }
 
-  static List<Cell> decode(Bytes input) {
+  public static List<Cell> decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "writes of a shard");
     in.format(FORMAT);
     List<Cell> cells = read(in);

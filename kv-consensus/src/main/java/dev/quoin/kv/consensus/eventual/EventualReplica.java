@@ -9,12 +9,11 @@ import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.TrimMark;
-import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.MergedStore;
-import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -104,9 +103,7 @@ public final class EventualReplica implements AutoCloseable {
       MergedStore store = MergedStore.open(engine, parts.opener().durability(), grace);
       GroupLog log = parts.log().group(spec.number());
       checkWhole(log, store.position());
-      BinaryWriter identity = new BinaryWriter();
-      RaftCodec.endpoint(identity, spec.self());
-      log.saveIdentity(identity.number(1).finish());
+      SeededGroup.identify(log, spec.self());
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
       }

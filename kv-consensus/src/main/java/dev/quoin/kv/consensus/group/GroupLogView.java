@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.replica.ReplicaLog;
 import org.jspecify.annotations.Nullable;
 
 /** A group's part of the shared log, as its replica reads it again. */
-record GroupLogView(GroupLog log) implements ReplicaLog {
+public record GroupLogView(GroupLog log) implements ReplicaLog {
   /** An entry without commands begins a term; whatever is no command changes members. */
   @Override
   public @Nullable Bytes read(long index) {

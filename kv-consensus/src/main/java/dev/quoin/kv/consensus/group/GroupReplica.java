@@ -267,16 +267,17 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return parts.peers().readIndex(leader.name(), spec.number(), deadline);
   }
 
-  /** Answers what has changed, as {@link Replica#changes}. */
-  public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
-    return replica.changes(query);
+  /** Returns what applies the entries of the group. */
+  public Replica replica() {
+    return replica;
   }
 
   @Override
   public CompletableFuture<Reading> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     if (query instanceof Query.ReadChanges watched) {
-      return changes(watched)
+      return replica
+          .changes(watched)
           .thenApply(part -> new Reading(1, new Response.Changes(query.keyspace(), List.of(part))));
     }
     CompletableFuture<Long> ready =

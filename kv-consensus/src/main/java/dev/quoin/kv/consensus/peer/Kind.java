@@ -65,5 +65,8 @@ public final class Kind {
   /** Say what mine lacks of what an eventual shard has. */
   public static final int MISSING = 26;
 
+  /** Read from the replicas of this node for a backup. */
+  public static final int EXPORT = 27;
+
   private Kind() {}
 }

@@ -26,7 +26,7 @@ import java.util.List;
  * An entry has at most {@link #MAX_ENTRY_BYTES}, unless it is of one command, which may have {@link
  * #MAX_COMMAND_BYTES}.
  */
-final class EntryCodec {
+public final class EntryCodec {
   /** What commands that were combined may have together, with their lengths. */
   static final int MAX_ENTRY_BYTES = 4 << 20;
 
@@ -77,7 +77,7 @@ final class EntryCodec {
    * @param index the entry's position in the log
    * @throws KvException DAMAGED with the place if it is not one, FORMAT_TOO_NEW
    */
-  static LogEntry decode(long index, Bytes payload) {
+  public static LogEntry decode(long index, Bytes payload) {
     ByteBuffer in = payload.asByteBuffer();
     if (in.remaining() < HEAD_BYTES) {
       throw damaged(index, "it has " + in.remaining() + " bytes (expected: >= " + HEAD_BYTES + ")");

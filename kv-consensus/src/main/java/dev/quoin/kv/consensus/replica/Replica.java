@@ -3,9 +3,11 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.history.ChangeHistory;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Replica implements AutoCloseable {
   private final Clock clock;
   private final ReplicaListener listener;
+  private final HybridLogicalClock stamps;
   private final Proposals proposals;
   private final AppliedWaiters waiters;
   private final ReadBatcher batcher;
@@ -53,7 +56,7 @@ public final class Replica implements AutoCloseable {
     ReplicaOptions options = parts.options();
     this.clock = parts.platform().clock();
     this.listener = parts.listener();
-    HybridLogicalClock stamps = new HybridLogicalClock(clock, machine.appliedTimestamp());
+    this.stamps = new HybridLogicalClock(clock, machine.appliedTimestamp());
     this.proposals =
         new Proposals(parts.proposer(), parts.loop(), stamps, clock, options, listener);
     this.waiting = new WaitingCommands(this::order, clock);
@@ -191,6 +194,17 @@ public final class Replica implements AutoCloseable {
   /** Answers what has changed, as {@link ChangeHistory#read}. */
   public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
     return history.read(query);
+  }
+
+  /** Returns the last changes. */
+  public ChangeHistory history() {
+    return history;
+  }
+
+  /** Has an entry without effect applied, after which the group's time is past a millisecond. */
+  public CompletableFuture<Applied> advance(long millis, long deadlineNanos) {
+    EngineExport.advance(stamps, millis);
+    return submit(Submission.of(new Command.ExpireSessions(0)), deadlineNanos);
   }
 
   /** Takes note that an entry which is yet to come is part of traces. */

@@ -44,7 +44,7 @@ final class AbandonedTransactionsTest {
     world.startAll();
     world.awaitLeaders();
     world.putAll("n1", "before");
-    Command prepare = new Command.Prepare(id, DECIDER, List.of(), List.of(put("after")));
+    Command prepare = new Command.Prepare(id, DECIDER, List.of(), List.of(put("after")), false);
     assertThat(submit(world, HOLDER, prepare)).isInstanceOf(Result.Transacted.class);
   }
 
@@ -59,7 +59,8 @@ final class AbandonedTransactionsTest {
             List.of(),
             List.of(put("after")),
             List.of(new Result.Done(), new Result.Done()),
-            List.of(1)));
+            List.of(1),
+            0));
   }
 
   @Test

@@ -217,8 +217,14 @@ public sealed interface Command {
    * @param decider the group that decides
    * @param checks what must hold
    * @param steps what is done if it is decided
+   * @param isTimed whether success is answered by {@link Result.Prepared}
    */
-  record Prepare(TransactionId id, long decider, List<Precondition> checks, List<Command> steps)
+  record Prepare(
+      TransactionId id,
+      long decider,
+      List<Precondition> checks,
+      List<Command> steps,
+      boolean isTimed)
       implements OfTransaction {
     /** Keeps copies. */
     public Prepare {
@@ -244,6 +250,8 @@ public sealed interface Command {
    * @param results what all steps of the transaction come to, in their order; those of these steps
    *     are put in
    * @param places where that is, for each of these steps
+   * @param notBefore the hybrid time of the latest prepare, or 0. The commit time is not below it,
+   *     so that times follow the order of transactions whatever the clocks of nodes say
    */
   record Decide(
       TransactionId id,
@@ -252,7 +260,8 @@ public sealed interface Command {
       List<Precondition> checks,
       List<Command> steps,
       List<Result> results,
-      List<Integer> places)
+      List<Integer> places,
+      long notBefore)
       implements OfTransaction {
     /** Keeps copies. */
     public Decide {

@@ -151,6 +151,14 @@ public sealed interface Result {
    */
   record Decided(TransactionId id, long time, Transacted done) implements Result {}
 
+  /**
+   * A part of a transaction is prepared.
+   *
+   * @param time the hybrid time at which it was
+   * @param done what it will come to
+   */
+  record Prepared(long time, Transacted done) implements Result {}
+
   /** The transaction was given up before; it did nothing, and never will. */
   record GivenUp() implements Result {}
 

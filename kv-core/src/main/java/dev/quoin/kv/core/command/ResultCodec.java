@@ -26,6 +26,7 @@ public final class ResultCodec {
   private static final int LOCKED = 10;
   private static final int DECIDED = 11;
   private static final int GIVEN_UP = 12;
+  private static final int PREPARED = 13;
   private static final int MAX_ENTRY_BYTES = 32 << 20;
   private static final int MAX_MESSAGE_BYTES = 4096;
 
@@ -73,6 +74,8 @@ public final class ResultCodec {
     } else if (result instanceof Result.Decided decided) {
       TransactionCodec.id(decided.id(), out.octet(DECIDED)).number(decided.time());
       transacted(decided.done(), out);
+    } else if (result instanceof Result.Prepared prepared) {
+      transacted(prepared.done(), out.octet(PREPARED).number(prepared.time()));
     } else {
       out.octet(
           result instanceof Result.Locked
@@ -112,8 +115,9 @@ public final class ResultCodec {
           case TRANSACTED -> transacted(in);
           case LOCKED -> new Result.Locked();
           case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
+          case PREPARED -> new Result.Prepared(in.number(), transacted(in));
           case GIVEN_UP -> new Result.GivenUp();
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 12)");
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 13)");
         };
     in.end();
     return result;

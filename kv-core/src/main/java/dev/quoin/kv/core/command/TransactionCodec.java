@@ -4,9 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** The fields of commands of transactions; a part of {@link CommandCodec}. */
 final class TransactionCodec {
@@ -18,6 +16,8 @@ final class TransactionCodec {
   static final int ABORT = 16;
   static final int RESOLVE = 17;
   static final int FORGET = 18;
+  static final int PREPARE_TIMED = 19;
+  static final int DECIDE_TIMED = 20;
 
   private static final int OF_ENTRY = 0;
   private static final int OF_RANGE = 1;
@@ -30,11 +30,13 @@ final class TransactionCodec {
       steps(transact.then(), out);
       steps(transact.otherwise(), out);
     } else if (command instanceof Command.Prepare prepare) {
-      id(prepare.id(), out.octet(PREPARE)).number(prepare.decider());
+      id(prepare.id(), out.octet(prepare.isTimed() ? PREPARE_TIMED : PREPARE))
+          .number(prepare.decider());
       checks(prepare.checks(), out);
       steps(prepare.steps(), out);
     } else if (command instanceof Command.Decide decide) {
-      id(decide.id(), out.octet(DECIDE)).number(decide.others().size());
+      id(decide.id(), out.octet(decide.notBefore() == 0 ? DECIDE : DECIDE_TIMED))
+          .number(decide.others().size());
       decide.others().forEach(out::number);
       out.number(decide.failedCheck() + 1);
       checks(decide.checks(), out);
@@ -43,6 +45,9 @@ final class TransactionCodec {
       decide.results().forEach(result -> out.bytes(ResultCodec.encode(result)));
       out.number(decide.places().size());
       decide.places().forEach(out::number);
+      if (decide.notBefore() != 0) {
+        out.number(decide.notBefore());
+      }
     } else if (command instanceof Command.Decline decline) {
       out.octet(DECLINE).number(decline.failedCheck());
     } else if (command instanceof Command.Abort abort) {
@@ -58,22 +63,32 @@ final class TransactionCodec {
     return switch (kind) {
       case READ -> new Command.Read(CommandCodec.keyspace(in), CommandCodec.key(in));
       case TRANSACT -> new Command.Transact(checks(in), steps(in), steps(in));
-      case PREPARE -> new Command.Prepare(id(in), in.number(), checks(in), steps(in));
-      case DECIDE ->
+      case PREPARE, PREPARE_TIMED ->
+          new Command.Prepare(id(in), in.number(), checks(in), steps(in), kind == PREPARE_TIMED);
+      case DECIDE, DECIDE_TIMED ->
           new Command.Decide(
               id(in),
-              list("groups", in, BinaryReader::number),
+              in.list("groups", BinaryReader::number),
               in.number("check", 0, Integer.MAX_VALUE) - 1,
               checks(in),
               steps(in),
-              list("results", in, TransactionCodec::result),
-              list("places", in, place -> place.number("place", 0, Integer.MAX_VALUE)));
+              in.list("results", TransactionCodec::result),
+              in.list("places", place -> place.number("place", 0, Integer.MAX_VALUE)),
+              kind == DECIDE ? 0 : notBefore(in));
       case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE));
       case ABORT -> new Command.Abort(id(in));
       case RESOLVE -> new Command.Resolve(id(in), in.number());
       case FORGET -> new Command.Forget(id(in));
-      default -> throw in.malformed("kind: " + kind + " (expected: 1 to " + FORGET + ")");
+      default -> throw in.malformed("kind: " + kind + " (expected: 1 to " + DECIDE_TIMED + ")");
     };
+  }
+
+  private static long notBefore(BinaryReader in) {
+    long time = in.number();
+    if (time <= 0) {
+      throw in.malformed("time: " + time + " (expected: > 0)");
+    }
+    return time;
   }
 
   static BinaryWriter id(TransactionId id, BinaryWriter out) {
@@ -100,7 +115,7 @@ final class TransactionCodec {
   }
 
   static List<Command> steps(BinaryReader in) {
-    return list("steps", in, TransactionCodec::step);
+    return in.list("steps", TransactionCodec::step);
   }
 
   private static Command step(BinaryReader in) {
@@ -123,16 +138,6 @@ final class TransactionCodec {
         || step instanceof Command.Expire;
   }
 
-  private static <T> List<T> list(String name, BinaryReader in, Function<BinaryReader, T> element) {
-    // Each takes a byte at least: no list is made for more than can be there.
-    int count = in.number(name, 0, in.remaining());
-    List<T> elements = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      elements.add(element.apply(in));
-    }
-    return elements;
-  }
-
   static void checks(List<Precondition> checks, BinaryWriter out) {
     out.number(checks.size());
     for (Precondition check : checks) {
@@ -149,7 +154,7 @@ final class TransactionCodec {
   }
 
   static List<Precondition> checks(BinaryReader in) {
-    return list("checks", in, TransactionCodec::check);
+    return in.list("checks", TransactionCodec::check);
   }
 
   private static Precondition check(BinaryReader in) {

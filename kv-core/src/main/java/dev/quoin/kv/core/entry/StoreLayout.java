@@ -19,7 +19,9 @@ public enum StoreLayout {
   /** The tables of a replica of a shard. */
   REPLICA(2),
   /** The tables of a replica whose writes are merged, in whatever order they come. */
-  MERGED(3);
+  MERGED(3),
+  /** The tables of an embedded store whose restore has not ended. */
+  RESTORING(4);
 
   /** The name of the table in which either keeps the sessions of its clients, each in its way. */
   public static final String SESSIONS = "session";
@@ -74,6 +76,11 @@ public enum StoreLayout {
       return;
     }
     int found = MetaRecord.open(KEY, record).get();
+    if (found == RESTORING.number) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the restore of this store was cut off (expected: a finished one); remove its directory and restore again");
+    }
     if (found != wanted.number) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
@@ -81,5 +88,11 @@ public enum StoreLayout {
                   .formatted(found, wanted.number, wanted)
               + " share their data; choose another directory");
     }
+  }
+
+  /** Gives an engine this layout, durably, whatever it had. */
+  public void mark(StorageEngine engine) {
+    ByteBuffer fields = ByteBuffer.allocate(1).put((byte) number);
+    engine.put(engine.table(MetaRecord.TABLE), KEY, MetaRecord.seal(KEY, fields), Durability.SYNC);
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.core.history;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.message.Response.Changed;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -175,6 +176,42 @@ public final class ChangeHistory {
       look();
     }
     return answer;
+  }
+
+  /** Returns the next changes of all keyspaces, as {@link Export#changes}. */
+  public Export.Changes export(long group, long position) {
+    long from = Math.max(position, StoredChange.endOf(0));
+    List<StoredChange> found = new ArrayList<>();
+    long reached;
+    boolean more;
+    synchronized (this) {
+      if (closed) {
+        throw over();
+      } else if (from < begin) {
+        throw gone(from, begin);
+      }
+      more = collect(from, found);
+      reached = more ? found.get(found.size() - 1).changed().position() : Math.max(from, end);
+    }
+    return new Export.Changes(
+        found.stream().map(change -> change.toRow(group)).toList(), reached, more);
+  }
+
+  /** Adds a page of the changes after a position; returns whether there are more. */
+  private boolean collect(long from, List<StoredChange> found) {
+    long size = 0;
+    for (Written each : written.tailMap(from, false).values()) {
+      for (StoredChange change : each.changes()) {
+        if (change.changed().position() > from) {
+          size += change.bytes();
+          if (size > Export.PAGE_BYTES && !found.isEmpty()) {
+            return true;
+          }
+          found.add(change);
+        }
+      }
+    }
+    return false;
   }
 
   /** Answers, or has it wait; returns whether it was answered. */

@@ -1,8 +1,10 @@
 package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keyspace the number of the keyspace
  * @param changed what is told
+ * @param expiresAtMillis when the entry expires, or {@link ValueHeader#NEVER}
  */
-public record StoredChange(int keyspace, Response.Changed changed) {
+public record StoredChange(int keyspace, Response.Changed changed, long expiresAtMillis) {
   /** Bits of the place within a write: no batch has as many changes. */
   private static final int PLACE_BITS = 20;
 
@@ -43,7 +46,9 @@ public record StoredChange(int keyspace, Response.Changed changed) {
     long position = write << PLACE_BITS | Math.min(place, LAST_PLACE - 1);
     long millis = HybridLogicalClock.millis(header.timestamp());
     return new StoredChange(
-        keyspace, new Response.Changed(position, key, value, header.version(), millis, previous));
+        keyspace,
+        new Response.Changed(position, key, value, header.version(), millis, previous),
+        header.expiresAtMillis());
   }
 
   /** Returns the same removal, of an entry whose time was up. */
@@ -57,12 +62,36 @@ public record StoredChange(int keyspace, Response.Changed changed) {
             changed.version(),
             changed.millis(),
             previous,
-            true));
+            true),
+        expiresAtMillis);
   }
 
   /** Returns the position after all changes of a write. */
   public static long endOf(long write) {
     return write << PLACE_BITS | LAST_PLACE;
+  }
+
+  /** Returns the number of the write that a position belongs to. */
+  public static long writeOf(long position) {
+    return position >>> PLACE_BITS;
+  }
+
+  Row toRow(long group) {
+    Bytes key = changed.key();
+    Bytes value = changed.value();
+    Version version = changed.version();
+    ValueHeader header =
+        new ValueHeader(
+            version.index(),
+            version.ordinal(),
+            HybridLogicalClock.at(changed.millis()),
+            expiresAtMillis);
+    return new Row(
+        group,
+        keyspace,
+        key,
+        changed.millis(),
+        value == null ? null : header.encode(key, value).concat(value));
   }
 
   long bytes() {

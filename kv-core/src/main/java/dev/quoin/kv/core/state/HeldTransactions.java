@@ -203,15 +203,17 @@ final class HeldTransactions {
       return new Result.Locked();
     }
     Result result = TransactionSteps.runIf(prepare.checks(), prepare.steps(), overlay, false);
-    if (result instanceof Result.Transacted done
-        && done.failedCheck() == Result.Transacted.ALL_HOLD
-        && held.stream().noneMatch(each -> each.prepared().id().equals(id))) {
+    if (!(result instanceof Result.Transacted done)
+        || done.failedCheck() != Result.Transacted.ALL_HOLD) {
+      return result;
+    }
+    if (held.stream().noneMatch(each -> each.prepared().id().equals(id))) {
       List<Held> more = new ArrayList<>(held);
       more.add(fresh);
       held = List.copyOf(more);
       overlay.transaction(TransactionRecords.preparedKey(id), TransactionRecords.encode(fresh));
     }
-    return result;
+    return prepare.isTimed() ? new Result.Prepared(now, done) : result;
   }
 
   private Result decide(Command.Decide decide, long now, Overlay overlay) {

@@ -14,6 +14,7 @@ import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.history.StoredChange;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
@@ -186,7 +187,7 @@ public final class KeyspaceStateMachine {
           overlay = new Overlay(engine, tables, told);
         }
         index = entry.index();
-        now = Math.max(entry.resolvedAt(), Math.max(entry.timestamp(), now));
+        now = Math.max(entry.notBefore(), Math.max(entry.timestamp(), now));
         results.add(apply(entry, now, overlay));
       }
       if (index > appliedIndex) {
@@ -235,6 +236,11 @@ public final class KeyspaceStateMachine {
     long index = appliedIndex;
     engine.sync();
     return index;
+  }
+
+  /** Reads a page for a backup, as {@link Export#scan}. For any thread. */
+  public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
+    return tables.export(keyspace, from, sinceMillis);
   }
 
   /** Reads one entry as of the last applied log entry; null if it is absent or has expired. */

@@ -17,12 +17,14 @@ public record LogEntry(long index, long timestamp, List<Submission> submissions)
     submissions = List.copyOf(submissions);
   }
 
-  /** Returns the latest time at which a transaction was decided that this resolves, or 0. */
-  long resolvedAt() {
+  /** Returns the latest time that its transactions have reached in other groups, or 0. */
+  long notBefore() {
     long latest = 0;
     for (Submission submission : submissions) {
       if (submission.command() instanceof Command.Resolve resolve) {
         latest = Math.max(latest, resolve.time());
+      } else if (submission.command() instanceof Command.Decide decide) {
+        latest = Math.max(latest, decide.notBefore());
       }
     }
     return latest;

@@ -10,6 +10,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.state.RecentWrites.Last;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -86,6 +87,13 @@ public final class MergedStore {
    */
   public static MergedStore open(StorageEngine engine, Durability durability, Duration grace) {
     return new MergedStore(engine, durability, grace);
+  }
+
+  /** Makes a store of an engine that holds entries up to a hybrid time, and nothing else. */
+  public static void begin(StorageEngine engine, long latest) {
+    MergedStore store = new MergedStore(engine, Durability.SYNC, Duration.ZERO);
+    store.latest = latest;
+    store.mark(0);
   }
 
   /** Returns the greatest hybrid time of its writes, or a little less after a crash. */
@@ -304,6 +312,11 @@ public final class MergedStore {
       }
     }
     return due;
+  }
+
+  /** Reads a page for a backup, as {@link Export#scan}. For any thread. */
+  public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
+    return tables.export(keyspace, from, sinceMillis);
   }
 
   /** Has the digest made anew, as damage has come between it and what there is. */

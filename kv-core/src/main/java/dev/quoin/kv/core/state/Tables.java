@@ -1,8 +1,11 @@
 package dev.quoin.kv.core.state;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.export.EngineExport;
+import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,5 +80,12 @@ final class Tables {
     return known != null
         ? known
         : data.computeIfAbsent(keyspace, number -> engine.table(StoreLayout.table(number)));
+  }
+
+  /** Reads a page for a backup, as {@link Export#scan}. */
+  Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
+    return has(keyspace)
+        ? EngineExport.scan(engine, of(keyspace), from, sinceMillis)
+        : EngineExport.NOTHING;
   }
 }

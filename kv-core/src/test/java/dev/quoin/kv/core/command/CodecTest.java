@@ -74,7 +74,7 @@ class CodecTest {
     golden.put(
         "01000d09ffffffffffffffffff010c020007016b02ac0202000107026b03"
             + "767602050102040b07016b050708016b01",
-        of(new Command.Prepare(ID, 12, CHECKS, STEPS)));
+        of(new Command.Prepare(ID, 12, CHECKS, STEPS, false)));
     golden.put(
         "01000e09ffffffffffffffffff01020304000002040b07016b050708016b" + "0102020105020105020001",
         of(
@@ -85,7 +85,14 @@ class CodecTest {
                 List.of(),
                 STEPS,
                 List.of(new Result.Done(), new Result.Done()),
-                List.of(0, 1))));
+                List.of(0, 1),
+                0)));
+    golden.put(
+        "01001309ffffffffffffffffff010c0000",
+        of(new Command.Prepare(ID, 12, List.of(), List.of(), true)));
+    golden.put(
+        "01001409ffffffffffffffffff0100000000000007",
+        of(new Command.Decide(ID, List.of(), -1, List.of(), List.of(), List.of(), List.of(), 7)));
     golden.put("01000f02", of(new Command.Decline(2)));
     golden.put("01001009ffffffffffffffffff01", of(new Command.Abort(ID)));
     golden.put("01001109ffffffffffffffffff0108", of(new Command.Resolve(ID, 8)));

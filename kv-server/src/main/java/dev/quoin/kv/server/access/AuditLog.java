@@ -99,7 +99,7 @@ final class AuditLog implements AutoCloseable {
     if (request instanceof Request.Transact transact) {
       return transact.parts().stream().anyMatch(this::isNoted);
     }
-    return request.keyspace() == null
+    return request.keyspace() == null && !(request instanceof Request.Export)
         ? request.isWrite() && !(request instanceof Request.OpenSession)
         : request.isWrite() || reads;
   }

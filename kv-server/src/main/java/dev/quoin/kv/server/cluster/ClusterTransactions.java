@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Precondition;
@@ -130,6 +131,7 @@ final class ClusterTransactions {
     private final Map<Integer, Result.Measured> measured = new HashMap<>();
     private final List<Result> results;
     private ReadToken seen = ReadToken.NOTHING;
+    private long preparedAt;
 
     /**
      * Makes one.
@@ -170,13 +172,20 @@ final class ClusterTransactions {
       TransactionPlan.Part part = plan.of(group);
       // It may be prepared although nobody has said so.
       prepared.add(group);
-      Command prepare = new Command.Prepare(id, decider, part.checks(), part.steps());
+      Command prepare =
+          new Command.Prepare(
+              id, decider, part.checks(), part.steps(), shards.hasLevel(FeatureLevel.COMMIT_TIMES));
       return shards
           .submit(group, Submission.of(prepare), asked.deadlineNanos())
           .thenCompose(
               applied -> {
                 see(group, applied);
-                if (applied.result() instanceof Result.Transacted done) {
+                Result result = applied.result();
+                if (result instanceof Result.Prepared timed) {
+                  preparedAt = Math.max(preparedAt, timed.time());
+                  result = timed.done();
+                }
+                if (result instanceof Result.Transacted done) {
                   if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
                     return failed(part.checkOf().get(done.failedCheck()));
                   }
@@ -228,7 +237,8 @@ final class ClusterTransactions {
             isMeasured(check) ? rest((Precondition.OfRange) check, part.checkOf().get(i)) : check);
       }
       Command decide =
-          new Command.Decide(id, prepared, refuted, checks, part.steps(), results, part.stepOf());
+          new Command.Decide(
+              id, prepared, refuted, checks, part.steps(), results, part.stepOf(), preparedAt);
       return shards
           .submit(decider, asked.submission(decide), asked.deadlineNanos())
           .thenCompose(

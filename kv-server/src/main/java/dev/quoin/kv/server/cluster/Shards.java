@@ -63,6 +63,11 @@ final class Shards {
     }
   }
 
+  /** Returns whether all nodes understand a feature level. */
+  boolean hasLevel(int level) {
+    return cluster.catalog().featureLevel() >= level;
+  }
+
   private void checkLevel(int expected, String use) {
     int level = cluster.catalog().featureLevel();
     if (level < expected) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param dispatch how it runs requests
  * @param shutdownPatience how long a graceful stop may take
  * @param security whether it asks who calls
+ * @param backup the backups that it makes by itself, or null for none
  */
 public record NodeConfig(
     String name,
@@ -34,7 +35,8 @@ public record NodeConfig(
     List<ListenerConfig> listeners,
     DispatchOptions dispatch,
     Duration shutdownPatience,
-    SecurityConfig security) {
+    SecurityConfig security,
+    @Nullable BackupConfig backup) {
   private static final String AUTO = "auto";
   private static final List<String> MODELS =
       Stream.concat(Stream.of(AUTO), DispatchOptions.MODELS.stream()).toList();
@@ -47,6 +49,30 @@ public record NodeConfig(
   /** Keeps a copy of the listeners. */
   public NodeConfig {
     listeners = List.copyOf(listeners);
+  }
+
+  /** Makes the configuration of a node that makes no backups by itself. */
+  public NodeConfig(
+      String name,
+      String clusterId,
+      @Nullable ClusterConfig cluster,
+      StoreConfig store,
+      SessionOptions sessions,
+      List<ListenerConfig> listeners,
+      DispatchOptions dispatch,
+      Duration shutdownPatience,
+      SecurityConfig security) {
+    this(
+        name,
+        clusterId,
+        cluster,
+        store,
+        sessions,
+        listeners,
+        dispatch,
+        shutdownPatience,
+        security,
+        null);
   }
 
   /** Makes the configuration of a node that takes requests from everybody. */
@@ -111,9 +137,10 @@ public record NodeConfig(
     Duration patience = shutdown.duration("patience");
     shutdown.refuseOthers();
     SecurityConfig security = SecurityConfig.read(settings.block("security"));
+    BackupConfig backup = BackupConfig.read(settings.block("backup"), environment);
     settings.refuseOthers();
     return new NodeConfig(
-        name, clusterId, cluster, store, sessions, listeners, dispatch, patience, security);
+        name, clusterId, cluster, store, sessions, listeners, dispatch, patience, security, backup);
   }
 
   private static String clusterId(Settings node, boolean inCluster) {

@@ -59,7 +59,9 @@ public enum RequestKind {
   /** {@link Request.ChangeNode}. */
   CHANGE_NODE(Request.ChangeNode.class, false),
   /** {@link Request.FinishUpgrade}. */
-  FINISH_UPGRADE(Request.FinishUpgrade.class, false);
+  FINISH_UPGRADE(Request.FinishUpgrade.class, false),
+  /** {@link Request.Export}. */
+  EXPORT(Request.Export.class, true);
 
   /** Those that read entries. */
   public static final Set<RequestKind> READS =

@@ -4,6 +4,9 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +106,16 @@ public final class BinaryReader {
       throw malformed(name + ": " + encoded + " (expected: UTF-8)");
     }
     return text;
+  }
+
+  /** Returns a list, each element of which takes at least a byte. */
+  public <T> List<T> list(String name, Function<BinaryReader, T> element) {
+    int count = number(name, 0, remaining());
+    List<T> elements = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      elements.add(element.apply(this));
+    }
+    return elements;
   }
 
   /** Returns a version. */

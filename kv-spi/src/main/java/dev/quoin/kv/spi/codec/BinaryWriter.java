@@ -4,6 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,18 @@ public final class BinaryWriter {
   /** Puts a text in UTF-8, as a byte string. */
   public BinaryWriter text(String value) {
     return bytes(Bytes.utf8(value));
+  }
+
+  /** Puts 1 for true, 0 for false. */
+  public BinaryWriter flag(boolean value) {
+    return number(value ? 1 : 0);
+  }
+
+  /** Puts how many elements there are, and has {@code writer} put each. */
+  public <T> BinaryWriter list(Collection<T> elements, Consumer<T> writer) {
+    number(elements.size());
+    elements.forEach(writer);
+    return this;
   }
 
   /** Puts a version. */

@@ -333,6 +333,9 @@ public sealed interface Request {
   /** Asks how the whole is doing; answered by {@link Response.Told}. Clients' wires have it not. */
   record GetOverview() implements Request {}
 
+  /** Reads for a backup; answered by {@link Response.Exported}. Transports do not look inside. */
+  record Export(Bytes call) implements Request {}
+
   /** Asks for the replicas on this node; answered by {@link Response.Replicas}. */
   record ListReplicas() implements Request {}
 

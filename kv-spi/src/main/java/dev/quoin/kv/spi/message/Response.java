@@ -310,6 +310,9 @@ public sealed interface Response {
    */
   record Told(Overview overview) implements Response {}
 
+  /** What a {@link Request.Export} has read. */
+  record Exported(Bytes answer) implements Response {}
+
   /**
    * A failure, in the place of an answer.
    *

@@ -78,6 +78,13 @@ final class GrpcConnection implements Connection {
 
   @Override
   public Call call(RequestContext context, Request request, AnswerListener listener) {
+    if (request instanceof Request.Export) {
+      listener.failed(
+          refusal(
+              ErrorCode.UNSUPPORTED,
+              "gRPC carries no backups (expected: the native protocol, transport netty)"));
+      return OVER;
+    }
     return call(Verbs.of(request), context, request, listener);
   }
 

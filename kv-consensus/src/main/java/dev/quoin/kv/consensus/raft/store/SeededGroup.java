@@ -18,17 +18,16 @@ public final class SeededGroup {
   private SeededGroup() {}
 
   /**
-   * Writes the beginning of a group that has one member.
+   * Writes the beginning of one replica of a group.
    *
    * @param index the entry up to which the snapshot stands for all
    * @param chunks what the snapshot is made of
    */
-  public static void write(GroupLog log, NodeId self, long index, List<Bytes> chunks) {
-    BinaryWriter identity = new BinaryWriter();
-    RaftCodec.endpoint(identity, self);
-    log.saveIdentity(identity.number(1).finish());
+  public static void write(
+      GroupLog log, NodeId self, List<NodeId> voters, long index, List<Bytes> chunks) {
+    identify(log, self);
     BinaryWriter out = new BinaryWriter();
-    RaftCodec.members(out, only(self));
+    RaftCodec.members(out, view(voters));
     Bytes members = out.finish();
     log.saveMembers(members);
     log.saveTerm(TERM, null);
@@ -36,8 +35,15 @@ public final class SeededGroup {
     log.appliedDurably(index);
   }
 
-  private static RaftGroupMembersView only(NodeId self) {
-    List<RaftEndpoint> members = List.of(self);
+  /** Writes down who a replica is. */
+  public static void identify(GroupLog log, NodeId self) {
+    BinaryWriter identity = new BinaryWriter();
+    RaftCodec.endpoint(identity, self);
+    log.saveIdentity(identity.number(1).finish());
+  }
+
+  private static RaftGroupMembersView view(List<NodeId> voters) {
+    List<RaftEndpoint> members = List.copyOf(voters);
     return new DefaultRaftModelFactory()
         .createRaftGroupMembersViewBuilder()
         .setLogIndex(0)

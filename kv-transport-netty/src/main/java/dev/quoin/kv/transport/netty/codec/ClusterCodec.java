@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *  17 drop keyspace     name
  *  18 change node       name, 1 add or 2 drain or 3 remove, 1 to force it
  *  21 finish upgrade
+ *  25 export            the call (bytes)
  *
  *  response
  *  14 moved             group (varint of 64 bits), maybe a text: who leads, epoch (the same)
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *  16 replicas          how many (varint), each: group, pool (text), 0 leader or 1 follower or
  *                       2 candidate or 3 learner, maybe a text: who leads, term, last index, commit
  *                       index, applied index, snapshot index, bytes of data, 1 if it catches up
+ *  21 exported          the answer (bytes)
  * </pre>
  *
  * Maybe a text is 0, or 1 and the text.
@@ -44,10 +46,12 @@ final class ClusterCodec {
   private static final int CHANGE_NODE = 18;
   private static final int FINISH_UPGRADE = 21;
   private static final int CREATE_POOL = 24;
+  private static final int EXPORT = 25;
 
   private static final int MOVED = 14;
   private static final int MAPPED = 15;
   private static final int REPLICAS = 16;
+  private static final int EXPORTED = 21;
 
   /** The shortest replica: ten fields of at least a byte, and whether it catches up. */
   private static final int LEAST_REPLICA_BYTES = 11;
@@ -86,6 +90,9 @@ final class ClusterCodec {
       out.unsignedByte(change.force() ? 1 : 0);
     } else if (request instanceof Request.FinishUpgrade) {
       out.unsignedByte(FINISH_UPGRADE);
+    } else if (request instanceof Request.Export export) {
+      out.unsignedByte(EXPORT);
+      out.bytes(export.call());
     } else {
       throw new IllegalArgumentException("no number for " + request.getClass().getName());
     }
@@ -101,7 +108,8 @@ final class ClusterCodec {
       case CHANGE_NODE ->
           new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "whether to force it"));
       case FINISH_UPGRADE -> new Request.FinishUpgrade();
-      default -> throw Frame.malformed("type of request: " + type + " (expected: 1 to 24)");
+      case EXPORT -> new Request.Export(in.bytes());
+      default -> throw Frame.malformed("type of request: " + type + " (expected: 1 to 25)");
     };
   }
 
@@ -137,6 +145,9 @@ final class ClusterCodec {
     } else if (response instanceof Response.Mapped mapped) {
       out.unsignedByte(MAPPED);
       out.bytes(mapped.map().encode());
+    } else if (response instanceof Response.Exported exported) {
+      out.unsignedByte(EXPORTED);
+      out.bytes(exported.answer());
     } else if (response instanceof Response.Replicas replicas) {
       out.unsignedByte(REPLICAS);
       out.varInt(replicas.replicas().size());
@@ -150,6 +161,7 @@ final class ClusterCodec {
     return switch (type) {
       case MOVED -> new Response.Moved(in.varLong(), maybeText(in), in.varLong());
       case MAPPED -> new Response.Mapped(map(in.bytes()));
+      case EXPORTED -> new Response.Exported(in.bytes());
       case REPLICAS -> {
         int count = in.count(LEAST_REPLICA_BYTES, "number of replicas");
         List<ReplicaStatus> replicas = new ArrayList<>(count);
@@ -158,7 +170,7 @@ final class ClusterCodec {
         }
         yield new Response.Replicas(replicas);
       }
-      default -> throw Frame.malformed("type of response: " + type + " (expected: 1 to 18)");
+      default -> throw Frame.malformed("type of response: " + type + " (expected: 1 to 21)");
     };
   }
 

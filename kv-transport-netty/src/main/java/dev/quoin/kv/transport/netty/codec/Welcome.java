@@ -46,7 +46,10 @@ public record Welcome(
   /** Pools of a mode, and who must have a write. */
   public static final int EVENTUAL_POOLS = 8;
 
-  private static final int ALL = UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS;
+  /** Reads for backups. */
+  public static final int EXPORTS = 16;
+
+  private static final int ALL = UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS | EXPORTS;
 
   /** Returns the welcome of this version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
@@ -77,7 +80,8 @@ public record Welcome(
     return ((features & UPDATES) != 0 || !request.needsUpdates())
         && ((features & TRANSACTIONS) != 0 || !request.needsTransactions())
         && ((features & WATCHES) != 0 || !(request instanceof Request.Watch))
-        && ((features & EVENTUAL_POOLS) != 0 || !request.needsEventualPools());
+        && ((features & EVENTUAL_POOLS) != 0 || !request.needsEventualPools())
+        && ((features & EXPORTS) != 0 || !(request instanceof Request.Export));
   }
 
   /** Returns the error code for which this refuses. */

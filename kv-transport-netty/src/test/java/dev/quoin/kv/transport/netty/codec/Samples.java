@@ -56,7 +56,11 @@ final class Samples {
         "welcome-watches",
         new Welcome(
             0, Hello.VERSION, transactions | Welcome.WATCHES, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-eventual-pools", Welcome.of(20 << 20, "cluster-7"));
+    int eventual = transactions | Welcome.WATCHES | Welcome.EVENTUAL_POOLS;
+    all.put(
+        "welcome-eventual-pools",
+        new Welcome(0, Hello.VERSION, eventual, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-exports", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

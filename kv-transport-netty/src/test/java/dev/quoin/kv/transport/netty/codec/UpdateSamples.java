@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty.codec;
 import static dev.quoin.kv.Bytes.utf8;
 
 import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.PutOptions;
@@ -54,6 +55,7 @@ final class UpdateSamples {
         "delete-strong",
         new Request.Delete(
             "default", utf8("key"), DeleteOptions.ALWAYS.acknowledged(Acknowledgement.STRONG)));
+    all.put("export", new Request.Export(Bytes.utf8("call")));
     all.put("create-pool", new Request.CreatePool("carts", PoolMode.EVENTUAL, 12, "mmap"));
     return all;
   }
@@ -72,6 +74,7 @@ final class UpdateSamples {
     all.put("lifetime-stays", new Response.Lifetime(true, 0));
     all.put("lifetime-of-nothing", Response.Lifetime.NOTHING);
     all.put("updated", new Response.Updated(new Version(9, 1), -7));
+    all.put("exported", new Response.Exported(Bytes.utf8("answer")));
     all.put("updated-nothing", new Response.Updated(null, 0));
     return all;
   }

@@ -1,0 +1,96 @@
+package dev.quoin.kv.backup;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.backup.BackupTarget;
+import dev.quoin.kv.spi.runtime.DiskFullException;
+import dev.quoin.kv.spi.runtime.FileStore;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Backups in a directory. A file gets its name only when it is whole and synced. */
+record DirectoryTarget(FileStore files, Path root) implements BackupTarget {
+  @Override
+  public void write(String folder, String name, Bytes content) {
+    Path file = root.resolve(folder).resolve(name);
+    try {
+      files.createDirectories(root.resolve(folder));
+      files.replace(file, content.toByteArray());
+    } catch (IOException e) {
+      try {
+        files.delete(file.resolveSibling(name + ".new"));
+      } catch (IOException second) {
+        e.addSuppressed(second);
+      }
+      throw failed("write", file, e);
+    }
+  }
+
+  @Override
+  public @Nullable Bytes read(String folder, String name) {
+    Path file = root.resolve(folder).resolve(name);
+    try {
+      return UnsafeBytes.wrap(files.readAll(file));
+    } catch (NoSuchFileException e) {
+      return null;
+    } catch (IOException e) {
+      throw failed("read", file, e);
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> list(String folder) {
+    SortedMap<String, Long> found = new TreeMap<>();
+    try {
+      for (Path file : files.list(root.resolve(folder))) {
+        try {
+          found.put(file.getFileName().toString(), files.size(file));
+        } catch (NoSuchFileException e) {
+          // It was renamed or pruned after the directory was read.
+        }
+      }
+      return found;
+    } catch (NoSuchFileException e) {
+      return found;
+    } catch (IOException e) {
+      throw failed("list", root.resolve(folder), e);
+    }
+  }
+
+  @Override
+  public void delete(String folder, String name) {
+    Path file = root.resolve(folder).resolve(name);
+    try {
+      files.delete(file);
+    } catch (IOException e) {
+      throw failed("remove", file, e);
+    }
+  }
+
+  private KvException failed(String verb, Path file, IOException e) {
+    String what = "cannot " + verb + " " + file + ": ";
+    if (e instanceof NotDirectoryException) {
+      return KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          what + "a file is in the way (expected: a directory); check the path",
+          e);
+    }
+    return e instanceof AccessDeniedException
+        ? KvException.notApplied(
+            ErrorCode.FORBIDDEN, what + "access is denied; check the permissions", e)
+        : KvException.notApplied(DiskFullException.codeOf(e), what + e.getMessage(), e);
+  }
+
+  @Override
+  public String toString() {
+    return root.toString();
+  }
+}

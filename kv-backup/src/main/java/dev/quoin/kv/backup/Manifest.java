@@ -1,0 +1,174 @@
+package dev.quoin.kv.backup;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What makes files a backup, or a segment of the archive. It is written last, and names all files
+ * that are needed: no backup depends on the manifest of another. Its binary form is a byte of
+ * format, the fields in their order, and a CRC32C.
+ *
+ * @param layout the layout as of the last millisecond
+ * @param from see {@link Name#from}
+ * @param continues whether a segment begins where another one ends
+ * @param positions by group, where the next segment begins to read
+ * @param slices what a backup has scanned; none in a segment
+ * @param changes the changes during that scan, or those of the segment
+ */
+record Manifest(
+    Layout layout,
+    long from,
+    boolean continues,
+    Map<Long, Long> positions,
+    List<Slice> slices,
+    List<Part> changes) {
+  private static final int FORMAT = 1;
+  private static final int MAX_NAME_BYTES = 255;
+
+  /** A file that is never changed, with its length and CRC32C. */
+  record Part(String name, long bytes, int checksum) {}
+
+  /** What one backup found changed in a slice, in key order, and the {@link KeyIndex} of that. */
+  record Layer(List<Part> rows, List<Part> keys) {
+    long bytes() {
+      return rows.stream().mapToLong(Part::bytes).sum();
+    }
+  }
+
+  /** The entries of one keyspace in one group: its layers, replayed oldest first. */
+  record Slice(long group, int keyspace, long entries, List<Layer> layers) {
+    Stream<Part> parts() {
+      return layers.stream()
+          .flatMap(layer -> Stream.concat(layer.rows().stream(), layer.keys().stream()));
+    }
+  }
+
+  Name name() {
+    return new Name(from, layout.millis(), layout.timeline());
+  }
+
+  Manifest withSlices(List<Slice> scanned) {
+    return new Manifest(layout, from, continues, Map.of(), scanned, changes);
+  }
+
+  Stream<Part> parts() {
+    return Stream.concat(slices.stream().flatMap(Slice::parts), changes.stream());
+  }
+
+  /** Returns what a slice holds, for people. */
+  String describe(Slice slice) {
+    String name =
+        layout.keyspaces().stream()
+            .map(Layout.Lifetime::route)
+            .filter(route -> route.number() == slice.keyspace())
+            .map(KeyspaceRoute::name)
+            .findFirst()
+            .orElseThrow();
+    return "keyspace " + name + (layout.isCluster() ? " in group " + slice.group() : "");
+  }
+
+  BackupInfo info() {
+    String own = Name.stamp(from);
+    return new BackupInfo(
+        name().moment(),
+        List.copyOf(layout.routes().keySet()),
+        slices.stream().mapToLong(Slice::entries).sum(),
+        parts().mapToLong(Part::bytes).sum(),
+        parts().filter(part -> part.name().startsWith(own)).mapToLong(Part::bytes).sum());
+  }
+
+  Bytes encode() {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT);
+    layout.write(out);
+    out.number(from).flag(continues);
+    out.list(positions.entrySet(), each -> out.number(each.getKey()).number(each.getValue()));
+    out.list(
+        slices,
+        slice -> {
+          out.number(slice.group()).number(slice.keyspace()).number(slice.entries());
+          out.list(
+              slice.layers(),
+              layer -> {
+                write(layer.rows(), out);
+                write(layer.keys(), out);
+              });
+        });
+    write(changes, out);
+    Bytes fields = out.finish();
+    return fields.concat(
+        Bytes.copyOf(ByteBuffer.allocate(Integer.BYTES).putInt(checksum(fields)).flip()));
+  }
+
+  private static void write(List<Part> parts, BinaryWriter out) {
+    out.list(
+        parts,
+        part ->
+            out.text(part.name())
+                .number(part.bytes())
+                .number(Integer.toUnsignedLong(part.checksum())));
+  }
+
+  /** Returns the manifest of a binary form, or null if its checksum does not hold. */
+  static @Nullable Manifest decode(Bytes content) {
+    int end = content.length() - Integer.BYTES;
+    if (end < 1 || content.asByteBuffer().getInt(end) != checksum(content.slice(0, end))) {
+      return null;
+    }
+    BinaryReader in = new BinaryReader(content.slice(0, end), "backup");
+    in.format(FORMAT);
+    Manifest manifest =
+        new Manifest(
+            Layout.read(in),
+            in.number(),
+            in.flag("continues"),
+            readPositions(in),
+            in.list("slices", Manifest::readSlice),
+            readParts(in));
+    in.end();
+    return manifest;
+  }
+
+  private static Map<Long, Long> readPositions(BinaryReader in) {
+    Map<Long, Long> positions = new TreeMap<>();
+    in.list("groups", each -> Map.entry(each.number(), each.number()))
+        .forEach(each -> positions.put(each.getKey(), each.getValue()));
+    return positions;
+  }
+
+  private static Slice readSlice(BinaryReader in) {
+    return new Slice(
+        in.number(),
+        in.number("keyspace", 1, Integer.MAX_VALUE),
+        in.number(),
+        in.list("layers", each -> new Layer(readParts(each), readParts(each))));
+  }
+
+  private static List<Part> readParts(BinaryReader in) {
+    return in.list("parts", Manifest::readPart);
+  }
+
+  private static Part readPart(BinaryReader in) {
+    String name = in.text("part", MAX_NAME_BYTES);
+    if (Name.originOf(name).isEmpty()) {
+      throw in.malformed("part: " + name + " (expected: the name of a file of a backup)");
+    }
+    return new Part(name, in.number(), (int) in.number());
+  }
+
+  static int checksum(Bytes content) {
+    CRC32C crc = new CRC32C();
+    crc.update(UnsafeBytes.array(content), UnsafeBytes.offset(content), content.length());
+    return (int) crc.getValue();
+  }
+}

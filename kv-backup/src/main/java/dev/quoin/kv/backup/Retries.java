@@ -1,0 +1,97 @@
+package dev.quoin.kv.backup;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Pauses and retries, both of which end when the work is cancelled. Thread-safe. */
+final class Retries {
+  /** With pauses that double, about six seconds: long enough for an election. */
+  private static final int ATTEMPTS = 7;
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+
+  private final Scheduler scheduler;
+  private final Consumer<String> warnings;
+  private final Set<CountDownLatch> pauses = ConcurrentHashMap.newKeySet();
+  private volatile boolean isEnding;
+  private volatile boolean cancelled;
+
+  Retries(Scheduler scheduler, Consumer<String> warnings) {
+    this.scheduler = scheduler;
+    this.warnings = warnings;
+  }
+
+  /** Makes a call that may be repeated. Its failure changes nothing that counts: NOT_APPLIED. */
+  <T extends @Nullable Object> T call(Supplier<T> call) {
+    Duration pause = FIRST_PAUSE;
+    for (int attempt = 1; ; attempt++) {
+      checkCancelled();
+      try {
+        return call.get();
+      } catch (KvException e) {
+        boolean mayPass =
+            e.code().isRetryable()
+                || e.code() == ErrorCode.IO_ERROR
+                || e.code() == ErrorCode.NO_SPACE;
+        if (!mayPass || attempt == ATTEMPTS || isEnding) {
+          throw KvException.notApplied(e.code(), String.valueOf(e.getMessage()), e);
+        }
+        if (attempt == 1) {
+          warnings.accept(e.getMessage() + "; retrying");
+        }
+      }
+      pause(pause);
+      pause = pause.multipliedBy(2);
+    }
+  }
+
+  void run(Runnable call) {
+    call(
+        () -> {
+          call.run();
+          return true;
+        });
+  }
+
+  void pause(Duration time) {
+    CountDownLatch over = new CountDownLatch(1);
+    pauses.add(over);
+    Scheduler.Cancellable timer = scheduler.schedule(over::countDown, time);
+    try {
+      checkCancelled();
+      over.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      timer.cancel();
+      pauses.remove(over);
+    }
+    checkCancelled();
+  }
+
+  private void checkCancelled() {
+    if (cancelled || Thread.currentThread().isInterrupted()) {
+      throw KvException.notApplied(
+          ErrorCode.CANCELLED, cancelled ? "the backups are closed" : "interrupted");
+    }
+  }
+
+  /** Gives each call one attempt from now on. */
+  void stopRetrying() {
+    isEnding = true;
+    pauses.forEach(CountDownLatch::countDown);
+  }
+
+  void cancel() {
+    cancelled = true;
+    pauses.forEach(CountDownLatch::countDown);
+  }
+}

@@ -1,0 +1,8 @@
+/** Backups and restores: start at {@link dev.quoin.kv.backup.Backup}. */
+module dev.quoin.kv.backup {
+  requires transitive dev.quoin.kv.core;
+
+  exports dev.quoin.kv.backup;
+
+  uses dev.quoin.kv.spi.backup.BackupTargetFactory;
+}

@@ -1,0 +1,200 @@
+package dev.quoin.kv.backup;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class ArchiveTest extends Fixture {
+  private static final BackupSchedule DAILY =
+      new BackupSchedule(
+          last -> last.plus(Duration.ofDays(1)),
+          Duration.ZERO,
+          new Retention(2, 0, 0, 0, Duration.ZERO),
+          Backup.USUAL_RATE);
+
+  private Archiver archiver() {
+    return new Archiver(StoreExport.live(kv), backups.repository(), Duration.ZERO);
+  }
+
+  /** Returns a moment after all that has happened, and before all that will. */
+  private Instant moment() {
+    Instant now = Instant.ofEpochMilli(platform.clock().wallMillis() + 50);
+    aheadMillis.addAndGet(100);
+    return now;
+  }
+
+  @Test
+  void everyMomentIsRestoredWhileTwoArchiversOverlap() {
+    List<Archiver> archivers = List.of(archiver(), archiver());
+    archivers.forEach(each -> each.step(false));
+    backUp();
+    Random random = new Random(3);
+    Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
+    for (int i = 0; i < 40; i++) {
+      kv.transact(
+          tx -> {
+            tx.delete("users", key(random.nextInt(5)));
+            tx.increment("users", key(random.nextInt(5)), 1);
+            tx.increment("orders", key(random.nextInt(5)), 1);
+            return null;
+          });
+      switch (random.nextInt(6)) {
+        case 0 -> kv.dropKeyspace("orders");
+        case 1 -> backUp();
+        case 2, 3 -> archivers.get(random.nextInt(2)).step(false);
+        default -> {}
+      }
+      expected.put(moment(), content(kv));
+    }
+    archivers.get(0).step(true);
+    assertThat(backups.windows()).hasSize(1);
+    assertThat(expected)
+        .allSatisfy(
+            (moment, entries) -> assertThat(content(backups.at(moment))).isEqualTo(entries));
+    assertThat(backups.verify().problems()).isEmpty();
+  }
+
+  @Test
+  void anIdleStoreAddsNoFiles() {
+    Archiver archiver = archiver();
+    archiver.step(false);
+    backUp();
+    Instant idle = moment();
+    archiver.step(false);
+    Restore planned = backups.at(idle);
+    moment();
+    archiver.step(false);
+    assertThat(files(Repository.LOG)).hasSize(1);
+    assertThat(content(planned)).isEmpty();
+  }
+
+  @Test
+  void aLostSegmentIsFoundAndNeverRestoredAcross() throws IOException {
+    Archiver archiver = archiver();
+    archiver.step(false);
+    backUp();
+    List<Instant> moments = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      users.put(key(i), utf8("x"));
+      moments.add(moment());
+      archiver.step(false);
+    }
+    Path middle = files(Repository.LOG).get(2);
+    flip(middle);
+    assertFails(
+        ErrorCode.DAMAGED, middle.getFileName().toString(), () -> content(backups.latest()));
+    assertThat(content(backups.latest().skippingDamaged(warnings::add)).get("users")).hasSize(2);
+    Files.delete(middle);
+    assertThat(backups.verify().problems()).singleElement().asString().contains("is missing");
+    assertFails(ErrorCode.NOT_FOUND, "do not cover", () -> backups.at(moments.get(2)));
+    assertThat(content(backups.at(moments.get(0))).get("users")).hasSize(1);
+  }
+
+  @Test
+  void pruningKeepsEveryMomentOfTheLastDays() {
+    Archiver archiver = archiver();
+    archiver.step(false);
+    List<Instant> days = new ArrayList<>();
+    for (int day = 0; day < 6; day++) {
+      aheadMillis.addAndGet(Duration.ofDays(1).toMillis());
+      backUp();
+      users.put(key(day), utf8("x"));
+      days.add(moment());
+      archiver.step(false);
+    }
+    assertThat(backups.prune(new Retention(1, 0, 0, 0, Duration.ofHours(36))).backups()).hasSize(4);
+    assertThat(content(backups.at(days.get(4))).get("users")).hasSize(5);
+    assertThat(content(backups.at(days.get(3))).get("users")).hasSize(4);
+    assertFails(ErrorCode.NOT_FOUND, "do not cover", () -> backups.at(days.get(2)));
+    assertThat(files(Repository.CHANGES)).hasSize(3);
+    assertThat(backups.verify().problems()).isEmpty();
+  }
+
+  @Test
+  void aScheduleOutlivesAnOutageAndArchivesTheLastChangesWhenClosed() throws Exception {
+    try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
+      Awaits.until(() -> scheduled.status().backup() != null);
+      beforeWrite =
+          name -> {
+            throw KvException.notApplied(ErrorCode.NO_SPACE, "the disk is full");
+          };
+      users.put(key(1), utf8("during the outage"));
+      Awaits.until(
+          () -> scheduled.status().failures().contains("archiving failed: the disk is full"));
+      beforeWrite = name -> {};
+      Awaits.until(() -> scheduled.status().failures().isEmpty());
+      users.put(key(2), utf8("last"));
+    }
+    assertThat(backups.list()).hasSize(1);
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  @Test
+  void changesThatWereForgottenLeaveAGapThatABackupEnds() throws Exception {
+    try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
+      Awaits.until(() -> scheduled.status().backup() != null);
+      CompletableFuture<Boolean> stuck = new CompletableFuture<>();
+      CompletableFuture<Boolean> free = new CompletableFuture<>();
+      beforeWrite =
+          name -> {
+            stuck.complete(true);
+            free.join();
+          };
+      stuck.join();
+      Bytes large = Bytes.copyOf(new byte[1 << 20]);
+      for (long i = 0; i < Math.min(256, Runtime.getRuntime().maxMemory() >> 24) + 2; i++) {
+        users.put(key(1), large);
+      }
+      Instant lost = moment();
+      free.complete(true);
+      Awaits.until(() -> scheduled.status().backup().isAfter(lost));
+      assertFails(ErrorCode.NOT_FOUND, "do not cover", () -> backups.at(lost));
+    }
+    assertThat(warnings).anyMatch(warning -> warning.contains("has a gap"));
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  @Test
+  void aTrialThatMeetsDamageIsReportedAndCausesAFullBackup() throws Exception {
+    fill(users, 10);
+    ScheduledBackups.Trial hourly =
+        new ScheduledBackups.Trial(last -> last.plus(Duration.ofHours(1)), this::content);
+    try (ScheduledBackups scheduled =
+        ScheduledBackups.start(
+            StoreExport.live(kv),
+            backups(),
+            BackupSchedule.every(Duration.ofDays(1)),
+            () -> true,
+            hourly)) {
+      Awaits.until(() -> scheduled.status().backup() != null);
+      flip(files(Repository.DATA).get(0));
+      aheadMillis.addAndGet(Duration.ofHours(2).toMillis());
+      Awaits.until(() -> backups.list().size() == 2);
+      assertThat(scheduled.status().failures())
+          .singleElement()
+          .asString()
+          .contains("trial restore", "checksum");
+      assertThat(content(backups.latest())).isEqualTo(content(kv));
+      aheadMillis.addAndGet(Duration.ofDays(1).toMillis());
+      Awaits.until("the next one that is due", () -> backups.list().size() == 3);
+    }
+  }
+}

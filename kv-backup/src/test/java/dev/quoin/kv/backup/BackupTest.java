@@ -1,0 +1,274 @@
+package dev.quoin.kv.backup;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.StoreExport;
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class BackupTest extends Fixture {
+  @Test
+  void everyBackupOfALongChainIsTheStoreAsItWas() {
+    Random random = new Random(1);
+    Map<Instant, Map<String, List<Entry>>> expected = new TreeMap<>();
+    fill(users, 1_000);
+    for (int round = 0; round < 36; round++) {
+      for (int i = 0; i < 10; i++) {
+        users.put(key(random.nextInt(1_100)), utf8("v".repeat(i)));
+        users.delete(key(random.nextInt(1_100)));
+      }
+      kv.keyspace("brief").put(key(round), utf8("x"));
+      if (round % 7 == 3) {
+        kv.dropKeyspace("brief");
+      }
+      expected.put(backUp().moment(), content(kv));
+    }
+    assertThat(expected)
+        .hasSize(36)
+        .allSatisfy(
+            (moment, entries) -> assertThat(content(backups.at(moment))).isEqualTo(entries));
+    assertThat(backups.verify().problems()).isEmpty();
+  }
+
+  @Test
+  void onePercentOfChangesMovesLessThanThreePercent() {
+    fill(users, 40_000);
+    BackupInfo first = backUp();
+    new Random(2).ints(400, 0, 40_000).forEach(i -> users.put(key(i), Bytes.copyOf(new byte[256])));
+    readBytes.set(0);
+    BackupInfo second = backUp();
+    assertThat(second.addedBytes() + readBytes.get())
+        .isBetween(first.bytes() / 110, first.bytes() * 3 / 100);
+    assertThat(backUp().addedBytes()).isZero();
+    assertThat(Backup.of(kv).full().to(backups).addedBytes())
+        .isGreaterThan(first.bytes() * 99 / 100);
+  }
+
+  @Test
+  void aStoreThatWentBackInTimeIsBackedUpAsItIs() {
+    fill(users, 100);
+    Instant early = backUp().moment();
+    users.delete(key(3));
+    Version later = users.put(key(5), utf8("later"));
+    backUp();
+    try (EmbeddedKv copy = restored(backups.at(early))) {
+      assertThat(copy.keyspace("users").put(key(7), utf8("new"))).isGreaterThan(later);
+      aheadMillis.addAndGet(10);
+      Backup.of(copy).to(directory.resolve("backups"));
+      assertThat(content(backups.latest())).isEqualTo(content(copy));
+    }
+  }
+
+  @Test
+  void aScanOfAChangingStoreBecomesOneMoment() {
+    fill(users, 10_000);
+    fill(kv.keyspace("zebras"), 3);
+    beforeWrite =
+        name -> {
+          beforeWrite = other -> {};
+          users.delete(key(0));
+          users.put(key(9_999), utf8("ahead of the scan"));
+          fill(kv.keyspace("new"), 2_000);
+          kv.dropKeyspace("zebras");
+        };
+    Export remote = new RemoteExport(call -> RemoteExport.answer(StoreExport.live(kv), call));
+    BackupRun.run(remote, backups.repository(), Backup.USUAL_RATE, false);
+    assertThat(content(backups.latest())).containsOnlyKeys("new", "users").isEqualTo(content(kv));
+  }
+
+  @Test
+  void aSnapshotThatLostAKeyspaceIsNoBackup() {
+    fill(users, 10_000);
+    beforeWrite = name -> kv.dropKeyspace("users");
+    assertFails(ErrorCode.NOT_FOUND, "dropped during the backup", this::backUp);
+    assertThat(backups.list()).isEmpty();
+  }
+
+  @Test
+  void entriesKeepTheirExpiry() {
+    users.put(key(1), utf8("brief"), PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(1)));
+    users.put(key(2), utf8("long"), PutOptions.ALWAYS.expiresAfter(Duration.ofDays(1)));
+    backUp();
+    aheadMillis.addAndGet(120_000);
+    try (EmbeddedKv copy = restored(backups.latest())) {
+      backups.latest().into(copy.keyspace("again"), "users");
+      for (String name : List.of("users", "again")) {
+        assertThat(copy.keyspace(name).get(key(1))).isEmpty();
+        assertThat(copy.keyspace(name).expiry(key(2))).isEqualTo(users.expiry(key(2)));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NO_SPACE", "IO_ERROR", "UNAVAILABLE", "DEADLINE_EXCEEDED"})
+  void aFailingTargetIsRetriedAndNothingHalfMadeCounts(ErrorCode code) {
+    fill(users, 10_000);
+    AtomicInteger writes = new AtomicInteger();
+    beforeWrite =
+        name -> {
+          if (writes.incrementAndGet() > 1 && writes.get() < 12) {
+            throw new KvException(code, Outcome.IN_DOUBT, "trouble");
+          }
+        };
+    assertFails(code, "trouble", this::backUp);
+    assertThat(backups.list()).isEmpty();
+    assertThat(files(Repository.DATA)).isEmpty();
+
+    backUp();
+    assertThat(warnings).containsExactly("trouble; retrying", "trouble; retrying");
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  @Test
+  void filesThatVanishFailTheBackup() {
+    fill(users, 10);
+    beforeWrite = name -> files(Repository.DATA).forEach(file -> file.toFile().delete());
+    assertFails(ErrorCode.UNAVAILABLE, "disappeared", this::backUp);
+    assertFails(ErrorCode.NOT_FOUND, "no backup", backups::verify);
+  }
+
+  @Test
+  void anyDamagedFileIsNamedAndTheRestIsRestored() throws IOException {
+    fill(users, 10);
+    fill(kv.keyspace("orders"), 10);
+    backUp();
+    List<Path> all =
+        Stream.concat(files(Repository.DATA).stream(), files(Repository.BACKUPS).stream()).toList();
+    assertThat(all).hasSize(6);
+    for (Path file : all) {
+      String name = file.getFileName().toString();
+      byte[] whole = Files.readAllBytes(file);
+      for (int harm = 0; harm < 3; harm++) {
+        switch (harm) {
+          case 0 -> flip(file);
+          case 1 -> Files.write(file, new byte[0]);
+          default -> Files.delete(file);
+        }
+        assertThat(backups.verify().problems()).singleElement().asString().contains(name);
+        if (name.endsWith(".rows")) {
+          assertFails(ErrorCode.DAMAGED, name, () -> content(backups.latest()));
+          assertThat(content(backups.latest().skippingDamaged(warnings::add)).values())
+              .map(List::size)
+              .containsExactlyInAnyOrder(0, 10);
+        } else {
+          assertThat(content(backups.latest())).isEqualTo(content(kv));
+        }
+      }
+      Files.write(file, whole);
+    }
+  }
+
+  @Test
+  void theNextBackupDoesNotBuildOnAMissingFileOrADamagedIndex() throws IOException {
+    fill(kv.keyspace("orders"), 10);
+    fill(users, 10);
+    backUp();
+    List<Path> parts = files(Repository.DATA);
+    Files.delete(parts.get(0));
+    flip(parts.get(3));
+    backUp();
+    backups.prune(new Retention(1, 0, 0, 0, Duration.ZERO));
+    assertThat(backups.verify().problems()).isEmpty();
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  @Test
+  void aRestoreThatWasCutOffIsNoStore() throws IOException {
+    fill(users, 10);
+    backUp();
+    flip(files(Repository.DATA).get(0));
+    StorageEngine engine = engine();
+    assertFails(ErrorCode.DAMAGED, "keyspace users", () -> backups.latest().into(engine));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "holds data", () -> backups.latest().into(engine));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "cut off", () -> store(engine));
+  }
+
+  @Test
+  void pruningKeepsSharedFilesAndThoseOfOthers() throws IOException {
+    fill(users, 10);
+    backUp();
+    users.delete(key(1));
+    backUp();
+    Path data = files(Repository.DATA).get(0).getParent();
+    Path notes = Files.writeString(data.resolve("notes.txt"), "mine");
+    Path abandoned =
+        Files.writeString(data.resolve(Name.stamp(0) + "_0123456789abcdef_0.rows"), "old");
+    Path underWay =
+        Files.writeString(
+            data.resolve(Name.stamp(System.currentTimeMillis()) + "_0123456789abcdef_0.rows"),
+            "new");
+    Retention one = new Retention(1, 0, 0, 0, Duration.ZERO);
+
+    assertThat(backups.prunable(one)).isEqualTo(backups.prune(one));
+
+    assertThat(backups.list()).hasSize(1);
+    assertThat(files(Repository.DATA)).contains(notes, underWay).doesNotContain(abandoned);
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
+  }
+
+  @Test
+  void retentionKeepsTheNewestOfEachPeriod() {
+    long last = Instant.parse("2027-01-06T18:00:00Z").toEpochMilli();
+    List<Name> twiceADay =
+        LongStream.range(0, 200)
+            .mapToObj(i -> new Name(0, last - Duration.ofHours(12 * i).toMillis(), "t"))
+            .toList();
+    assertThat(new Retention(2, 2, 3, 3, Duration.ZERO).select(twiceADay))
+        .map(name -> name.moment().toString().substring(0, 13))
+        .containsExactlyInAnyOrder(
+            "2027-01-06T18",
+            "2027-01-06T06",
+            "2027-01-05T18",
+            "2027-01-03T18",
+            "2026-12-31T18",
+            "2026-12-27T18",
+            "2026-11-30T18");
+  }
+
+  @Test
+  void mistakesAreRejected() throws IOException {
+    fill(users, 1);
+    Instant moment = backUp().moment();
+    try (EmbeddedKv other = store(engine())) {
+      assertFails(
+          ErrorCode.INVALID_ARGUMENT, "a place of its own", () -> Backup.of(other).to(backups));
+    }
+    Path file = Files.writeString(directory.resolve("file"), "");
+    assertFails(ErrorCode.INVALID_ARGUMENT, "a file is in the way", () -> Backup.of(kv).to(file));
+    assertFails(ErrorCode.NOT_FOUND, "nearest: " + moment, () -> backups.at(moment.plusMillis(1)));
+    assertFails(ErrorCode.NOT_FOUND, "[users]", () -> backups.latest().keyspace("user"));
+    assertFails(
+        ErrorCode.CONDITION_FAILED, "has entries", () -> backups.latest().into(users, "users"));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "scheme ftp", () -> Backups.open("ftp://place"));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "rate", () -> Backup.of(kv).rate(0));
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT, "last -1", () -> new Retention(-1, 0, 0, 0, Duration.ZERO));
+    backups.close();
+    assertFails(ErrorCode.CANCELLED, "closed", this::backUp);
+  }
+}

@@ -1,0 +1,68 @@
+package dev.quoin.kv.core.export;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageReader;
+import dev.quoin.kv.spi.storage.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the exports of stores and of replicas have in common. */
+public final class EngineExport {
+  /** The page of a keyspace without entries. */
+  public static final Export.Entries NOTHING = new Export.Entries(List.of(), null, 0);
+
+  private static final long MOST_SKEW_MILLIS = 60_000;
+
+  /** The expiry by which eventual pools mark a removal. */
+  private static final long TOMBSTONE = 1;
+
+  private EngineExport() {}
+
+  /** Reads a page, as {@link Export#scan}. A damaged entry fails it: no backup may hide one. */
+  public static Export.Entries scan(
+      StorageReader reader, Table table, @Nullable Bytes from, long sinceMillis) {
+    List<Export.Scanned> entries = new ArrayList<>();
+    long bytes = 0;
+    try (Cursor cursor = reader.scan(table, ScanRange.forward(new KeyRange(from, null)))) {
+      while (cursor.next()) {
+        Bytes key = cursor.key();
+        Bytes stored = cursor.value();
+        if (bytes > 0 && bytes + stored.length() > Export.PAGE_BYTES) {
+          return new Export.Entries(entries, key, bytes);
+        }
+        bytes += key.length() + stored.length();
+        ValueHeader header = ValueHeader.decode(table.name(), key, stored);
+        if (header.expiresAtMillis() != TOMBSTONE) {
+          boolean isNew = HybridLogicalClock.millis(header.timestamp()) >= sinceMillis;
+          entries.add(new Export.Scanned(key, ValueHeader.checksum(stored), isNew ? stored : null));
+        }
+      }
+    }
+    return new Export.Entries(entries, null, bytes);
+  }
+
+  /**
+   * Has a clock stamp nothing at or before a millisecond from now on.
+   *
+   * @throws KvException CONDITION_FAILED if that is far ahead, so that entries would expire early
+   */
+  public static void advance(HybridLogicalClock stamps, long millis) {
+    long now = HybridLogicalClock.millis(stamps.now());
+    if (millis < 0 || millis - now > MOST_SKEW_MILLIS) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "clocks disagree: one shows %s, another %s (expected: less than a minute apart); synchronize the clocks of the nodes"
+              .formatted(Instant.ofEpochMilli(millis), Instant.ofEpochMilli(now)));
+    }
+    stamps.observe(HybridLogicalClock.at(millis + 1));
+  }
+}

@@ -1,0 +1,149 @@
+package dev.quoin.kv.core.export;
+
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * All that describes a store or a cluster beside its entries. Immutable.
+ *
+ * @param store identifies the data; what is restored from it has the same
+ * @param timeline identifies one history of changes: a restore begins another one, and so does each
+ *     opening of a store that is no cluster
+ * @param engine the name of the engine
+ * @param nodes the names of the nodes; none unless it is a cluster
+ * @param pools the pools, oldest first
+ * @param keyspaces the keyspaces, with those that were dropped lately
+ * @param lastKeyspace the highest number a keyspace ever had
+ * @param millis when this was true
+ */
+public record Layout(
+    String store,
+    String timeline,
+    String engine,
+    List<String> nodes,
+    List<Pool> pools,
+    List<Lifetime> keyspaces,
+    int lastKeyspace,
+    long millis) {
+  private static final int MAX_NAME_BYTES = 255;
+
+  /** A pool, with its groups in the order of its shards. */
+  public record Pool(String name, PoolMode mode, List<Long> groups) {}
+
+  /** A keyspace, and from when until when it existed. */
+  public record Lifetime(KeyspaceRoute route, long createdMillis, long droppedMillis) {
+    /** When a keyspace was dropped that still exists. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Returns whether the keyspace existed at the end of a millisecond. */
+    public boolean covers(long millis) {
+      return createdMillis <= millis && millis < droppedMillis;
+    }
+  }
+
+  /** Returns whether this describes a cluster. */
+  public boolean isCluster() {
+    return !nodes.isEmpty();
+  }
+
+  /** Returns the pool of a keyspace. */
+  public Pool pool(KeyspaceRoute keyspace) {
+    return pools.stream()
+        .filter(pool -> pool.name().equals(keyspace.pool()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the groups that have a history of changes: all but those of eventual pools. */
+  public List<Long> orderedGroups() {
+    return pools.stream()
+        .filter(pool -> pool.mode() == PoolMode.RAFT)
+        .flatMap(pool -> pool.groups().stream())
+        .toList();
+  }
+
+  /** Returns the keyspaces that existed at {@link #millis}, by name. */
+  public SortedMap<String, KeyspaceRoute> routes() {
+    SortedMap<String, KeyspaceRoute> routes = new TreeMap<>();
+    keyspaces.stream()
+        .filter(keyspace -> keyspace.covers(millis))
+        .map(Lifetime::route)
+        .forEach(
+            route -> routes.merge(route.name(), route, (a, b) -> a.number() > b.number() ? a : b));
+    return routes;
+  }
+
+  /** Returns the same as of another time. */
+  public Layout at(long other) {
+    return new Layout(store, timeline, engine, nodes, pools, keyspaces, lastKeyspace, other);
+  }
+
+  /** Returns the same with other keyspaces. */
+  public Layout withKeyspaces(Collection<Lifetime> others) {
+    return new Layout(
+        store, timeline, engine, nodes, pools, List.copyOf(others), lastKeyspace, millis);
+  }
+
+  /** Appends the binary form. */
+  public void write(BinaryWriter out) {
+    out.text(store).text(timeline).text(engine).list(nodes, out::text);
+    out.list(
+        pools,
+        pool ->
+            out.text(pool.name())
+                .flag(pool.mode() == PoolMode.EVENTUAL)
+                .list(pool.groups(), out::number));
+    out.list(
+        keyspaces,
+        keyspace -> {
+          KeyspaceRoute route = keyspace.route();
+          out.text(route.name()).number(route.number()).text(route.pool());
+          out.text(route.rule().toString());
+          out.number(route.keyLimitBytes()).number(route.valueLimitBytes());
+          out.number(keyspace.createdMillis()).number(keyspace.droppedMillis());
+        });
+    out.number(lastKeyspace).number(millis);
+  }
+
+  /** Reads the binary form. */
+  public static Layout read(BinaryReader in) {
+    return new Layout(
+        name(in),
+        name(in),
+        name(in),
+        in.list("nodes", Layout::name),
+        in.list("pools", Layout::readPool),
+        in.list("keyspaces", Layout::readLifetime),
+        number(in),
+        in.number());
+  }
+
+  private static Pool readPool(BinaryReader in) {
+    return new Pool(
+        name(in),
+        in.flag("mode") ? PoolMode.EVENTUAL : PoolMode.RAFT,
+        in.list("groups", BinaryReader::number));
+  }
+
+  private static Lifetime readLifetime(BinaryReader in) {
+    KeyspaceRoute route =
+        new KeyspaceRoute(
+            name(in), number(in), name(in), RouteRule.parse(name(in)), number(in), number(in));
+    return new Lifetime(route, in.number(), in.number());
+  }
+
+  private static String name(BinaryReader in) {
+    return in.text("name", MAX_NAME_BYTES);
+  }
+
+  private static int number(BinaryReader in) {
+    return in.number("number", 0, Integer.MAX_VALUE);
+  }
+}

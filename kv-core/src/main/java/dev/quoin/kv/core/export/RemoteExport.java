@@ -1,0 +1,105 @@
+package dev.quoin.kv.core.export;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An {@link Export} in another process, and the other end of it: its calls as bytes, between a
+ * client and a node and between nodes. A call is a byte of format, a byte for the method, and the
+ * arguments in their order; an answer is the fields of its record.
+ */
+public final class RemoteExport implements Export {
+  private static final int FORMAT = 1;
+  private static final int LAYOUT = 1;
+  private static final int SEAL = 2;
+  private static final int SCAN = 3;
+  private static final int CHANGES = 4;
+
+  private final UnaryOperator<Bytes> wire;
+
+  /** Makes one whose calls {@code wire} carries to {@link #answer}. */
+  public RemoteExport(UnaryOperator<Bytes> wire) {
+    this.wire = wire;
+  }
+
+  @Override
+  public Layout layout() {
+    return Layout.read(send(call(LAYOUT)));
+  }
+
+  @Override
+  public Mark seal(long group, long millis) {
+    BinaryReader in = send(call(SEAL).number(group).number(millis));
+    return new Mark(in.number(), in.number());
+  }
+
+  @Override
+  public Entries scan(
+      long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
+    BinaryWriter call = call(SCAN).number(group).number(keyspace).optional(from);
+    BinaryReader in = send(call.number(sinceMillis).number(reached));
+    return new Entries(in.list("entries", RemoteExport::scanned), optional(in), in.number());
+  }
+
+  @Override
+  public Changes changes(long group, long position, long reached) {
+    BinaryReader in = send(call(CHANGES).number(group).number(position).number(reached));
+    return new Changes(in.list("changes", Row::read), in.number(), in.flag("more"));
+  }
+
+  private static BinaryWriter call(int method) {
+    return new BinaryWriter().octet(FORMAT).octet(method);
+  }
+
+  private BinaryReader send(BinaryWriter call) {
+    return new BinaryReader(wire.apply(call.finish()), "answer to an export");
+  }
+
+  private static Scanned scanned(BinaryReader in) {
+    return new Scanned(in.bytes("key", in.remaining()), (int) in.number(), optional(in));
+  }
+
+  private static @Nullable Bytes optional(BinaryReader in) {
+    return in.optional("bytes", in.remaining());
+  }
+
+  /** Carries out a call that has come over a wire, and returns its answer. Blocks. */
+  public static Bytes answer(Export export, Bytes call) {
+    BinaryReader in = new BinaryReader(call, "export");
+    in.format(FORMAT);
+    BinaryWriter out = new BinaryWriter();
+    int method = in.octet();
+    switch (method) {
+      case LAYOUT -> export.layout().write(out);
+      case SEAL -> {
+        Mark mark = export.seal(in.number(), in.number());
+        out.number(mark.position()).number(mark.millis());
+      }
+      case SCAN -> {
+        Entries page =
+            export.scan(
+                in.number(),
+                in.number("keyspace", 1, Integer.MAX_VALUE),
+                optional(in),
+                in.number(),
+                in.number());
+        out.list(
+            page.entries(),
+            entry ->
+                out.bytes(entry.key())
+                    .number(Integer.toUnsignedLong(entry.checksum()))
+                    .optional(entry.stored()));
+        out.optional(page.next()).number(page.bytes());
+      }
+      case CHANGES -> {
+        Changes page = export.changes(in.number(), in.number(), in.number());
+        out.list(page.rows(), row -> row.write(out)).number(page.position()).flag(page.more());
+      }
+      default -> throw in.malformed("method: " + method + " (expected: 1 to 4)");
+    }
+    return out.finish();
+  }
+}

@@ -1,0 +1,28 @@
+package dev.quoin.kv.server.backup;
+
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.server.dispatch.RequestService;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+
+/**
+ * Answers {@link Request.Export}, on a thread that may block, and leaves all else to {@code
+ * others}.
+ */
+public record ExportRequests(RequestService others, Export export) implements RequestService {
+  @Override
+  public void execute(RequestContext context, Request request, Caller caller) {
+    if (request instanceof Request.Export asked) {
+      caller.answer(new Response.Exported(RemoteExport.answer(export, asked.call())));
+    } else {
+      others.execute(context, request, caller);
+    }
+  }
+
+  @Override
+  public Pages scan(RequestContext context, Request.Scan scan) {
+    return others.scan(context, scan);
+  }
+}

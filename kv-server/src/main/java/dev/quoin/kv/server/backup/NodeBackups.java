@@ -1,0 +1,109 @@
+package dev.quoin.kv.server.backup;
+
+import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.backup.Restore;
+import dev.quoin.kv.backup.ScheduledBackups;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.NodeStorage;
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.server.config.BackupConfig;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backups of {@code quoin.backup}. In a cluster the node that leads the catalog makes them, as
+ * it is the first to know when a keyspace is dropped. Thread-safe.
+ */
+public final class NodeBackups implements AutoCloseable {
+  /** What the names of the facts begin with that a node on duty adds to its description. */
+  public static final String FACT = "backup_";
+
+  private final @Nullable Cluster cluster;
+  private final ScheduledBackups scheduled;
+
+  /**
+   * Starts the schedule.
+   *
+   * @param cluster null for a node that is its own store
+   */
+  public NodeBackups(
+      BackupConfig config, Export source, @Nullable Cluster cluster, NodeStorage storage) {
+    this.cluster = cluster;
+    UnaryOperator<Instant> nextTrial = config.nextTrial();
+    this.scheduled =
+        ScheduledBackups.start(
+            source,
+            Backups.open(config.target().apply(storage.platform()), storage.platform()),
+            config.schedule(),
+            () -> isOnDuty(cluster) && isUpgraded(cluster),
+            nextTrial == null
+                ? null
+                : new ScheduledBackups.Trial(
+                    nextTrial, restore -> tryOut(restore, config.trialDirectory(), storage)));
+  }
+
+  private static boolean isOnDuty(@Nullable Cluster cluster) {
+    if (cluster == null) {
+      return true;
+    }
+    ShardMap.Pool catalog = cluster.shardMap().pools().get(CatalogState.CATALOG_POOL);
+    return catalog != null && cluster.node().equals(catalog.shards().get(0).leader());
+  }
+
+  private static boolean isUpgraded(@Nullable Cluster cluster) {
+    return cluster == null || cluster.catalog().featureLevel() >= FeatureLevel.COMMIT_TIMES;
+  }
+
+  private static void tryOut(Restore restore, Path parent, NodeStorage storage) {
+    Platform platform = storage.platform();
+    try (NewDirectory scratch =
+        new NewDirectory(
+            platform.files(),
+            parent.resolve("quoin-trial-%016x".formatted(platform.random().nextLong())))) {
+      scratch.fill(restore, List.of("trial"), storage);
+    }
+    System.getLogger(NodeBackups.class.getName())
+        .log(System.Logger.Level.INFO, "the trial restore of " + restore.moment() + " succeeded");
+  }
+
+  /** Returns how it is going; nothing while another node is on duty. */
+  public ScheduledBackups.Status status() {
+    if (!isOnDuty(cluster)) {
+      return new ScheduledBackups.Status(null, null, List.of());
+    }
+    return isUpgraded(cluster)
+        ? scheduled.status()
+        : new ScheduledBackups.Status(
+            null, null, List.of("scheduled backups begin after 'kv upgrade finish'"));
+  }
+
+  /** Returns the same for people. */
+  public Map<String, String> facts() {
+    ScheduledBackups.Status status = status();
+    Map<String, String> facts = new LinkedHashMap<>();
+    Optional.ofNullable(status.backup())
+        .ifPresent(moment -> facts.put(FACT + "latest", moment.toString()));
+    Optional.ofNullable(status.archived())
+        .ifPresent(moment -> facts.put(FACT + "archived_until", moment.toString()));
+    if (!status.failures().isEmpty()) {
+
+      facts.put(FACT + "problem", String.join("; ", status.failures()));
+    }
+    return facts;
+  }
+
+  @Override
+  public void close() {
+    scheduled.close();
+  }
+}

@@ -1,0 +1,92 @@
+package dev.quoin.kv.server.config;
+
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
+import dev.quoin.kv.backup.Backup;
+import dev.quoin.kv.backup.BackupSchedule;
+import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.backup.Retention;
+import dev.quoin.kv.spi.backup.BackupTarget;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backups that a node makes by itself. Immutable.
+ *
+ * @param target opens the place where they go
+ * @param schedule when they are made, and which are kept
+ * @param nextTrial tells when a trial restore is due after a given time; null for never
+ * @param trialDirectory where a trial restore makes a directory for itself
+ */
+public record BackupConfig(
+    Function<Platform, BackupTarget> target,
+    BackupSchedule schedule,
+    @Nullable UnaryOperator<Instant> nextTrial,
+    Path trialDirectory) {
+  private static final int MOST_KEPT = 100_000;
+
+  /** Returns null if the node makes none. */
+  static @Nullable BackupConfig read(Settings settings, Map<String, String> environment) {
+    String to = settings.text("to");
+    Settings log = settings.block("log");
+    Settings keep = settings.block("keep");
+    Duration interval =
+        log.duration("interval", Duration.ofMillis(200), BackupSchedule.LONGEST_INTERVAL);
+    Retention retention =
+        new Retention(
+            keep.number("last", 0, MOST_KEPT),
+            keep.number("days", 0, MOST_KEPT),
+            keep.number("weeks", 0, MOST_KEPT),
+            keep.number("months", 0, MOST_KEPT),
+            Duration.ofDays(log.number("days", 0, MOST_KEPT)));
+    BackupConfig config =
+        new BackupConfig(
+            platform -> Backups.target(to, environment, platform),
+            new BackupSchedule(
+                cron(settings, "schedule"),
+                log.flag("enabled") ? interval : null,
+                retention,
+                settings.size("rate", Backup.LEAST_RATE, 1L << 40)),
+            settings.text("trial-restore").isEmpty() ? null : cron(settings, "trial-restore"),
+            settings.text("trial-directory").isEmpty()
+                ? Path.of(System.getProperty("java.io.tmpdir"))
+                : settings.path("trial-directory"));
+    List.of(log, keep, settings).forEach(Settings::refuseOthers);
+    return to.isEmpty() ? null : config;
+  }
+
+  private static UnaryOperator<Instant> cron(Settings settings, String name) {
+    String expected = "minute, hour, day, month and weekday as for cron, such as \"0 3 * * *\"";
+    ExecutionTime times;
+    try {
+      times =
+          ExecutionTime.forCron(
+              new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
+                  .parse(settings.text(name)));
+    } catch (IllegalArgumentException e) {
+      throw settings.unexpected(name, expected);
+    }
+    UnaryOperator<Instant> next =
+        after ->
+            times
+                .nextExecution(after.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC))
+                .map(ZonedDateTime::toInstant)
+                .orElse(Instant.MAX);
+    if (next.apply(Instant.EPOCH).equals(Instant.MAX)) {
+      throw settings.unexpected(name, "a day that exists");
+    }
+    return next;
+  }
+}
