@@ -29,6 +29,9 @@ public final class CommandTree {
     VERBS.put("load", LoadCommand.class);
     VERBS.put("dump", DumpCommand.class);
     VERBS.put("verify", VerifyCommand.class);
+    VERBS.put("backup", BackupCommand.class);
+    VERBS.put("restore", RestoreCommand.class);
+    VERBS.put("recover", RecoverCommand.class);
     VERBS.put("status", StatusCommand.class);
     VERBS.put("keyspace", KeyspaceCommand.class);
     VERBS.put("pool", PoolCommand.class);

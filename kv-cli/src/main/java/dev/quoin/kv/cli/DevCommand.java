@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -83,6 +84,13 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
       })
   boolean secure;
 
+  @Option(
+      names = "--backup",
+      paramLabel = "PLACE",
+      description =
+          "Keeps backups and every change in a directory or s3://BUCKET/PREFIX, for 'kv restore'.")
+  @Nullable String backup;
+
   DevCommand(Terminal terminal) {
     super(terminal);
   }
@@ -111,6 +119,9 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
     }
     try (AutoCloseable hold = files.lock(data.resolve(LOCK))) {
       List<DevNode> cluster = DevNode.layOut(data, nodes, engine, port, security);
+      for (DevNode node : cluster) {
+        node.backUpTo(backup);
+      }
       cluster.forEach(DevNode::checkPorts);
       String endpoints =
           cluster.stream().map(node -> "localhost:" + node.port()).collect(Collectors.joining(","));
@@ -132,9 +143,10 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
                 .formatted(
                     DevNode.quoted(engine), DevNode.quoted(data.resolve("node-1").toString()))
             + DevNode.listeners(port, security)
-            + security.settings(false);
+            + security.settings(false)
+            + DevNode.backup(backup);
     return new RunningNode(terminal(), node -> ready(node.endpoints(), security))
-        .run(NodeConfig.parse(text, "kv dev", Map.of()));
+        .run(NodeConfig.parse(text, "kv dev", DevNode.withoutSettings(System.getenv())));
   }
 
   private int apart(List<DevNode> cluster) throws IOException {

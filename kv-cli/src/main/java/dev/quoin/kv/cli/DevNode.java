@@ -12,8 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of the nodes that {@code kv dev} runs: a cluster of them on this machine, each with a file of
@@ -34,6 +38,8 @@ record DevNode(String name, Path config, int port) {
   static final int HTTP = 3;
 
   private static final int LAST_PORT = 65_535;
+
+  private static final String BACKUP_MARK = "# kv dev --backup";
 
   /**
    * Lays a cluster out below a directory. Configuration files that are there are kept as they are,
@@ -110,6 +116,34 @@ record DevNode(String name, Path config, int port) {
         """
         .formatted(
             security.listener(), port, port == 0 ? 0 : port + 1, port == 0 ? 0 : port + HTTP);
+  }
+
+  /** Returns the line that has a node keep backups in a place; nothing for null. */
+  static String backup(@Nullable String place) {
+    return place == null
+        ? ""
+        : "quoin.backup { to = %s, log.interval = 1s } %s\n".formatted(quoted(place), BACKUP_MARK);
+  }
+
+  /** Adds, changes or removes that line: unlike other options, it may differ from run to run. */
+  void backUpTo(@Nullable String place) throws IOException {
+    String before = Files.readString(config);
+    if (place != null || before.contains(BACKUP_MARK)) {
+      Files.writeString(
+          config,
+          before
+                  .lines()
+                  .filter(line -> !line.endsWith(BACKUP_MARK))
+                  .collect(Collectors.joining("\n", "", "\n"))
+              + backup(place));
+    }
+  }
+
+  /** Returns the variables that are no settings, such as the credentials of a bucket. */
+  static Map<String, String> withoutSettings(Map<String, String> environment) {
+    Map<String, String> others = new HashMap<>(environment);
+    others.keySet().removeIf(name -> name.startsWith("QUOIN_"));
+    return others;
   }
 
   /** The nodes of a cluster remember where the others are. */

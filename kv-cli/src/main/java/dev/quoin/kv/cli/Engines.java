@@ -1,7 +1,10 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.consensus.cluster.NodeStorage;
+import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SortedSet;
@@ -35,6 +38,17 @@ final class Engines {
   static @Nullable StorageEngineFactory named(String name) {
     // Without a look into every library for others.
     return name.equals(DEFAULT) ? new MmapEngineFactory() : all().get(name);
+  }
+
+  /** Returns what opens the files of stopped nodes with an engine. */
+  static NodeStorage storage(String name, Map<String, String> settings) {
+    check(name);
+    StorageEngineFactory factory = named(name);
+    if (factory == null) {
+      throw new UsageException(
+          "engine: " + name + " (expected: " + String.join(", ", names()) + ")");
+    }
+    return new NodeStorage(Platform.system(), new MmapLogFactory(), factory, settings);
   }
 
   /** Returns the names of all that are there. */

@@ -26,6 +26,16 @@ final class Failures {
 
   private Failures() {}
 
+  /** A failure for which a command has better advice than that of its code. */
+  static final class Advised extends RuntimeException {
+    private final KvException failure;
+
+    Advised(KvException failure, String advice) {
+      super(failure.getMessage() + "; " + advice, failure);
+      this.failure = failure;
+    }
+  }
+
   /** Reports a mistake in the arguments. */
   static int usage(ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
@@ -94,6 +104,9 @@ final class Failures {
   }
 
   static int exitCode(Throwable failure) {
+    if (failure instanceof Advised advised) {
+      return exitCode(advised.failure);
+    }
     if (!(failure instanceof KvException known)) {
       return failure instanceof UsageException ? USAGE : UNAVAILABLE;
     }
@@ -122,7 +135,7 @@ final class Failures {
     if (failure instanceof KvException known) {
       return known.getMessage() + advice(known);
     }
-    if (failure instanceof UsageException) {
+    if (failure instanceof UsageException || failure instanceof Advised) {
       return String.valueOf(failure.getMessage());
     }
     if (failure instanceof NoSuchFileException missing) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.backup.NodeBackups;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -40,12 +41,12 @@ final class StatusCommand extends NodeAdminCommand {
     }
     new ClusterStatusReport(ClusterStatus.of(map, admin.replicas()), terminal()).print(form);
     if (form != OutputForm.JSON) {
-      eventualPools(admin, map);
+      nodeViews(admin, map);
     }
   }
 
-  /** Each node sees such a pool in its own way. */
-  private void eventualPools(ClusterAdmin admin, ShardMap map) throws IOException {
+  /** Each node sees an eventual pool in its own way, and only one knows of the backups. */
+  private void nodeViews(ClusterAdmin admin, ShardMap map) throws IOException {
     Map<String, String> said = new LinkedHashMap<>();
     for (String node : map.nodes().keySet()) {
       try {
@@ -56,6 +57,8 @@ final class StatusCommand extends NodeAdminCommand {
                   if (name.startsWith(PoolMode.FACT)) {
                     String pool = name.substring(PoolMode.FACT.length());
                     said.put("pool %s, as %s sees it".formatted(pool, node), fact);
+                  } else if (name.startsWith(NodeBackups.FACT)) {
+                    said.put("%s (%s)".formatted(name.replace('_', ' '), node), fact);
                   }
                 });
       } catch (KvException e) {
