@@ -61,12 +61,7 @@ public final class LocalCluster implements AutoCloseable {
   public static LocalCluster start(
       int nodes, String engine, String heap, List<String> settings, Path directory)
       throws IOException {
-    List<String> java = new ArrayList<>();
-    java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    java.addAll(ChildProcess.flags(heap));
-    // Whatever becomes of this process, no node stays behind.
-    java.add("-Dquoin.kv.parent=" + ProcessHandle.current().pid());
-    java.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    List<String> java = java(heap);
     Map<String, String> environment = new TreeMap<>();
     for (String setting : settings) {
       int end = setting.indexOf('=');
@@ -79,6 +74,17 @@ public final class LocalCluster implements AutoCloseable {
     command.addAll(List.of("--port", "0", "--data", data.toString()));
     Process process = launch(command, environment, log);
     return new LocalCluster(process, java, environment, data, log);
+  }
+
+  /** Returns the words that start {@code kv} in a process of its own. */
+  static List<String> java(String heap) {
+    List<String> java = new ArrayList<>();
+    java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    java.addAll(ChildProcess.flags(heap));
+    // Whatever becomes of this process, no node stays behind.
+    java.add("-Dquoin.kv.parent=" + ProcessHandle.current().pid());
+    java.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    return java;
   }
 
   /** Returns the variable that a node reads a setting from. */
