@@ -177,3 +177,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has nearly as many open files as it may"
           description: Raise the limit (ulimit -n, LimitNOFILE=), and see who holds so many connections.
+      - alert: QuoinBackupFails
+        expr: max by (job) (quoin_backup_failing) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Backups, the archive of changes or the trial restore of {{ $labels.job }} fail"
+          description: kv status names the reason. Mend the target; the nodes retry by themselves.
