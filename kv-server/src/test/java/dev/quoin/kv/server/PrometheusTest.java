@@ -83,8 +83,8 @@ class PrometheusTest {
   }
 
   @Test
-  void aNodeHasWhatRulesAndDashboardAskFor() throws Exception {
-    try (Node node = nodes.start("one", directory, "");
+  void aNodeHasWhatRulesAndDashboardAskFor(@TempDir Path backups) throws Exception {
+    try (Node node = nodes.start("one", directory, "quoin.backup.to = \"" + backups + "\"");
         ClientTransport client = nodes.nodes.network.client();
         Connection connection = nodes.nodes.connect(client, node)) {
       assertThat(nodes.probe("one").isReady()).isTrue();
