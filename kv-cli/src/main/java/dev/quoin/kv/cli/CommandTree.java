@@ -41,6 +41,7 @@ public final class CommandTree {
     VERBS.put("token", TokenCommand.class);
     VERBS.put("dev", DevCommand.class);
     VERBS.put("server", ServerCommand.class);
+    VERBS.put("config", ConfigCommand.class);
     VERBS.put("help", HelpCommand.class);
     VERBS.put("version", VersionCommand.class);
   }

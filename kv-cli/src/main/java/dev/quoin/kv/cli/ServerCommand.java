@@ -1,11 +1,15 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.server.NodeCheck;
+import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +31,13 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
           "The configuration, in HOCON; variables QUOIN_… of the environment go before it.")
   Path config = Path.of("");
 
+  @Option(
+      names = "--check",
+      description =
+          "Checks the settings, engine, wires, certificates and keys, and exits: with 0 if they are"
+              + " fine, else with 2. Opens neither the store nor a port.")
+  boolean check;
+
   ServerCommand(Terminal terminal) {
     super(terminal);
   }
@@ -34,6 +45,9 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     NodeConfig node = read(config);
+    if (check) {
+      return check(node);
+    }
     DevProcesses.followParent();
     Path data = node.store().data();
     if (node.cluster() == null
@@ -41,6 +55,17 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
       terminal().out().println(node.name() + " makes a new store in " + data.toAbsolutePath());
     }
     return new RunningNode(terminal()).run(node);
+  }
+
+  private int check(NodeConfig node) {
+    List<KvException> problems = NodeCheck.problems(node, NodeParts.discovered());
+    if (!problems.isEmpty()) {
+      problems.forEach(problem -> Failures.report(problem, terminal()));
+      return Failures.USAGE;
+    }
+    terminal().out().println("OK: " + config + " is valid");
+    terminal().out().flush();
+    return 0;
   }
 
   /** Reads the configuration of a node, as this process has it. */

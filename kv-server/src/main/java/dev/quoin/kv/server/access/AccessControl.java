@@ -103,6 +103,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return control;
   }
 
+  /** Reads the keys of tokens as a start would; throws INVALID_ARGUMENT if they are unusable. */
+  public static void checkKeys(SecurityConfig config, Platform platform) {
+    Tokens.open(config.tokens(), platform);
+  }
+
   // ---- who somebody is
 
   @Override

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
@@ -40,26 +41,45 @@ final class Layers {
 
   static Layers file(Path file) {
     ConfigParseOptions options = ConfigParseOptions.defaults().setAllowMissing(false);
-    refuseOddText(file);
+    String text = rawText(file);
+    refuseOddText(file, text);
     try {
       return new Layers(ConfigFactory.parseFile(file.toFile(), options));
     } catch (ConfigException.IO e) {
       throw refused("the configuration file " + file + " cannot be read: " + e.getMessage(), e);
     } catch (ConfigException e) {
-      throw refused("the configuration is malformed: " + e.getMessage(), e);
+      throw malformed(e, text);
     }
   }
 
-  /** Some programs save text so that the parser takes it for no word, or for one long comment. */
-  private static void refuseOddText(Path file) {
-    byte[] content;
+  private static String rawText(Path file) {
     try {
-      content = Files.readAllBytes(file);
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
       // The parser says why it cannot be read.
-      return;
+      return "";
     }
-    String text = new String(content, StandardCharsets.ISO_8859_1);
+  }
+
+  /** The parser quotes the text it stumbled over, which may be on the line before. */
+  private static KvException malformed(ConfigException failure, String text) {
+    ConfigOrigin origin = failure.origin();
+    if (origin != null
+        && text.lines()
+            .skip(Math.max(0, origin.lineNumber() - 2))
+            .limit(2)
+            .anyMatch(Secrets::occurIn)) {
+      return KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the configuration is malformed: "
+              + Settings.place(origin)
+              + ": a syntax error next to a secret (expected: HOCON, with the secret in double quotes)");
+    }
+    return refused("the configuration is malformed: " + failure.getMessage(), failure);
+  }
+
+  /** Some programs save text so that the parser takes it for no word, or for one long comment. */
+  private static void refuseOddText(Path file, String text) {
     boolean utf16 = text.startsWith("\u00fe\u00ff") || text.startsWith("\u00ff\u00fe");
     if (utf16 || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0)) {
       throw KvException.notApplied(
@@ -74,7 +94,7 @@ final class Layers {
     try {
       return new Layers(ConfigFactory.parseString(text, options));
     } catch (ConfigException e) {
-      throw refused("the configuration is malformed: " + e.getMessage(), e);
+      throw malformed(e, text);
     }
   }
 
@@ -90,6 +110,10 @@ final class Layers {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static boolean isDefault(ConfigOrigin origin) {
+    return origin.filename() == null && origin.description().startsWith(REFERENCE);
   }
 
   /** Returns all settings there are, with what the environment says. */

@@ -13,6 +13,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,20 @@ final class Settings {
   /** Returns the names of all settings and blocks in this one. */
   Set<String> names() {
     return new TreeSet<>(config.root().keySet());
+  }
+
+  /** Returns every setting in and below this block, ordered by name. */
+  List<EffectiveSetting> effective() {
+    return config.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .map(each -> effective(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  private EffectiveSetting effective(String name, ConfigValue value) {
+    String source =
+        Layers.isDefault(value.origin()) ? EffectiveSetting.DEFAULT : place(value.origin());
+    return new EffectiveSetting(path + "." + name, Secrets.printable(name, value), source);
   }
 
   Settings block(String name) {
@@ -283,7 +298,7 @@ final class Settings {
                 value == null ? place(config.root().origin()) : place(value.origin()),
                 path,
                 name,
-                value == null ? "missing" : String.valueOf(value.unwrapped()),
+                value == null ? "missing" : Secrets.printable(name, value),
                 expected));
   }
 

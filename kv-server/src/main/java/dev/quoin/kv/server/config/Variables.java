@@ -5,12 +5,14 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What variables of the environment say of settings: each goes before the file. */
@@ -54,7 +56,20 @@ final class Variables {
     Config result = settings;
     for (Map.Entry<String, String> each : new TreeMap<>(environment).entrySet()) {
       String variable = each.getKey();
-      String path = paths.containsKey(variable) ? paths.get(variable) : founder(variable);
+      // The name of a setting may itself end in "file", and so may a variable of the user's own.
+      if (variable.endsWith(ValueFile.SUFFIX)
+          && !paths.containsKey(variable)
+          && !file.contains(variable)) {
+        String plain = variable.substring(0, variable.length() - ValueFile.SUFFIX.length());
+        String setting = setting(plain, paths);
+        if (setting != null) {
+          refuseBoth(plain, variable);
+          ValueFile source = new ValueFile(variable, each.getValue(), setting);
+          result = result.withValue(setting, source.read(Platform.system().files()));
+          continue;
+        }
+      }
+      String path = setting(variable, paths);
       if (path != null) {
         result =
             result.withValue(
@@ -64,6 +79,19 @@ final class Variables {
       }
     }
     return result;
+  }
+
+  private static @Nullable String setting(String variable, Map<String, String> paths) {
+    return paths.containsKey(variable) ? paths.get(variable) : founder(variable);
+  }
+
+  private void refuseBoth(String plain, String fromFile) {
+    if (environment.containsKey(plain)) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "variables %s and %s are both set (expected: one of them; unset the other)"
+              .formatted(plain, fromFile));
+    }
   }
 
   /** The only settings that the file need not name to be known are the founders of a cluster. */
@@ -84,7 +112,7 @@ final class Variables {
 
   private static void refuseTypingError(String variable, Set<String> known, Set<String> blocks) {
     Optional<String> meant =
-        known.stream()
+        Stream.concat(known.stream(), known.stream().map(each -> each + ValueFile.SUFFIX))
             .filter(each -> Spelling.distance(variable, each) <= TYPING_ERROR)
             .findFirst();
     boolean inBlock =

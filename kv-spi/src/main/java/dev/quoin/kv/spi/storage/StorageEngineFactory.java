@@ -23,4 +23,11 @@ public interface StorageEngineFactory {
    */
   StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings);
+
+  /**
+   * Checks settings as {@link #open} would, without touching a file. By default all are accepted.
+   *
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT for an unknown setting or value
+   */
+  default void checkSettings(Map<String, String> settings) {}
 }

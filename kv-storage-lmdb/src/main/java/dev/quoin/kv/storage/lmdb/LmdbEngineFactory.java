@@ -29,6 +29,15 @@ public final class LmdbEngineFactory implements StorageEngineFactory {
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     LmdbOptions.Builder options =
         LmdbOptions.builder(directory).platform(platform).listener(listener);
+    return LmdbEngine.open(read(settings, options));
+  }
+
+  @Override
+  public void checkSettings(Map<String, String> settings) {
+    read(settings, LmdbOptions.builder(Path.of("")));
+  }
+
+  private LmdbOptions read(Map<String, String> settings, LmdbOptions.Builder options) {
     new SettingsReader("engine " + name(), settings)
         .choice("crash-safety", CRASH_SAFETY, options::crashSafety)
         .flag("write-map", options::writeMap)
@@ -39,6 +48,6 @@ public final class LmdbEngineFactory implements StorageEngineFactory {
         .number("reader-wait-millis", value -> options.readerWait(Duration.ofMillis(value)))
         .number("long-read-millis", value -> options.longRead(Duration.ofMillis(value)))
         .end();
-    return LmdbEngine.open(options.build());
+    return options.build();
   }
 }

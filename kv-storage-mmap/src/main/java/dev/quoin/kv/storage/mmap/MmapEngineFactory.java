@@ -27,6 +27,15 @@ public final class MmapEngineFactory implements StorageEngineFactory {
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     MmapOptions.Builder options =
         MmapOptions.builder(directory).platform(platform).listener(listener);
+    return MmapEngine.open(read(settings, options));
+  }
+
+  @Override
+  public void checkSettings(Map<String, String> settings) {
+    read(settings, MmapOptions.builder(Path.of("")));
+  }
+
+  private MmapOptions read(Map<String, String> settings, MmapOptions.Builder options) {
     new SettingsReader("engine " + name(), settings)
         .smallNumber("segment-bytes", options::segmentBytes)
         .number("index-memory-bytes", options::indexMemoryBytes)
@@ -34,6 +43,6 @@ public final class MmapEngineFactory implements StorageEngineFactory {
         .decimal("busy-garbage-ratio", options::busyGarbageRatio)
         .flag("compact-in-background", options::compactInBackground)
         .end();
-    return MmapEngine.open(options.build());
+    return options.build();
   }
 }

@@ -32,6 +32,15 @@ public final class RocksEngineFactory implements StorageEngineFactory {
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     RocksOptions.Builder options =
         RocksOptions.builder(directory).platform(platform).listener(listener);
+    return RocksEngine.open(read(settings, options));
+  }
+
+  @Override
+  public void checkSettings(Map<String, String> settings) {
+    read(settings, RocksOptions.builder(Path.of("")));
+  }
+
+  private RocksOptions read(Map<String, String> settings, RocksOptions.Builder options) {
     new SettingsReader("engine " + name(), settings)
         .choice("compression", COMPRESSION, options::compression)
         .flag("external-log", options::externalLog)
@@ -41,6 +50,6 @@ public final class RocksEngineFactory implements StorageEngineFactory {
         .smallNumber("max-open-files", options::maxOpenFiles)
         .smallNumber("background-jobs", options::backgroundJobs)
         .end();
-    return RocksEngine.open(options.build());
+    return options.build();
   }
 }

@@ -1,0 +1,86 @@
+package dev.quoin.kv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code kv server --check} and {@code kv config}. */
+class ConfigCommandsTest {
+  private final CommandLineFixture kv = new CommandLineFixture();
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mmap", "rocks", "lmdb"})
+  void aCheckOpensNeitherStoreNorPort(String engine) throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String settings =
+          "store.engine = %s, listeners.main.endpoint = \"127.0.0.1:%d\""
+              .formatted(engine, taken.getLocalPort());
+      Answer answer = check(settings);
+      assertThat(answer.code()).as(answer.err()).isZero();
+      assertThat(answer.out()).startsWith("OK");
+      assertThat(check(settings + ", store.settings.speed = 11").err()).contains("speed");
+      assertThat(directory.resolve("data")).doesNotExist();
+    }
+  }
+
+  @Test
+  void aCheckReportsEveryProblem() throws IOException {
+    Files.createFile(directory.resolve("data"));
+    Answer answer =
+        check(
+            """
+            store.engine = paper
+            listeners { a.transport = pigeon, b.tls { certificate = b.pem, key = b.key } }
+            cluster.founders.node-1 = "127.0.0.1:1"
+            cluster.peer.tls { certificate = peer.pem, key = peer.key, ca = peer.ca }
+            security { enabled = true, tokens.keys = tokens.pem }
+            """);
+    assertThat(answer.code()).isEqualTo(2);
+    assertThat(answer.err())
+        .contains("paper", "is a file", "pigeon", "b.pem", "listens too", "peer.pem", "tokens.pem");
+  }
+
+  @Test
+  void aCheckNoticesTheDataOfAnotherEngine() throws IOException {
+    assertThat(kv.run("put", "a", "1", "--data", directory.resolve("data")).code()).isZero();
+    assertThat(check("store.engine = lmdb").err()).contains("lmdb (expected: mmap");
+  }
+
+  @Test
+  void configPrintsValuesAndSources() throws IOException {
+    Path file = config("security.administrator.password = sesame");
+    assertThat(kv.run("config", "--config", file, "--changed", "-w", "simple").out().lines())
+        .containsExactly(
+            "quoin.security.administrator.password\t********\t" + file + ":2",
+            "quoin.store.data\t" + directory.resolve("data") + "\t" + file + ":1");
+    assertThat(kv.run("config").out()).containsPattern("quoin.store.engine +mmap +default");
+  }
+
+  @Test
+  void configDoesNotPrintAMisspelledSecret() throws IOException {
+    Answer answer = kv.run("config", "--config", config("security.administrator.pasword = sesame"));
+    assertThat(answer.code()).isEqualTo(2);
+    assertThat(answer.out() + answer.err()).contains("did you mean").doesNotContain("sesame");
+  }
+
+  private Answer check(String settings) throws IOException {
+    return kv.run("server", "--check", "--config", config(settings));
+  }
+
+  private Path config(String settings) throws IOException {
+    return Files.writeString(
+        directory.resolve("node.conf"),
+        "quoin { store.data = \"%s\"\n%s }".formatted(directory.resolve("data"), settings));
+  }
+}
