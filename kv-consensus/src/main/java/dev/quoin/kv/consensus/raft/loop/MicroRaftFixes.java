@@ -6,6 +6,7 @@ import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
@@ -13,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a MicroRaft node and its messages, and makes good five defects of version 0.7. For
+ * Stands between a MicroRaft node and its messages, and makes good six defects of version 0.7. For
  * the loop's thread; an inbound message and what the node answers to it are seen together.
  *
  * <p><b>Answers of an older term</b> are dropped. MicroRaft would take a success of an earlier term
@@ -38,6 +39,12 @@ import org.jspecify.annotations.Nullable;
  * and the earlier term is then refused for its term for ever, and the other one for its log: where
  * the third node is gone, nobody leads any more. The refusal is turned into the request for a vote
  * that its sender cannot win, whose term the node takes over unless it has a leader.
+ *
+ * <p><b>A snapshot over an uncommitted change of members.</b> MicroRaft assumes that a snapshot's
+ * members are at least as new as its own. If they are not, it stops half-way through the
+ * installation and never applies an entry again; with assertions off, a learner whose promotion was
+ * overwritten keeps the role of a voter. So a change that the snapshot proves overwritten is undone
+ * first, and a node whose log agrees with the snapshot commits its own entries instead.
  */
 final class MicroRaftFixes {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
@@ -55,6 +62,9 @@ final class MicroRaftFixes {
   @Nullable RaftMessage inbound(RaftMessage message) {
     if (message instanceof AppendEntriesRequest request) {
       return afterSnapshot(request);
+    }
+    if (message instanceof InstallSnapshotRequest request) {
+      return overChange(request);
     }
     if (message instanceof PreVoteResponse answer
         && !answer.isGranted()
@@ -122,6 +132,34 @@ final class MicroRaftFixes {
     return state.stepBack(rejected.sender(), rejected.expectedNextIndex(), next)
         ? rejected.expecting(next)
         : rejected;
+  }
+
+  /** A chunk follows an offer, which has made this node a follower in the sender's term. */
+  private RaftMessage overChange(InstallSnapshotRequest request) {
+    long index = request.getSnapshotIndex();
+    if (request.getSnapshotChunk() == null
+        || request.getTerm() != state.term()
+        || index <= state.commitIndex()
+        || state.membersIndex() <= request.getGroupMembersView().getLogIndex()) {
+      return request;
+    }
+    if (!state.contains(index, request.getSnapshotTerm())) {
+      state.undoChange(Math.min(index, state.membersIndex()));
+      return request;
+    }
+    state.forgetOffer();
+    return MODELS
+        .createAppendEntriesRequestBuilder()
+        .setGroupId(request.getGroupId())
+        .setSender(request.getSender())
+        .setTerm(request.getTerm())
+        .setPreviousLogIndex(index)
+        .setPreviousLogTerm(request.getSnapshotTerm())
+        .setCommitIndex(index)
+        .setLogEntries(List.of())
+        .setQuerySequenceNumber(request.getQuerySequenceNumber())
+        .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
+        .build();
   }
 
   private RaftMessage afterSnapshot(AppendEntriesRequest request) {

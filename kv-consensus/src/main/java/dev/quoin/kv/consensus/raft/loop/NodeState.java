@@ -99,6 +99,26 @@ final class NodeState {
     return index > 0 && log().containsLogEntry(index);
   }
 
+  boolean contains(long index, int term) {
+    return contains(index) && log().getLogEntry(index).getTerm() == term;
+  }
+
+  /** Returns the index of the last change of members, committed or not. */
+  long membersIndex() {
+    return state().effectiveGroupMembers().getLogIndex();
+  }
+
+  /**
+   * Drops the entries from {@code index} on, which can never be committed, and undoes the change of
+   * members among them, as MicroRaft does when entries conflict.
+   */
+  void undoChange(long index) {
+    log().truncateEntriesFrom(index);
+    state().invalidateFuturesFrom(index, node.newNotLeaderException());
+    node.setStatus(RaftNodeStatus.ACTIVE);
+    node.revertGroupMembers();
+  }
+
   boolean isTerminal() {
     return RaftNodeStatus.isTerminal(node.getStatus());
   }

@@ -1,0 +1,114 @@
+package dev.quoin.kv.consensus.raft.loop;
+
+import static dev.quoin.kv.consensus.raft.loop.Lab.A;
+import static dev.quoin.kv.consensus.raft.loop.Lab.B;
+import static dev.quoin.kv.consensus.raft.loop.Lab.C;
+import static dev.quoin.kv.consensus.raft.loop.Lab.MODELS;
+import static dev.quoin.kv.consensus.raft.loop.Lab.append;
+import static dev.quoin.kv.consensus.raft.loop.Lab.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.codec.Operation;
+import dev.quoin.kv.consensus.raft.codec.RaftCodec;
+import io.microraft.MembershipChangeMode;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.RaftMessage;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A snapshot reaches a follower whose entry 3 is an uncommitted change of members. */
+class SnapshotOverChangeTest {
+  private static final NodeId D = new NodeId("d");
+
+  private final Lab lab = new Lab(new MemoryLog());
+
+  @BeforeEach
+  void beginAChange() {
+    var change =
+        MODELS
+            .createUpdateRaftGroupMembersOpBuilder()
+            .setMembers(List.of(A, B, C, D))
+            .setVotingMembers(List.of(A, B, C, D))
+            .setEndpoint(D)
+            .setMode(MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER)
+            .build();
+    lab.tell(
+        append(
+            B,
+            1,
+            0,
+            0,
+            1,
+            entry(1, 1),
+            entry(2, 1),
+            RaftCodec.logEntry(3, 1, change),
+            entry(4, 1)));
+    lab.tell(append(C, 2, 20, 2, 1));
+    lab.sent.clear();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4, 10})
+  void aChangeThatTheNextLeaderOverwroteIsUndone(int index) {
+    lab.tell(snapshot(index, 2));
+    lab.tell(append(C, 2, index, 2, index + 1, entry(index + 1, 2)));
+
+    assertThat(lab.machine.words()).containsExactly("snapshot", "w" + (index + 1) + "t2");
+    assertThat(lab.group.node().getEffectiveMembers().getMembers()).containsOnly(A, B, C);
+    assertThat(new Lab(lab.log).group.node().getEffectiveMembers().getMembers())
+        .containsOnly(A, B, C);
+  }
+
+  @Test
+  void aChangeThatMayStillBeCommittedIsKept() {
+    lab.tell(snapshot(2, 1));
+    assertThat(lab.take(AppendEntriesSuccessResponse.class))
+        .extracting(AppendEntriesSuccessResponse::getLastLogIndex)
+        .containsExactly(2L);
+
+    lab.tell(append(C, 2, 4, 1, 5, entry(5, 2)));
+    assertThat(lab.machine.words()).containsExactly("w1t1", "w2t1", "w4t1", "w5t2");
+    assertThat(lab.group.node().getCommittedMembers().getMembers()).containsOnly(A, B, C, D);
+  }
+
+  private static RaftMessage snapshot(long index, int term) {
+    var members =
+        MODELS
+            .createRaftGroupMembersViewBuilder()
+            .setLogIndex(0)
+            .setMembers(List.of(A, B, C))
+            .setVotingMembers(List.of(A, B, C))
+            .build();
+    var chunk =
+        MODELS
+            .createSnapshotChunkBuilder()
+            .setIndex(index)
+            .setTerm(term)
+            .setSnapshotChunkIndex(0)
+            .setSnapshotChunkCount(1)
+            .setOperation(Operation.of(Bytes.utf8("snapshot")))
+            .setGroupMembersView(members)
+            .build();
+    return MODELS
+        .createInstallSnapshotRequestBuilder()
+        .setGroupId(1L)
+        .setSender(C)
+        .setTerm(2)
+        .setSenderLeader(true)
+        .setSnapshotTerm(term)
+        .setSnapshotIndex(index)
+        .setTotalSnapshotChunkCount(1)
+        .setSnapshotChunk(chunk)
+        .setSnapshottedMembers(List.of(C))
+        .setGroupMembersView(members)
+        .setQuerySequenceNumber(0)
+        .setFlowControlSequenceNumber(1)
+        .build();
+  }
+}
