@@ -57,6 +57,9 @@ final class EventualMoves {
       }
       return isLost && isFirst(members.before()) ? new AbandonMove(group) : null;
     }
+    if (remove != null) {
+      repair.hurry(group, remove, epoch);
+    }
     boolean isOver = remove == null || isLost(remove) || hasHeard(group, remove, epoch);
     return isFirst(members.after()) && isOver ? new FinishStep(group, Stage.REMOVING) : null;
   }

@@ -162,6 +162,18 @@ public final class Repair {
             });
   }
 
+  /**
+   * Makes comparisons with another node urgent until {@link #hasHeard} holds for an epoch. Under
+   * constant writes the routine ones are rarely complete.
+   */
+  public void hurry(long group, String id, long epoch) {
+    Standing standing = standings.get(group);
+    Pair pair = standing == null ? null : standing.pairs.get(id);
+    if (pair != null) {
+      pair.awaitedEpoch = epoch;
+    }
+  }
+
   /** Takes note up to when another node has heard of everything here. */
   void heard(EventualReplica replica, String node, long hybridTime) {
     standing(replica.group())
@@ -207,7 +219,7 @@ public final class Repair {
     if (now - pair.heardNanos >= LONGEST.toNanos()) {
       pair.isUrgent = true;
     }
-    if (pair.epoch < replica.configuration().since()) {
+    if (pair.epoch < Math.max(replica.configuration().since(), pair.awaitedEpoch)) {
       // A move waits until all that are concerned have heard of each other since it began.
       pair.isUrgent = true;
       pair.nextNanos = Math.min(pair.nextNanos, pair.triedNanos + PAUSE.toNanos());

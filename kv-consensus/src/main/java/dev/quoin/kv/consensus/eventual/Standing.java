@@ -32,6 +32,9 @@ final class Standing {
 
     volatile long heard;
 
+    /** A move waits for a complete comparison in this epoch or a later one. */
+    volatile long awaitedEpoch;
+
     /** Up to when it has heard of everything here. */
     volatile long told;
   }

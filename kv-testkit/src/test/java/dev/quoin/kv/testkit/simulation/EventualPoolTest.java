@@ -174,4 +174,18 @@ class EventualPoolTest {
       putAll(keyspace, "at the end of round " + round);
     }
   }
+
+  @Test
+  void replicasMoveWithoutWaitingForAPauseInTheWrites() {
+    VirtualCluster cluster = Growth.EXCHANGE.start(SimulationOptions.usual(), 2);
+    World world = cluster.world();
+    new EventualPool(
+            cluster,
+            told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect))
+        .begin();
+    Growth.EXCHANGE.begin(cluster);
+    cluster.run(Duration.ofSeconds(8));
+    assertThat(cluster.timeline()).contains("DrainNode");
+    assertThat(cluster.isSettled()).isTrue();
+  }
 }
