@@ -8,13 +8,18 @@ import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** {@code kv watch}. */
 @Command(
     name = "watch",
     description = "Prints what changes, as it happens, until it is stopped.",
+    modelTransformer = WatchCommand.NodesOnly.class,
     sortOptions = false)
 final class WatchCommand extends StoreCommand {
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
@@ -32,6 +37,18 @@ final class WatchCommand extends StoreCommand {
 
   @Option(names = "--limit", paramLabel = "N", description = "Ends after N changes.")
   long limit = Long.MAX_VALUE;
+
+  /** Hides the options of a local store. They are still parsed, so that the refusal can say why. */
+  static final class NodesOnly implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec command) {
+      for (String name : List.of("--data", "--engine", "--durability", "--set")) {
+        OptionSpec option = command.findOption(name);
+        command.remove(option).addOption(option.toBuilder().hidden(true).build());
+      }
+      return command;
+    }
+  }
 
   WatchCommand(Terminal terminal) {
     super(terminal);

@@ -145,4 +145,11 @@ class WatchCommandTest {
     assertThat(local.code()).isEqualTo(2);
     assertThat(local.err()).contains("expected: nodes");
   }
+
+  @Test
+  void theHelpOffersNoLocalStore() {
+    for (Answer help : List.of(kv.run("watch", "--help"), kv.run("help", "watch"))) {
+      assertThat(help.out()).contains("--endpoints").doesNotContain("--data", "--engine", "--set");
+    }
+  }
 }
