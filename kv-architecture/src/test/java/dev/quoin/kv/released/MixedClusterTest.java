@@ -2,10 +2,12 @@ package dev.quoin.kv.released;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Keyspace;
-import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.UpgradeStatus;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.tck.FreePorts;
@@ -15,9 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,11 +41,11 @@ final class MixedClusterTest {
 
   private final int port = FreePorts.next(2 * NODES);
   private final Process[] old = new Process[NODES];
-  private final List<Node> today = new ArrayList<>();
+  private final Map<Integer, Node> today = new HashMap<>();
 
   @AfterEach
   void stop() {
-    today.forEach(Node::close);
+    today.values().forEach(Node::close);
     for (Process process : old) {
       if (process != null) {
         process.destroyForcibly();
@@ -53,25 +59,114 @@ final class MixedClusterTest {
       startOld(node);
     }
     startToday(0);
-    try (Kv kv =
-        KvClient.builder()
-            .transport(NettyTransport.client())
-            .endpoints(endpoints().split(","))
-            .timeout(Duration.ofSeconds(30))
-            .build()) {
+    try (KvClient kv = connect()) {
       Keyspace keyspace = kv.keyspace("default");
       exchange(keyspace, "a");
       for (int node = 1; node < NODES; node++) {
-        old[node].getOutputStream().close();
-        assertThat(old[node].waitFor(60, TimeUnit.SECONDS)).isTrue();
+        end(old[node]);
         startToday(node);
         exchange(keyspace, "after-" + node + "-");
       }
+      await(kv, UpgradeStatus::canFinish);
+      kv.admin().finishUpgrade();
+      assertThat(await(kv, UpgradeStatus::isFinished).featureLevel())
+          .isEqualTo(FeatureLevel.LATEST);
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
       }
     }
+  }
+
+  @Test
+  void aHundredClientsNoticeNeitherAnUpgradeNorItsRollback() throws Exception {
+    for (int node = 0; node < NODES; node++) {
+      startOld(node);
+    }
+    try (KvClient kv = connect()) {
+      assertThat(await(kv, UpgradeStatus::canStop).canFinish()).isFalse();
+      Path said = directory.resolve("load.log");
+      Process oldLoad =
+          RELEASE.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+      try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
+        awaitFirstWrites(kv.keyspace("default"));
+
+        replaceAll(kv, load);
+        assertThat(await(kv, UpgradeStatus::canFinish).featureLevel())
+            .isEqualTo(FeatureLevel.FIRST);
+        // Refused, or the log would hold a command that the earlier build cannot read.
+        assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
+            .hasMessageContaining("upgrade finish");
+
+        replaceAll(kv, load);
+        assertThat(await(kv, UpgradeStatus::canStop).canFinish()).isFalse();
+
+        end(oldLoad);
+        assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();
+        System.out.print(Files.readString(said));
+      } finally {
+        oldLoad.destroyForcibly();
+      }
+    }
+  }
+
+  /** Restarts each node on the build that it does not run now, as docs/upgrade.md describes. */
+  private void replaceAll(KvClient kv, UpgradeLoad load) throws Exception {
+    for (int node = 0; node < NODES; node++) {
+      Node running = today.remove(node);
+      if (running == null) {
+        end(old[node]);
+        startToday(node);
+      } else {
+        running.close();
+        startOld(node);
+      }
+      long writes = load.writes() + UpgradeLoad.CLIENTS / 5;
+      UpgradeStatus status = await(kv, now -> now.canStop() && load.writes() >= writes);
+      if (node < NODES - 1) {
+        assertThat(status.canFinish()).as("%s", status).isFalse();
+      }
+    }
+  }
+
+  private static void awaitFirstWrites(Keyspace keyspace) throws InterruptedException {
+    for (int client = 0; client < UpgradeLoad.CLIENTS; client++) {
+      for (String key : List.of("old" + client + "/0", "new" + client + "/0")) {
+        poll(() -> keyspace.get(utf8(key)), Optional::isPresent);
+      }
+    }
+  }
+
+  private static UpgradeStatus await(KvClient kv, Predicate<UpgradeStatus> condition)
+      throws InterruptedException {
+    return poll(() -> UpgradeStatus.of(kv.admin()), condition);
+  }
+
+  private static <T> T poll(Supplier<T> source, Predicate<T> condition)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    for (T found = source.get(); ; found = source.get()) {
+      if (condition.test(found)) {
+        return found;
+      }
+      assertThat(Duration.ofNanos(System.nanoTime() - began))
+          .as("still %s", found)
+          .isLessThan(Duration.ofSeconds(90));
+      Thread.sleep(100);
+    }
+  }
+
+  private static void end(Process process) throws IOException, InterruptedException {
+    process.getOutputStream().close();
+    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+  }
+
+  private KvClient connect() {
+    return KvClient.builder()
+        .transport(NettyTransport.client())
+        .endpoints(endpoints().split(","))
+        .timeout(Duration.ofSeconds(30))
+        .build();
   }
 
   /** A client of this build and one of the earlier build write, and read each other's entries. */
@@ -100,7 +195,7 @@ final class MixedClusterTest {
   }
 
   private void startToday(int node) throws IOException {
-    today.add(Node.start(NodeConfig.read(config(node), Map.of())));
+    today.put(node, Node.start(NodeConfig.read(config(node), Map.of())));
   }
 
   private Path config(int node) throws IOException {

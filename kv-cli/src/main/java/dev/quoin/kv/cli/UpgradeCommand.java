@@ -9,9 +9,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "upgrade",
     mixinStandardHelpOptions = true,
-    description = "Ends an upgrade, in which the nodes were replaced one after the other.",
+    description = "Checks and finishes an upgrade that replaces the nodes one at a time.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = UpgradeCommand.Finish.class)
+    subcommands = {UpgradeCheckCommand.class, UpgradeCommand.Finish.class})
 final class UpgradeCommand {
   /** {@code kv upgrade finish}. */
   @Command(

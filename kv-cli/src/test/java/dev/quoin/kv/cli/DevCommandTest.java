@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
@@ -103,6 +104,7 @@ class DevCommandTest {
         assertThat(status.code()).as(status.err()).isZero();
       }
       assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("default");
+      checkUpgrade(endpoints, how.equals("--nodes=1"));
       if (!how.equals("--nodes=1")) {
         usePool(endpoints);
       }
@@ -175,6 +177,29 @@ class DevCommandTest {
       assertThat(dev.err())
           .contains("n2 cannot listen at localhost:" + other.getLocalPort())
           .contains("the port is in use");
+    }
+  }
+
+  private void checkUpgrade(String endpoints, boolean isSingle) {
+    Answer stop = kv.run("upgrade", "check", "--wait", 60, "--endpoints", endpoints);
+    assertThat(stop.code()).as(stop.err()).isEqualTo(isSingle ? 2 : 0);
+    if (!isSingle) {
+      assertThat(stop.out()).containsPattern("safe to stop a node: +yes");
+      Answer finish =
+          kv.run(
+              "upgrade",
+              "check",
+              "--for",
+              "finish",
+              "--wait",
+              60,
+              "-w",
+              "json",
+              "--endpoints",
+              endpoints);
+      assertThat(finish.code()).as(finish.err()).isZero();
+      assertThat(finish.out())
+          .contains("\"canFinish\":true", "\"featureLevel\":" + FeatureLevel.LATEST);
     }
   }
 }

@@ -1,6 +1,8 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterNode;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The node's part in a cluster. */
 final class ClusterBackend implements NodeBackend {
@@ -120,8 +123,20 @@ final class ClusterBackend implements NodeBackend {
     facts.put("replicas", Integer.toString(shards.size()));
     facts.put("groups_led", Long.toString(led));
     facts.put("log_bytes", Long.toString(cluster.logBytes()));
+    CatalogState catalog = cluster.catalog();
+    facts.put("feature_level", Integer.toString(FeatureLevel.LATEST));
+    facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
+    facts.put("node_feature_levels", featureLevels(catalog));
     cluster.eventualPools().forEach((pool, said) -> facts.put(PoolMode.FACT + pool, said));
     return facts;
+  }
+
+  /** Older releases do not report their own level, but have registered it in the catalog. */
+  private static String featureLevels(CatalogState catalog) {
+    return catalog.nodes().values().stream()
+        .filter(node -> node.state() != CatalogState.NodeState.REMOVED)
+        .map(node -> node.name() + "=" + node.featureLevel())
+        .collect(Collectors.joining(","));
   }
 
   @Override

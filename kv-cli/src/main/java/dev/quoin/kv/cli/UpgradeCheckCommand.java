@@ -1,0 +1,156 @@
+package dev.quoin.kv.cli;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.UpgradeStatus;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code kv upgrade check}. */
+@Command(
+    name = "check",
+    description = {
+      "Shows the release and feature level of each node, and whether the next step of an upgrade is"
+          + " safe. Exits with 0 if it is and with 1 if it is not. Changes nothing."
+    },
+    sortOptions = false)
+final class UpgradeCheckCommand extends NodeAdminCommand {
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /** What the operator wants to do next. */
+  enum Step {
+    STOP,
+    FINISH
+  }
+
+  @Option(
+      names = "--for",
+      paramLabel = "STEP",
+      description = "The next step: stop (one node) or finish (default: stop).")
+  Step step = Step.STOP;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      description = "How long to wait for that step to become safe (default: 0).")
+  double waitSeconds;
+
+  UpgradeCheckCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  void run(KvClient client) throws IOException {
+    if (!(waitSeconds >= 0)) {
+      throw new UsageException("--wait: " + waitSeconds + " (expected: >= 0)");
+    }
+    UpgradeStatus status = await(client);
+    if (form == OutputForm.JSON) {
+      json(status);
+    } else {
+      text(status);
+    }
+    if (!isSafe(status)) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          step == Step.STOP
+              ? "stopping a node is not safe now (expected: three up-to-date copies of every group); start"
+                  + " any node that is down, then check again with --wait"
+              : "the upgrade cannot be finished now (expected: all nodes running the new release);"
+                  + " upgrade or start the others, then check again with --wait");
+    }
+  }
+
+  private boolean isSafe(UpgradeStatus status) {
+    return step == Step.STOP ? status.canStop() : status.canFinish();
+  }
+
+  private UpgradeStatus await(KvClient client) {
+    Platform platform = Platform.system();
+    Clock clock = platform.clock();
+    long began = clock.nanos();
+    while (true) {
+      boolean isLast = (clock.nanos() - began) / 1e9 >= waitSeconds;
+      try {
+        UpgradeStatus status = UpgradeStatus.of(client.admin());
+        if (isLast || isSafe(status)) {
+          return status;
+        }
+      } catch (KvException e) {
+        // The only endpoint given may be the node that is restarting.
+        if (isLast || !(e.code().isRetryable() || e.code() == ErrorCode.DEADLINE_EXCEEDED)) {
+          throw e;
+        }
+      }
+      CompletableFuture<Boolean> paused = new CompletableFuture<>();
+      platform.scheduler().schedule(() -> paused.complete(true), PAUSE);
+      paused.join();
+    }
+  }
+
+  private void text(UpgradeStatus status) throws IOException {
+    Rows rows = new Rows(OutputForm.TABLE, terminal(), "node", "release", "feature level");
+    for (UpgradeStatus.Member node : status.nodes()) {
+      String release = node.release();
+      rows.add(
+          node.name(),
+          release == null ? new Rows.Alarm("no answer") : release,
+          level(node.featureLevel()));
+    }
+    rows.end();
+    PrintStream out = terminal().out();
+    out.println();
+    out.println("cluster feature level: " + level(status.featureLevel()));
+    out.println("safe to stop a node:   " + verdict(status.stopObstacles()));
+    out.println(
+        "ready to finish:       "
+            + verdict(status.finishObstacles())
+            + (status.canFinish() && status.isFinished() ? " (already finished)" : ""));
+  }
+
+  private static String level(int level) {
+    return level == 0 ? "not reported" : Integer.toString(level);
+  }
+
+  private static String verdict(List<String> obstacles) {
+    return obstacles.isEmpty() ? "yes" : "no: " + String.join("; ", obstacles);
+  }
+
+  private void json(UpgradeStatus status) throws IOException {
+    JsonGenerator json = JsonRecords.generator(terminal().out());
+    json.writeStartObject();
+    json.writeArrayFieldStart("nodes");
+    for (UpgradeStatus.Member node : status.nodes()) {
+      json.writeStartObject();
+      json.writeStringField("node", node.name());
+      json.writeStringField("release", node.release());
+      json.writeNumberField("featureLevel", node.featureLevel());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeNumberField("featureLevel", status.featureLevel());
+    json.writeBooleanField("canStop", status.canStop());
+    json.writeBooleanField("canFinish", status.canFinish());
+    json.writeBooleanField("finished", status.isFinished());
+    array(json, "stopObstacles", status.stopObstacles());
+    array(json, "finishObstacles", status.finishObstacles());
+    json.writeEndObject();
+    json.flush();
+    terminal().out().write('\n');
+  }
+
+  private static void array(JsonGenerator json, String name, List<String> texts)
+      throws IOException {
+    json.writeFieldName(name);
+    json.writeArray(texts.toArray(String[]::new), 0, texts.size());
+  }
+}

@@ -1,0 +1,208 @@
+package dev.quoin.kv.client;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a rolling upgrade has come, and whether its next step is safe. Immutable.
+ *
+ * @param nodes the nodes, ordered by name
+ * @param featureLevel the level that the cluster uses; 0 if no node is new enough to report it
+ * @param stopObstacles why no node should be stopped now
+ * @param finishObstacles why {@link ClusterAdmin#finishUpgrade} should not be called now
+ */
+public record UpgradeStatus(
+    List<Member> nodes,
+    int featureLevel,
+    List<String> stopObstacles,
+    List<String> finishObstacles) {
+  /** Under load a healthy follower is always a few entries behind. */
+  private static final long MAX_LAG_ENTRIES = 1_000;
+
+  private static final String NODE_LEVEL = "feature_level";
+  private static final String CLUSTER_LEVEL = "cluster_feature_level";
+  private static final String REGISTERED_LEVELS = "node_feature_levels";
+
+  /**
+   * One node.
+   *
+   * @param name its name
+   * @param release its version; null if it does not answer
+   * @param featureLevel the highest level that it understands; 0 if unknown
+   */
+  public record Member(String name, @Nullable String release, int featureLevel) {}
+
+  /** Keeps copies of the lists. */
+  public UpgradeStatus {
+    nodes = List.copyOf(nodes);
+    stopObstacles = List.copyOf(stopObstacles);
+    finishObstacles = List.copyOf(finishObstacles);
+  }
+
+  /**
+   * Asks every node, using only requests that all releases understand. Blocks; changes nothing.
+   *
+   * @throws KvException as {@link ClusterAdmin#map}
+   */
+  public static UpgradeStatus of(ClusterAdmin admin) {
+    ClusterStatus status = ClusterStatus.of(admin.map(), admin.replicas());
+    Map<String, Map<String, String>> facts = new TreeMap<>();
+    for (String node : status.map().nodes().keySet()) {
+      facts.put(node, status.silent().contains(node) ? Map.of() : describe(admin, node));
+    }
+    return of(status.groups().values(), facts);
+  }
+
+  /** Judges what the nodes said; one that did not answer has no facts. */
+  static UpgradeStatus of(
+      Collection<ClusterStatus.Group> groups, Map<String, Map<String, String>> facts) {
+    Map<String, String> newest =
+        facts.values().stream()
+            .filter(each -> each.containsKey(CLUSTER_LEVEL))
+            .max(Comparator.comparingLong(each -> Long.parseLong(each.getOrDefault("epoch", "0"))))
+            .orElse(Map.of());
+    Map<String, Integer> registered = registeredLevels(newest);
+    // A node that waits to be added is not in the map, but can keep the level from rising.
+    TreeSet<String> names = new TreeSet<>(facts.keySet());
+    names.addAll(registered.keySet());
+    List<Member> nodes = new ArrayList<>();
+    for (String name : names) {
+      Map<String, String> own = facts.getOrDefault(name, Map.of());
+      int level = level(own, NODE_LEVEL);
+      nodes.add(
+          new Member(
+              name, own.get("version"), level > 0 ? level : registered.getOrDefault(name, 0)));
+    }
+    return new UpgradeStatus(
+        nodes,
+        level(newest, CLUSTER_LEVEL),
+        stopObstacles(groups, facts),
+        finishObstacles(nodes, facts, registered));
+  }
+
+  /** Returns whether every group keeps an up-to-date majority if any one node stops. */
+  public boolean canStop() {
+    return stopObstacles.isEmpty();
+  }
+
+  /** Returns whether all nodes answer and understand the same feature level. */
+  public boolean canFinish() {
+    return finishObstacles.isEmpty();
+  }
+
+  /** Returns whether the cluster already uses everything that its nodes understand. */
+  public boolean isFinished() {
+    return featureLevel > 0 && nodes.stream().allMatch(node -> node.featureLevel() == featureLevel);
+  }
+
+  private static Map<String, String> describe(ClusterAdmin admin, String node) {
+    try {
+      return admin.describe(node);
+    } catch (KvException e) {
+      if (e.code().isRetryable() || e.code() == ErrorCode.DEADLINE_EXCEEDED) {
+        return Map.of();
+      }
+      throw e;
+    }
+  }
+
+  private static int level(Map<String, String> facts, String name) {
+    return Integer.parseInt(facts.getOrDefault(name, "0"));
+  }
+
+  private static Map<String, Integer> registeredLevels(Map<String, String> facts) {
+    Map<String, Integer> levels = new TreeMap<>();
+    for (String pair : facts.getOrDefault(REGISTERED_LEVELS, "").split(",", -1)) {
+      int sign = pair.indexOf('=');
+      if (sign > 0) {
+        levels.put(pair.substring(0, sign), Integer.valueOf(pair.substring(sign + 1)));
+      }
+    }
+    return levels;
+  }
+
+  private static List<String> absences(Map<String, Map<String, String>> facts) {
+    if (facts.isEmpty()) {
+      return List.of("the cluster has not been founded yet");
+    }
+    return facts.entrySet().stream()
+        .filter(node -> node.getValue().isEmpty())
+        .map(node -> "node " + node.getKey() + " does not answer")
+        .toList();
+  }
+
+  private static List<String> stopObstacles(
+      Collection<ClusterStatus.Group> groups, Map<String, Map<String, String>> facts) {
+    List<String> absences = absences(facts);
+    if (!absences.isEmpty()) {
+      return absences;
+    }
+    if (groups.size() < 2) {
+      return List.of("the cluster has no shards yet");
+    }
+    Map<String, Integer> counts = new TreeMap<>();
+    for (ClusterStatus.Group group : groups) {
+      String obstacle = obstacle(group);
+      if (obstacle != null) {
+        counts.merge(obstacle, 1, Integer::sum);
+      }
+    }
+    return counts.entrySet().stream()
+        .map(
+            each ->
+                "%s in %s of %s groups".formatted(each.getKey(), each.getValue(), groups.size()))
+        .toList();
+  }
+
+  private static @Nullable String obstacle(ClusterStatus.Group group) {
+    if (group.members().size() < ClusterStatus.COPIES) {
+      return "fewer than " + ClusterStatus.COPIES + " copies";
+    }
+    if (group.replicas().values().stream()
+        .noneMatch(it -> it.role() == ReplicaStatus.Role.LEADER)) {
+      return "no leader";
+    }
+    TreeSet<String> nodes = new TreeSet<>(group.members());
+    nodes.addAll(group.replicas().keySet());
+    for (String node : nodes) {
+      ReplicaStatus replica = group.replicas().get(node);
+      if (replica == null
+          || replica.catchingUp()
+          || replica.leader() == null
+          || replica.role() == ReplicaStatus.Role.LEARNER
+          || replica.term() < group.term()
+          || group.lag(replica) > MAX_LAG_ENTRIES) {
+        return "node " + node + " is catching up";
+      }
+    }
+    return null;
+  }
+
+  private static List<String> finishObstacles(
+      List<Member> nodes, Map<String, Map<String, String>> facts, Map<String, Integer> registered) {
+    List<String> obstacles = new ArrayList<>(absences(facts));
+    int highest = nodes.stream().mapToInt(Member::featureLevel).max().orElse(0);
+    for (Member node : nodes) {
+      // Right after a rollback the catalog still has the level of the newer release.
+      boolean isOld =
+          node.release() != null
+              && !facts.getOrDefault(node.name(), Map.of()).containsKey(NODE_LEVEL);
+      if (isOld || node.featureLevel() < highest) {
+        obstacles.add("node " + node.name() + " runs an older release");
+      } else if (registered.getOrDefault(node.name(), 0) < highest) {
+        obstacles.add("node " + node.name() + " has not registered its new level yet");
+      }
+    }
+    return obstacles;
+  }
+}
