@@ -34,6 +34,7 @@
     <module>kv-transport-netty</module>
     <module>kv-transport-grpc</module>
     <module>kv-http</module>
+    <module>kv-backup-s3</module>
     <module>kv-client</module>
     <module>kv-server</module>
     <module>kv-testkit</module>
@@ -100,6 +101,7 @@
     <jmh.version>1.37</jmh.version>
     <jcstress.version>0.16</jcstress.version>
     <lincheck.version>3.7</lincheck.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
 
     <!-- What the benchmarks compare against. -->
     <h2.version>2.4.240</h2.version>
@@ -206,6 +208,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-opentelemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-backup-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

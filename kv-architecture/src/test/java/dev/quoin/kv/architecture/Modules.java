@@ -25,6 +25,7 @@ final class Modules {
     module("kv-spi", "dev.quoin.kv.spi..", "kv-api");
     module("kv-json", "dev.quoin.kv.json..", "kv-api");
     module("kv-opentelemetry", "dev.quoin.kv.opentelemetry..", "kv-spi");
+    module("kv-backup-s3", "dev.quoin.kv.backup.s3..", "kv-spi");
     module("kv-tck", "dev.quoin.kv.tck..", "kv-spi");
     module("kv-core", "dev.quoin.kv.core..", "kv-spi");
     module("kv-consensus", "dev.quoin.kv.consensus..", "kv-core");
@@ -56,6 +57,7 @@ final class Modules {
         "kv-transport-netty",
         "kv-transport-grpc",
         "kv-http",
+        "kv-backup-s3",
         "kv-opentelemetry");
     module("kv-bench", "dev.quoin.kv.bench..", "kv-cli", "kv-testkit");
     module("kv-dist", "dev.quoin.kv.dist..", "kv-cli");

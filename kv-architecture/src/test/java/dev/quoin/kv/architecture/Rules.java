@@ -48,6 +48,7 @@ final class Rules {
     "dev.quoin.kv.core..",
     "dev.quoin.kv.consensus..",
     "dev.quoin.kv.storage..",
+    "dev.quoin.kv.backup.s3..",
     "dev.quoin.kv.client.."
   };
 

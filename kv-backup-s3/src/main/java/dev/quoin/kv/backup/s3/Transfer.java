@@ -1,0 +1,144 @@
+package dev.quoin.kv.backup.s3;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One request and its response, bounded in time and memory. The JDK's own timeout cannot do this:
+ * it ends with the response's headers, and does not tell a slow upload from a stalled one.
+ */
+final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
+  static final int MAX_BYTES = 64 << 20;
+
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
+  private static final Duration MAX_TIME = Duration.ofMinutes(10);
+  private static final int CHECK_MILLIS = 50;
+
+  private final Clock clock;
+  private final Failures failures;
+  private final long startNanos;
+  private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+  private volatile long progressNanos;
+  private volatile boolean tooLarge;
+
+  Transfer(Clock clock, Failures failures) {
+    this.clock = clock;
+    this.failures = failures;
+    this.startNanos = clock.nanos();
+    this.progressNanos = startNanos;
+  }
+
+  /** Returns a request body that counts as progress while it is sent. */
+  BodyPublisher publisher(Bytes body) {
+    return body.isEmpty()
+        ? BodyPublishers.noBody()
+        : BodyPublishers.fromPublisher(
+            BodyPublishers.ofInputStream(() -> stream(body)), body.length());
+  }
+
+  private InputStream stream(Bytes body) {
+    return new ByteArrayInputStream(
+        UnsafeBytes.array(body), UnsafeBytes.offset(body), body.length()) {
+      @Override
+      public synchronized int read(byte[] target, int offset, int length) {
+        progressNanos = clock.nanos();
+        return super.read(target, offset, length);
+      }
+    };
+  }
+
+  /** Sends the request and waits for the whole response, whatever its status. */
+  HttpResponse<byte[]> run(HttpClient client, HttpRequest request, BooleanSupplier closed) {
+    CompletableFuture<HttpResponse<byte[]>> pending =
+        client.sendAsync(
+            request,
+            HttpResponse.BodyHandlers.fromSubscriber(this, self -> received.toByteArray()));
+    try {
+      while (true) {
+        try {
+          HttpResponse<byte[]> response = pending.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+          checkSize();
+          return response;
+        } catch (TimeoutException e) {
+          if (closed.getAsBoolean()) {
+            throw failures.abandoned(ErrorCode.CLOSED, "the target was closed");
+          }
+          checkSize();
+          checkTime();
+        }
+      }
+    } catch (ExecutionException e) {
+      throw failures.broken(Objects.requireNonNullElse(e.getCause(), e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failures.abandoned(ErrorCode.CANCELLED, "the thread was interrupted");
+    } finally {
+      // Closes the connection if the exchange is unfinished.
+      pending.cancel(true);
+    }
+  }
+
+  private void checkSize() {
+    if (tooLarge) {
+      throw failures.abandoned(
+          ErrorCode.TOO_LARGE, "the response exceeds 64 MiB, which no file of a backup does");
+    }
+  }
+
+  private void checkTime() {
+    long now = clock.nanos();
+    if (now - startNanos > MAX_TIME.toNanos()) {
+      throw failures.timedOut("not finished after " + MAX_TIME.toMinutes() + " minutes");
+    }
+    if (now - progressNanos > MAX_SILENCE.toNanos()) {
+      throw failures.timedOut("no progress for " + MAX_SILENCE.toSeconds() + " seconds");
+    }
+  }
+
+  @Override
+  public void onSubscribe(Flow.Subscription subscription) {
+    subscription.request(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void onNext(List<ByteBuffer> buffers) {
+    progressNanos = clock.nanos();
+    for (ByteBuffer buffer : buffers) {
+      if (buffer.remaining() > MAX_BYTES - received.size()) {
+        tooLarge = true;
+        return;
+      }
+      byte[] bytes = new byte[buffer.remaining()];
+      buffer.get(bytes);
+      received.writeBytes(bytes);
+    }
+  }
+
+  @Override
+  public void onError(Throwable failure) {
+    // The response fails with it as well.
+  }
+
+  @Override
+  public void onComplete() {}
+}

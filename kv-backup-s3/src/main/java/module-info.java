@@ -1,0 +1,10 @@
+/** Backups in an S3 bucket: provides the backup targets of the scheme {@code s3}. */
+@SuppressWarnings("module") // The digit is part of the name S3, not a version.
+module dev.quoin.kv.backup.s3 {
+  requires dev.quoin.kv.spi;
+  requires java.net.http;
+  requires java.xml;
+
+  provides dev.quoin.kv.spi.backup.BackupTargetFactory with
+      dev.quoin.kv.backup.s3.S3TargetFactory;
+}

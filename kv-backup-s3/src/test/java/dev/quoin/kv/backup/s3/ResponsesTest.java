@@ -1,0 +1,143 @@
+package dev.quoin.kv.backup.s3;
+
+import static dev.quoin.kv.backup.s3.Targets.assertFails;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.spi.backup.BackupTarget;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Responses that a healthy S3 server does not give, from a scripted one. */
+class ResponsesTest {
+  private HttpServer server;
+  private BackupTarget target;
+
+  @BeforeEach
+  void start() throws IOException {
+    server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
+    server.start();
+    target = Targets.open("s3://abc", Targets.environment(server.getAddress().getPort()));
+  }
+
+  @AfterEach
+  void stop() {
+    target.close();
+    server.stop(0);
+  }
+
+  private void answer(int status, String body) {
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(status, 0);
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "507, XMinioStorageFull, NO_SPACE",
+    "403, QuotaExceeded, NO_SPACE",
+    "503, SlowDown, OVERLOADED",
+    "500, InternalError, UNAVAILABLE",
+    "400, RequestTimeout, DEADLINE_EXCEEDED",
+    "400, BadDigest, IO_ERROR",
+    "400, EntityTooLarge, TOO_LARGE",
+    "400, ExpiredToken, UNAUTHENTICATED",
+    "403, RequestTimeTooSkewed, UNAUTHENTICATED",
+    "403, AccessDenied, FORBIDDEN",
+    "403, InvalidObjectState, FORBIDDEN",
+    "501, NotImplemented, INVALID_ARGUMENT"
+  })
+  void classifiesErrors(int status, String name, ErrorCode code) {
+    answer(
+        status,
+        "<Error><Code>%s</Code><Message>why</Message><Token-0>%s</Token-0></Error>"
+            .formatted(name, Targets.SECRET));
+    assertFails(
+        code,
+        "HTTP " + status + " " + name + " (why); ",
+        () -> target.write("f", "n", Bytes.EMPTY));
+  }
+
+  @Test
+  void namesTheRightRegion() {
+    answer(
+        400, "<Error><Code>AuthorizationHeaderMalformed</Code><Region>eu-west-1</Region></Error>");
+    assertFails(ErrorCode.INVALID_ARGUMENT, "set AWS_REGION to eu-west-1", () -> target.list("f"));
+  }
+
+  @Test
+  void aForeign404IsNotAMissingFile() {
+    answer(404, "no such route");
+    assertFails(ErrorCode.INVALID_ARGUMENT, "AWS_ENDPOINT_URL", () -> target.read("f", "n"));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "AWS_ENDPOINT_URL", () -> target.delete("f", "n"));
+  }
+
+  @Test
+  void aForeign200IsNotAStoredFile() {
+    answer(200, "<html/>");
+    assertFails(ErrorCode.IO_ERROR, "no ETag", () -> target.write("f", "n", Bytes.EMPTY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<Contents>",
+        "<Contents><Key>f/n</Key></Contents>",
+        "<IsTruncated>true</IsTruncated>",
+        "<IsTruncated>true</IsTruncated><NextContinuationToken>same</NextContinuationToken>"
+      })
+  void aBrokenListingIsNotAShortOne(String content) {
+    answer(200, "<ListBucketResult>" + content + "</ListBucketResult>");
+    assertFails(ErrorCode.IO_ERROR, "(expected: ", () -> target.list("f"));
+  }
+
+  @Test
+  void refusesAnOversizedResponse() {
+    answer(200, "x".repeat(Transfer.MAX_BYTES + 1));
+    assertFails(ErrorCode.TOO_LARGE, "64 MiB", () -> target.read("f", "n"));
+  }
+
+  @Test
+  void givesUpOnAnEndlessTrickleAndHangsUp() throws Exception {
+    CompletableFuture<IOException> hungUp = new CompletableFuture<>();
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            while (true) {
+              exchange.getResponseBody().write('x');
+              exchange.getResponseBody().flush();
+            }
+          } catch (IOException e) {
+            hungUp.complete(e);
+          }
+        });
+    // Time passes only as bytes arrive, which is on the client's own threads.
+    Thread caller = Thread.currentThread();
+    SteppedClock clock = new SteppedClock(() -> Thread.currentThread().equals(caller) ? 0 : 10);
+    try (BackupTarget slow = clock.open("s3://abc", server.getAddress().getPort())) {
+      assertFails(ErrorCode.DEADLINE_EXCEEDED, "after 10 minutes", () -> slow.read("f", "n"));
+      assertThat(hungUp).succeedsWithin(Duration.ofMinutes(1));
+    }
+  }
+}
