@@ -12,6 +12,7 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,12 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /** The target against a real S3 server, which checks every signature. */
 class S3TargetTest {
   private static final String LOCATION = "s3://backups/prod";
   private static final Bytes SMALL = Bytes.utf8("small");
   private static final Bytes LARGE = random(8 << 20);
+  private static final TransientNio2BlobStore STORE = new TransientNio2BlobStore();
 
   private static S3Proxy server;
 
@@ -46,11 +49,9 @@ class S3TargetTest {
   private final BackupTarget target = Targets.open(LOCATION, environment);
 
   private static S3Proxy start(int port) throws Exception {
-    TransientNio2BlobStore store = new TransientNio2BlobStore();
-    store.createContainer("backups");
     S3Proxy started =
         S3Proxy.builder()
-            .blobStore(store)
+            .blobStore(STORE)
             .endpoint(URI.create("http://127.0.0.1:" + port))
             .awsAuthentication(AuthenticationType.AWS_V4, Targets.ID, Targets.SECRET)
             .stopTimeout(0)
@@ -67,6 +68,7 @@ class S3TargetTest {
 
   @BeforeAll
   static void startServer() throws Exception {
+    STORE.createContainer("backups");
     server = start(0);
   }
 
@@ -102,7 +104,11 @@ class S3TargetTest {
   @Test
   void listsMoreThanOnePage() {
     List<String> names = IntStream.range(0, 1010).mapToObj(i -> "n" + i).toList();
-    names.parallelStream().forEach(name -> target.write("many", name, Bytes.EMPTY));
+    for (String name : names) {
+      STORE.putBlob(
+          PutObjectRequest.builder().bucket("backups").key("prod/many/" + name).build(),
+          InputStream.nullInputStream());
+    }
     assertThat(target.list("many").keySet()).isEqualTo(Set.copyOf(names));
   }
 
