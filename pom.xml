@@ -102,6 +102,9 @@
     <jcstress.version>0.16</jcstress.version>
     <lincheck.version>3.7</lincheck.version>
     <s3proxy.version>4.1.0</s3proxy.version>
+    <helm-java.version>0.0.21</helm-java.version>
+    <fabric8.version>8.0.0</fabric8.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
 
     <!-- What the benchmarks compare against. -->
     <h2.version>2.4.240</h2.version>

@@ -19,6 +19,8 @@
     <quoin.module.name>dev.quoin.kv.dist</quoin.module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
+    <!-- The names of pods and containers resolve to the loopback address, and no others resolve. -->
+    <argLine>-Djdk.net.hosts.file=src/test/resources/hosts</argLine>
   </properties>
 
   <dependencies>
@@ -29,6 +31,42 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <!-- For the tests of deploy/. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.marcnuri.helm-java</groupId>
+      <artifactId>helm-java</artifactId>
+      <version>${helm-java.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-apps</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-batch</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-policy</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -74,6 +112,13 @@
               <includes>
                 <include>com/google/rpc/*</include>
               </includes>
+            </filter>
+            <!-- Nodes do not offer gRPC's channelz service. -->
+            <filter>
+              <artifact>io.grpc:grpc-services</artifact>
+              <excludes>
+                <exclude>io/grpc/channelz/**</exclude>
+              </excludes>
             </filter>
             <!-- Of what is for one platform, that for Linux and macOS on both processors stays. -->
             <filter>
@@ -232,4 +277,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- helm-java looks for the architecture arm64, which the JVM calls aarch64. -->
+      <id>linux-aarch64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>com.marcnuri.helm-java</groupId>
+          <artifactId>linux-arm64</artifactId>
+          <version>${helm-java.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,11 @@
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: "{{ .Release.Name }}"
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "quoin.labels" . | nindent 4 }}
+spec:
+  # A shard has three copies however many nodes there are, and can spare only one.
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "quoin.selector" . | nindent 6 }}
