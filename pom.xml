@@ -35,6 +35,7 @@
     <module>kv-transport-netty</module>
     <module>kv-transport-grpc</module>
     <module>kv-http</module>
+    <module>kv-backup-s3</module>
     <module>kv-client</module>
     <module>kv-server</module>
     <module>kv-testkit</module>
@@ -102,6 +103,10 @@
     <jmh.version>1.37</jmh.version>
     <jcstress.version>0.16</jcstress.version>
     <lincheck.version>3.7</lincheck.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
+    <helm-java.version>0.0.21</helm-java.version>
+    <fabric8.version>8.0.0</fabric8.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
 
     <!-- What the benchmarks compare against. -->
     <h2.version>2.4.240</h2.version>
@@ -213,6 +218,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-opentelemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-backup-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

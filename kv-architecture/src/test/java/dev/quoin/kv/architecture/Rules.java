@@ -49,6 +49,7 @@ final class Rules {
     "dev.quoin.kv.backup",
     "dev.quoin.kv.consensus..",
     "dev.quoin.kv.storage..",
+    "dev.quoin.kv.backup.s3..",
     "dev.quoin.kv.client.."
   };
 
