@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.access.AccessControl;
+import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.FileStore;
@@ -48,6 +49,10 @@ public final class NodeCheck {
     }
     if (config.security().enabled()) {
       check(() -> AccessControl.checkKeys(config.security(), parts.platform()));
+    }
+    BackupConfig backup = config.backup();
+    if (backup != null) {
+      check(() -> backup.target().apply(parts.platform()).close());
     }
     Exposure.warn(config);
     return List.copyOf(problems);

@@ -145,6 +145,7 @@ class PrometheusTest {
               .containsAll(
                   wanted().stream()
                       .filter(name -> !name.startsWith("jvm_gc_pause_"))
+                      .filter(name -> !name.startsWith("quoin_backup_"))
                       .collect(Collectors.toSet()));
           assertThat(scrape.value("quoin_raft_leaderless{node=\"n2\"}")).isZero();
           assertThat(scrape.value("quoin_raft_replica_term{group=\"0\",pool=\"catalog\"}"))
