@@ -81,7 +81,7 @@ final class Archiver {
   }
 
   private ChangeCapture resume() {
-    Layout layout = repository.retries.call(source::layout);
+    Layout layout = repository.retries.ask(source::layout);
     repository.newestOf(layout.store());
     dueNanos = repository.platform.clock().nanos();
     Optional<Timelines.Run> run =

@@ -129,7 +129,7 @@ final class BackupRun {
     }
     long began = clock.nanos();
     Export.Entries page =
-        repository.retries.call(
+        repository.retries.ask(
             () ->
                 source.scan(
                     place.group(), place.keyspace(), from, since, capture.position(place.group())));

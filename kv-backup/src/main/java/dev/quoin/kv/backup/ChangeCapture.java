@@ -61,9 +61,9 @@ final class ChangeCapture {
     Retries retries = repository.retries;
     Map<Long, Long> positions = new TreeMap<>();
     long from = 0;
-    Layout before = retries.call(source::layout);
+    Layout before = retries.ask(source::layout);
     for (long group : before.orderedGroups()) {
-      Export.Mark mark = retries.call(() -> source.seal(group, 0));
+      Export.Mark mark = retries.ask(() -> source.seal(group, 0));
       positions.put(group, mark.position());
       from = Math.max(from, mark.millis());
     }
@@ -80,7 +80,7 @@ final class ChangeCapture {
   }
 
   private static Layout next(Layout before, Export source, Retries retries) {
-    Layout now = retries.call(source::layout);
+    Layout now = retries.ask(source::layout);
     if (!now.timeline().equals(before.timeline())) {
       throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the node was restarted or replaced");
     }
@@ -108,7 +108,7 @@ final class ChangeCapture {
   Manifest end() {
     long latest = from;
     for (long group : layout.orderedGroups()) {
-      latest = Math.max(latest, retries.call(() -> source.seal(group, 0)).millis());
+      latest = Math.max(latest, retries.ask(() -> source.seal(group, 0)).millis());
     }
     refresh();
     long until = Math.max(latest, layout.millis());
@@ -118,7 +118,7 @@ final class ChangeCapture {
     while (!sealed.containsAll(layout.orderedGroups())) {
       for (long group : layout.orderedGroups()) {
         if (sealed.add(group)) {
-          fetch(group, until, retries.call(() -> source.seal(group, until)).position());
+          fetch(group, until, retries.ask(() -> source.seal(group, until)).position());
         }
       }
       refresh();
@@ -152,7 +152,7 @@ final class ChangeCapture {
     boolean more = true;
     while (more) {
       long position = next;
-      Export.Changes page = retries.call(() -> source.changes(group, position, reached));
+      Export.Changes page = retries.ask(() -> source.changes(group, position, reached));
       for (Row row : page.rows()) {
         if (row.millis() > until) {
           isTakenWhole = false;

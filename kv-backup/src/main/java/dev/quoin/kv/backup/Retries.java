@@ -31,6 +31,15 @@ final class Retries {
 
   /** Makes a call that may be repeated. Its failure changes nothing that counts: NOT_APPLIED. */
   <T extends @Nullable Object> T call(Supplier<T> call) {
+    return call(call, 0);
+  }
+
+  /** As {@link #call(Supplier)}, to nodes: the time of an election passes without a warning. */
+  <T> T ask(Supplier<T> call) {
+    return call(call, ATTEMPTS - 2);
+  }
+
+  private <T extends @Nullable Object> T call(Supplier<T> call, int quietAttempts) {
     Duration pause = FIRST_PAUSE;
     for (int attempt = 1; ; attempt++) {
       checkCancelled();
@@ -44,7 +53,8 @@ final class Retries {
         if (!mayPass || attempt == ATTEMPTS || isEnding) {
           throw KvException.notApplied(e.code(), String.valueOf(e.getMessage()), e);
         }
-        if (attempt == 1) {
+
+        if (attempt == quietAttempts + 1) {
           warnings.accept(e.getMessage() + "; retrying");
         }
       }

@@ -202,7 +202,7 @@ public final class ScheduledBackups implements AutoCloseable {
   }
 
   private void look(Instant now) {
-    String timeline = repository.retries.call(source::layout).timeline();
+    String timeline = repository.retries.ask(source::layout).timeline();
     newest =
         repository.backups().stream()
             .filter(name -> name.timeline().equals(timeline))

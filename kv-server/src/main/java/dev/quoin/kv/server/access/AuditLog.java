@@ -99,7 +99,8 @@ final class AuditLog implements AutoCloseable {
     if (request instanceof Request.Transact transact) {
       return transact.parts().stream().anyMatch(this::isNoted);
     }
-    return request.keyspace() == null && !(request instanceof Request.Export)
+    boolean isOfEntries = request.keyspace() != null || request instanceof Request.Export;
+    return !isOfEntries
         ? request.isWrite() && !(request instanceof Request.OpenSession)
         : request.isWrite() || reads;
   }
