@@ -63,6 +63,7 @@ backup:
     endpoint: ""
   # The rest are the settings of quoin.backup. Schedules are in cron form, in UTC.
   schedule: "0 3 * * *"
+  # A trial needs room for one more copy of the data on the volume of a node.
   trialRestore: ""
   rate: 32MiB
   log:

@@ -40,6 +40,8 @@ quoin {
     to = {{ toJson .to }}
     schedule = {{ toJson .schedule }}
     trial-restore = {{ toJson .trialRestore }}
+    # A copy of the data in /tmp could get the pod evicted.
+    trial-directory = "/data/"
     rate = {{ toJson .rate }}
     log = {{ toJson .log }}
     keep = {{ toJson .keep }}
