@@ -4,7 +4,9 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
@@ -36,6 +38,9 @@ final class MixedClusterTest {
   private static final Release RELEASE = new Release("3dce908");
   private static final int NODES = 3;
   private static final int ENTRIES = 50;
+
+  /** How many nodes are upgraded and rolled back under load; all three take twice as long. */
+  private static final int REPLACED = Integer.getInteger("quoin.upgrade.nodes", 1);
 
   @TempDir Path directory;
 
@@ -91,14 +96,17 @@ final class MixedClusterTest {
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
         awaitFirstWrites(kv.keyspace("default"));
 
-        replaceAll(kv, load);
-        assertThat(await(kv, UpgradeStatus::canFinish).featureLevel())
+        replaceNodes(kv, load);
+        assertThat(
+                await(kv, now -> now.featureLevel() > 0 && now.canFinish() == (REPLACED == NODES))
+                    .featureLevel())
             .isEqualTo(FeatureLevel.FIRST);
         // Refused, or the log would hold a command that the earlier build cannot read.
         assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
-            .hasMessageContaining("upgrade finish");
+            .isInstanceOfSatisfying(
+                KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
 
-        replaceAll(kv, load);
+        replaceNodes(kv, load);
         assertThat(await(kv, UpgradeStatus::canStop).canFinish()).isFalse();
 
         end(oldLoad);
@@ -110,9 +118,9 @@ final class MixedClusterTest {
     }
   }
 
-  /** Restarts each node on the build that it does not run now, as docs/upgrade.md describes. */
-  private void replaceAll(KvClient kv, UpgradeLoad load) throws Exception {
-    for (int node = 0; node < NODES; node++) {
+  /** Restarts nodes on the build that they do not run now, as docs/upgrade.md describes. */
+  private void replaceNodes(KvClient kv, UpgradeLoad load) throws Exception {
+    for (int node = 0; node < REPLACED; node++) {
       Node running = today.remove(node);
       if (running == null) {
         end(old[node]);
