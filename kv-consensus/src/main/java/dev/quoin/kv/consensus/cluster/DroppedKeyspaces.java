@@ -25,13 +25,6 @@ final class DroppedKeyspaces {
   private static final int STEP_ENTRIES = 1_000;
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /**
-   * How long entries stay after the drop. Their removals must not get an earlier time than the drop
-   * has by another node's clock, or a restore to just before it would lack them.
-   */
-  private static final Duration GRACE = Duration.ofSeconds(2);
-
-  private final Map<Integer, Long> noticedNanos = new HashMap<>();
   private final Clock clock;
   private final HostedGroups groups;
 
@@ -58,17 +51,12 @@ final class DroppedKeyspaces {
       }
       Set<Integer> done = empty.computeIfAbsent(group, number -> new HashSet<>());
       for (int keyspace = 1; keyspace <= state.lastKeyspace(); keyspace++) {
-        if (!done.contains(keyspace) && state.isDropped(keyspace) && isDue(keyspace)) {
+        if (!done.contains(keyspace) && state.isDropped(keyspace)) {
           underWay = clean(replica, keyspace, done).exceptionally(failure -> false);
           return;
         }
       }
     }
-  }
-
-  private boolean isDue(int keyspace) {
-    long now = clock.nanos();
-    return now - noticedNanos.computeIfAbsent(keyspace, number -> now) >= GRACE.toNanos();
   }
 
   private CompletableFuture<Boolean> clean(GroupReplica replica, int keyspace, Set<Integer> done) {

@@ -14,6 +14,8 @@ import io.microraft.impl.state.RaftState;
 import io.microraft.impl.task.FlushTask;
 import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.microraft.impl.util.ArrayRingbuffer;
+import java.lang.reflect.Field;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,28 @@ final class NodeState {
     state().invalidateFuturesFrom(index, node.newNotLeaderException());
     node.setStatus(RaftNodeStatus.ACTIVE);
     node.revertGroupMembers();
+  }
+
+  /**
+   * Empties the log in memory in one step, if it is about to be cut beyond its end. MicroRaft
+   * clears a slot for every index up to the cut, which holds up all groups for a minute at some
+   * billions.
+   */
+  void skipLogTo(long index) {
+    if (index <= lastIndex()) {
+      return;
+    }
+    try {
+      Field field = RaftLog.class.getDeclaredField("log");
+      field.setAccessible(true);
+      ArrayRingbuffer<?> entries = (ArrayRingbuffer<?>) field.get(log());
+      entries.clear();
+      // The sequence of an entry is its index less one.
+      entries.setHeadSequence(index);
+      entries.setTailSequence(index - 1);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("MicroRaft has no RaftLog.log (expected: version 0.7)", e);
+    }
   }
 
   boolean isTerminal() {

@@ -85,6 +85,8 @@ final class SoleVoterStore implements RaftStore {
   @Override
   public void truncateLogEntriesUntil(long index) throws IOException {
     store.truncateLogEntriesUntil(index);
+    // The only call that comes right before MicroRaft cuts the log that it has in memory.
+    state.skipLogTo(index);
   }
 
   @Override

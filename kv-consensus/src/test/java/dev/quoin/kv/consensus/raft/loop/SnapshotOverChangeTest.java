@@ -54,8 +54,9 @@ class SnapshotOverChangeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, 4, 10})
-  void aChangeThatTheNextLeaderOverwroteIsUndone(int index) {
+  // The last one takes hours if each index up to it is visited.
+  @ValueSource(longs = {2, 3, 4, 10, 1L << 42})
+  void aChangeThatTheNextLeaderOverwroteIsUndone(long index) {
     lab.tell(snapshot(index, 2));
     lab.tell(append(C, 2, index, 2, index + 1, entry(index + 1, 2)));
 
