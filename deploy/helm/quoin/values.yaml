@@ -72,7 +72,7 @@ backup:
     days: 7
   keep:
     last: 7
-    days: 0
+    days: 7
     weeks: 0
     months: 0
 

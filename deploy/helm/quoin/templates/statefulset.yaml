@@ -12,8 +12,6 @@ spec:
   # No node can become ready alone. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
-  # Gives DNS caches time to learn a pod's new address before the next one stops.
-  minReadySeconds: 40
   selector:
     matchLabels: {{- include "quoin.selector" . | nindent 6 }}
   template:
@@ -59,6 +57,9 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: web, scheme: {{ $scheme }}}
+            # Gives DNS caches time to learn a pod's new address before the next one stops.
+            # Some releases of Kubernetes ignore minReadySeconds for parallel pods.
+            initialDelaySeconds: 40
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 2
