@@ -185,3 +185,26 @@ groups:
         annotations:
           summary: "Backups, the archive of changes or the trial restore of {{ $labels.job }} fail"
           description: kv status names the reason. Mend the target; the nodes retry by themselves.
+      - alert: QuoinBackupOld
+        expr: time() - max by (job) (quoin_backup_latest_timestamp_seconds) > 2 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has no backup of the last two days"
+          description: See kv status. Raise the limit of this rule if backups are scheduled less often than daily.
+      - alert: QuoinArchiveGap
+        expr: delta(quoin_backup_gaps[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Some moments of the last hour of {{ $labels.job }} cannot be restored"
+          description: kv backup list shows which. A larger heap (-Xmx) keeps changes for longer.
+      - alert: QuoinArchiveBehind
+        expr: time() - (max by (job) (quoin_backup_archived_timestamp_seconds) > 0) > 900
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Changes of {{ $labels.job }} have not been archived for 15 minutes"
+          description: The target is slow, or a shard has no leader. See kv status.

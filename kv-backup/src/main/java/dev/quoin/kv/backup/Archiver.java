@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,13 @@ final class Archiver {
   /** No run is being written. */
   static final long NO_RUN = Long.MAX_VALUE;
 
+  /**
+   * How often an open segment is sealed: a burst that overflows the history costs no more before
+   * it.
+   */
+  private static final Duration SEALING = Duration.ofSeconds(1);
+
+  private final AtomicLong gaps = new AtomicLong();
   private final Export source;
   private final Repository repository;
   private final Duration interval;
@@ -27,6 +35,7 @@ final class Archiver {
   private @Nullable Manifest last;
   private boolean hasGap;
   private long dueNanos;
+  private long sealedNanos;
   private volatile long runFrom = NO_RUN;
   private volatile long archivedMillis;
 
@@ -34,6 +43,7 @@ final class Archiver {
     this.source = source;
     this.repository = repository;
     this.interval = interval;
+    this.sealedNanos = repository.platform.clock().nanos() - SEALING.toNanos();
   }
 
   /** Returns since when the archive has no gap: it is of no use without a backup after that. */
@@ -52,25 +62,48 @@ final class Archiver {
       ChangeCapture open = capture == null ? resume() : capture;
       capture = open;
       open.poll();
-      if (isLast || repository.platform.clock().nanos() - dueNanos >= 0) {
+      long now = repository.platform.clock().nanos();
+      if (isLast || now - dueNanos >= 0) {
         Manifest segment = open.end();
         // From here on its parts stay: a write that fails may have taken effect.
         capture = null;
         commit(segment);
+      } else if (open.hasUnsealed() && now - sealedNanos >= SEALING.toNanos()) {
+        open.seal();
+        sealedNanos = now;
       }
     } catch (KvException e) {
-      if (capture != null) {
-        capture.upload().abandon(e);
+      try {
+        if (capture != null) {
+          saveWhatIsSealed(capture, e);
+        }
+      } finally {
+        stop();
       }
-      stop();
       if (e.code() != ErrorCode.HISTORY_GONE) {
         throw e;
       }
       hasGap = true;
+      gaps.incrementAndGet();
       repository.warnings.accept(
           "the nodes do not have the changes after %s any more; the archive has a gap from there until the backup that is made now"
               .formatted(Instant.ofEpochMilli(archivedMillis)));
     }
+  }
+
+  private void saveWhatIsSealed(ChangeCapture open, KvException failure) {
+    Optional<Manifest> sealed = Optional.empty();
+    try {
+      sealed = open.endAtLastSeal();
+    } catch (KvException e) {
+      failure.addSuppressed(e);
+    }
+    sealed.ifPresentOrElse(this::commit, () -> open.upload().abandon(failure));
+  }
+
+  /** Returns how often changes were gone before they were fetched. */
+  long gaps() {
+    return gaps.get();
   }
 
   /** Forgets the open segment; the next step looks in the target where to go on. */

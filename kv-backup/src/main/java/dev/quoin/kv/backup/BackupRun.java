@@ -1,5 +1,6 @@
 package dev.quoin.kv.backup;
 
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
@@ -36,6 +37,7 @@ final class BackupRun {
   private final long rate;
   private final ChangeCapture capture;
   private final Map<Place, List<Manifest.Layer>> reusable = new HashMap<>();
+  private Manifest.@Nullable Part pin;
   private long sinceMillis;
   private long polledNanos;
   private long nextPageNanos;
@@ -68,6 +70,9 @@ final class BackupRun {
     Bytes content = manifest.encode();
     repository.write(Repository.BACKUPS, manifest.name().file(), content);
     repository.write(Repository.BACKUPS, manifest.name().copy(), content);
+    if (run.pin != null) {
+      repository.delete(Repository.DATA, run.pin.name());
+    }
     return manifest.info();
   }
 
@@ -86,16 +91,24 @@ final class BackupRun {
     if (!manifest.parts().allMatch(part -> isAmong(part, files))) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "files in " + repository.target + " disappeared during the backup; start it again");
+          "files in "
+              + repository.target
+              + " disappeared or were damaged during the backup; start it again");
     }
     return manifest;
   }
 
   private static boolean isAmong(Manifest.Part part, Map<String, Long> files) {
-    return files.getOrDefault(part.name(), -1L) == part.bytes();
+    return files.getOrDefault(part.name(), -1L) == part.bytes()
+        && !files.containsKey(part.name() + Repository.DAMAGED);
   }
 
   private void buildOn(Manifest last) {
+    pin = capture.upload().write(Repository.PIN, last.encode());
+    if (!repository.backups().contains(last.name())) {
+      // Whoever prunes it may have looked for pins already.
+      return;
+    }
     sinceMillis = last.from() + 1;
     Map<String, Long> files = repository.list(Repository.DATA);
     for (Manifest.Slice slice : last.slices()) {

@@ -33,13 +33,14 @@ public record BackupSchedule(
   }
 
   /**
-   * Returns a backup each period, keeping seven, and a week of changes archived every ten seconds.
+   * Returns a backup each period, kept as a node keeps them by default, and a week of changes
+   * archived every ten seconds.
    */
   public static BackupSchedule every(Duration period) {
     return new BackupSchedule(
         last -> last.plus(period),
         Duration.ofSeconds(10),
-        new Retention(7, 0, 0, 0, Duration.ofDays(7)),
+        new Retention(7, 7, 0, 0, Duration.ofDays(7)),
         Backup.USUAL_RATE);
   }
 }

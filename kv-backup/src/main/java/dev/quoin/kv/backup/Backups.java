@@ -89,6 +89,10 @@ public final class Backups implements AutoCloseable {
           return factory.open(location, environment, platform);
         }
       }
+    } else if (location.startsWith("~")) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "backup location: " + location + " (expected: the whole path; only a shell expands ~)");
     } else if (!location.isBlank()) {
       return new DirectoryTarget(platform.files(), Path.of(location));
     }
@@ -118,7 +122,8 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * Reads every file that a backup or the archive needs, and checks every checksum.
+   * Reads every file that a backup or the archive needs, and checks every checksum. Damaged files
+   * are marked, so that the next backup does not share them.
    *
    * @throws KvException NOT_FOUND if there is no backup
    */
@@ -139,7 +144,21 @@ public final class Backups implements AutoCloseable {
   /** Returns the latest moment that can be restored, as {@link #at}. */
   public Restore latest() {
     Timelines timelines = Timelines.of(repository);
-    return Restore.plan(repository, timelines, timelines.latest());
+    Instant latest = timelines.latest();
+    if (Timelines.isFuture(latest.toEpochMilli(), repository.platform.clock())) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the latest moment, %s, is in the future, so a clock was wrong and it may not be the latest; name one of the listed moments"
+              .formatted(latest));
+    }
+    timelines.runs().stream()
+        .filter(run -> run.until() > latest.toEpochMilli())
+        .forEach(
+            run ->
+                repository.warnings.accept(
+                    "changes are archived until %s, but those right after %s are missing, so nothing later can be restored"
+                        .formatted(Instant.ofEpochMilli(run.until()), latest)));
+    return Restore.plan(repository, timelines, latest);
   }
 
   /**

@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the changes of all groups, and ends at one moment that is the same for all of them: it
@@ -36,6 +38,14 @@ final class ChangeCapture {
   private final Upload.RowWriter rows;
   private Layout layout;
 
+  /** The last moment that was sealed, without its parts. */
+  private @Nullable Manifest cut;
+
+  /** Changes up to this time were taken before. */
+  private long taken;
+
+  private boolean hasUnsealed;
+
   private ChangeCapture(
       Export source,
       Repository repository,
@@ -48,6 +58,7 @@ final class ChangeCapture {
     this.continues = continues;
     this.layout = layout;
     this.from = layout.millis();
+    this.taken = continues ? from : 0;
     this.positions = new TreeMap<>(positions);
     this.upload = new Upload(repository, folder, from);
     this.rows = upload.rows();
@@ -104,9 +115,33 @@ final class ChangeCapture {
     layout.orderedGroups().forEach(group -> fetch(group, Long.MAX_VALUE, position(group)));
   }
 
-  /** Ends at a moment that is not before anything that was acknowledged, scanned or fetched. */
+  boolean hasUnsealed() {
+    return hasUnsealed;
+  }
+
+  /** Seals a last moment, and ends there. */
   Manifest end() {
-    long latest = from;
+    seal();
+    return endAtLastSeal().orElseThrow();
+  }
+
+  /**
+   * Ends without asking the source again. The parts may hold later changes too, which do not count.
+   */
+  Optional<Manifest> endAtLastSeal() {
+    return Optional.ofNullable(cut)
+        .map(
+            last ->
+                new Manifest(
+                    last.layout(), from, continues, last.positions(), List.of(), rows.finish()));
+  }
+
+  /**
+   * Fetches all changes up to a moment not before anything that was acknowledged, scanned or
+   * fetched.
+   */
+  void seal() {
+    long latest = Math.max(from, taken);
     for (long group : layout.orderedGroups()) {
       latest = Math.max(latest, retries.ask(() -> source.seal(group, 0)).millis());
     }
@@ -133,13 +168,16 @@ final class ChangeCapture {
                         known.route(),
                         Math.min(millis, known.createdMillis()),
                         known.droppedMillis())));
-    return new Manifest(
-        layout.withKeyspaces(keyspaces.values()).at(until),
-        from,
-        continues,
-        positions,
-        List.of(),
-        rows.finish());
+    cut =
+        new Manifest(
+            layout.withKeyspaces(keyspaces.values()).at(until),
+            from,
+            continues,
+            new TreeMap<>(positions),
+            List.of(),
+            List.of());
+    taken = until;
+    hasUnsealed = false;
   }
 
   /**
@@ -156,7 +194,8 @@ final class ChangeCapture {
       for (Row row : page.rows()) {
         if (row.millis() > until) {
           isTakenWhole = false;
-        } else if (!continues || row.millis() > from) {
+        } else if (row.millis() > taken) {
+          hasUnsealed = true;
           rows.add(row);
           firstChanges.merge(row.keyspace(), row.millis(), Math::min);
         }

@@ -12,17 +12,41 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Backups in a directory. A file gets its name only when it is whole and synced. */
-record DirectoryTarget(FileStore files, Path root) implements BackupTarget {
+final class DirectoryTarget implements BackupTarget {
+  private final FileStore files;
+  private final Path root;
+  private final Set<String> seen = ConcurrentHashMap.newKeySet();
+
+  DirectoryTarget(FileStore files, Path root) {
+    this.files = files;
+    this.root = root;
+  }
+
+  /** A volume that is unmounted looks empty, and what is written then is hidden when it returns. */
+  private void checkMounted() {
+    if (!seen.isEmpty() && seen.stream().map(root::resolve).noneMatch(files::exists)) {
+      throw KvException.notApplied(
+          ErrorCode.IO_ERROR,
+          "the backups in %s have disappeared; mount their volume, or make a backup there by hand to begin anew"
+              .formatted(root));
+    }
+  }
+
   @Override
   public void write(String folder, String name, Bytes content) {
+    checkMounted();
     Path file = root.resolve(folder).resolve(name);
     try {
+      files.createPrivateDirectory(root);
       files.createDirectories(root.resolve(folder));
+      seen.add(folder);
       files.replace(file, content.toByteArray());
     } catch (IOException e) {
       try {
@@ -40,6 +64,7 @@ record DirectoryTarget(FileStore files, Path root) implements BackupTarget {
     try {
       return UnsafeBytes.wrap(files.readAll(file));
     } catch (NoSuchFileException e) {
+      checkMounted();
       return null;
     } catch (IOException e) {
       throw failed("read", file, e);
@@ -57,8 +82,10 @@ record DirectoryTarget(FileStore files, Path root) implements BackupTarget {
           // It was renamed or pruned after the directory was read.
         }
       }
+      seen.add(folder);
       return found;
     } catch (NoSuchFileException e) {
+      checkMounted();
       return found;
     } catch (IOException e) {
       throw failed("list", root.resolve(folder), e);

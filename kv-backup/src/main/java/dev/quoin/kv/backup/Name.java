@@ -26,7 +26,7 @@ record Name(long from, long until, String timeline) {
   private static final Pattern MANIFEST =
       Pattern.compile("([0-9T.]+Z)_([0-9T.]+Z)_([\\w.-]+)\\.(manifest|copy)");
   private static final Pattern PART =
-      Pattern.compile("([0-9T.]+Z)_[0-9a-f]{16}_\\d+\\.(rows|keys)(\\.new)?");
+      Pattern.compile("([0-9T.]+Z)_[0-9a-f]{16}_\\d+\\.(rows|keys|pin)(\\.new|\\.damaged)?");
 
   /** Returns the name of a manifest or of its copy; empty for any other file. */
   static Optional<Name> parse(String file) {

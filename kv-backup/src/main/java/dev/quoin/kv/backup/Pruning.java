@@ -32,7 +32,14 @@ final class Pruning {
     Timelines timelines = Timelines.of(repository).nonEmpty();
     long latest =
         Math.min(timelines.latest().toEpochMilli(), repository.platform.clock().wallMillis());
-    Set<Name> kept = retention.select(timelines.backups());
+    Set<Name> kept = new HashSet<>();
+    // Backups that a wrong clock has dated ahead must not push out those of the present.
+    timelines.backups().stream()
+        .collect(
+            Collectors.partitioningBy(
+                name -> Timelines.isFuture(name.until(), repository.platform.clock())))
+        .values()
+        .forEach(some -> kept.addAll(retention.select(some)));
     Set<Name> oldSegments = new HashSet<>();
     timelines
         .runs()
@@ -53,18 +60,22 @@ final class Pruning {
     remove(Repository.BACKUPS, file -> Name.parse(file).filter(oldBackups::contains).isPresent());
     remove(Repository.LOG, file -> Name.parse(file).filter(oldSegments::contains).isPresent());
 
-    // A backup that has ended meanwhile may share parts with those that went.
+    // Backups that are under way, or have ended meanwhile, may share parts with those that went.
+    long abandoned = latest - ABANDONED.toMillis();
+    repository
+        .pinned(abandoned)
+        .forEach(pinned -> pinned.parts().forEach(part -> needed.add(part.name())));
     needed.addAll(
         partsOf(
             repository.backups().stream()
                 .filter(name -> !timelines.backups().contains(name))
                 .toList()));
-    long abandoned = latest - ABANDONED.toMillis();
+
     remove(
         Repository.DATA,
         file ->
-            !needed.contains(file)
-                && (released.contains(file)
+            !needed.contains(partOf(file))
+                && (released.contains(partOf(file))
                     || Name.originOf(file).filter(from -> from < abandoned).isPresent()));
 
     // The parts of a segment carry its beginning in their names.
@@ -105,6 +116,11 @@ final class Pruning {
             .orElse(bases.get(0));
     kept.add(base);
     return run.segments().stream().filter(segment -> segment.until() < base.until()).toList();
+  }
+
+  /** The mark of a damaged part stays and goes with it. */
+  private static String partOf(String file) {
+    return file.replace(Repository.DAMAGED, "");
   }
 
   private Set<String> partsOf(Collection<Name> backups) {

@@ -28,6 +28,12 @@ final class Repository {
   /** The parts of segments. */
   static final String CHANGES = "changes";
 
+  /** Among the parts, the manifest that a backup under way builds on: pruning spares its files. */
+  static final String PIN = ".pin";
+
+  /** After the name of a part, an empty file which says that no further backup may share it. */
+  static final String DAMAGED = ".damaged";
+
   final BackupTarget target;
   final Platform platform;
   final Retries retries;
@@ -133,6 +139,24 @@ final class Repository {
               .formatted(target, newest.get().layout().store(), store));
     }
     return newest;
+  }
+
+  /** Returns the manifests that were pinned since a time, and still are. */
+  List<Manifest> pinned(long since) {
+    return list(DATA).keySet().stream()
+        .filter(file -> file.endsWith(PIN) && Name.originOf(file).orElse(0L) >= since)
+        .flatMap(file -> find(DATA, file).map(Manifest::decode).stream())
+        .toList();
+  }
+
+  /** Leaves that mark, if the target may be written to. */
+  void markDamaged(String part) {
+    try {
+      target.write(DATA, part + DAMAGED, Bytes.EMPTY);
+    } catch (KvException e) {
+      warnings.accept(
+          "the next backup must be a full one, as the damage cannot be marked: " + e.getMessage());
+    }
   }
 
   /** Reads a part; DAMAGED if it is missing or not what its manifest says. */

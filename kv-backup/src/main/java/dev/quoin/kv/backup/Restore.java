@@ -123,21 +123,16 @@ public final class Restore implements Image {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
           "there was no keyspace %s at %s (expected: one of %s)%s"
-              .formatted(name, moment(), layout.routes().keySet(), lastSeen(name)));
+              .formatted(
+                  name,
+                  moment(),
+                  layout.routes().keySet(),
+                  new DroppedKeyspace(repository, name)
+                      .lastMoment(layout.millis())
+                      .map(last -> "; the last moment before it was dropped is " + last)
+                      .orElse("")));
     }
     return route;
-  }
-
-  private String lastSeen(String name) {
-    for (int i = path.size() - 1; i >= 0; i--) {
-      for (Layout.Lifetime each : repository.segment(path.get(i)).layout().keyspaces()) {
-        if (each.route().name().equals(name) && each.droppedMillis() <= layout.millis()) {
-          return "; the last moment before it was dropped is "
-              + Instant.ofEpochMilli(each.droppedMillis() - 1);
-        }
-      }
-    }
-    return "";
   }
 
   /**
@@ -147,7 +142,7 @@ public final class Restore implements Image {
    * @throws KvException UNSUPPORTED if the backup is of a cluster
    */
   public void into(StorageEngine engine) {
-    StoreExport.restore(this, engine);
+    StoreExport.restore(this, engine, repository.platform.random());
   }
 
   /**
@@ -202,8 +197,8 @@ public final class Restore implements Image {
     long reached = base.layout().millis();
     for (Name segment : path) {
       long after = reached;
-      Predicate<Row> due =
-          wanted.and(row -> after < row.millis() && row.millis() <= layout.millis());
+      long until = Math.min(segment.until(), layout.millis());
+      Predicate<Row> due = wanted.and(row -> after < row.millis() && row.millis() <= until);
       String content = "changes after " + Instant.ofEpochMilli(after);
       read(() -> repository.segment(segment), content)
           .ifPresent(

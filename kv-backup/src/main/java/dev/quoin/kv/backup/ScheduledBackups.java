@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * warnings of the {@link Backups}, show in {@link #status}, and are retried for ever. Thread-safe.
  */
 public final class ScheduledBackups implements AutoCloseable {
-  /** How often the target is looked at although nothing is due: somebody may have emptied it. */
-  private static final Duration LOOK = Duration.ofMinutes(1);
+  /** How often the target is looked at although nothing is due: files may have been lost. */
+  private static final Duration LOOK = Duration.ofMinutes(10);
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
@@ -37,10 +37,11 @@ public final class ScheduledBackups implements AutoCloseable {
    *
    * @param backup the moment of the newest backup, or null
    * @param archived up to when changes are archived, or null
+   * @param gaps how often changes were gone before they could be archived
    * @param failures what has failed and not succeeded since
    */
   public record Status(
-      @Nullable Instant backup, @Nullable Instant archived, List<String> failures) {}
+      @Nullable Instant backup, @Nullable Instant archived, long gaps, List<String> failures) {}
 
   /**
    * A trial restore of the latest moment, after which all other files are verified.
@@ -65,7 +66,8 @@ public final class ScheduledBackups implements AutoCloseable {
   private Instant nextLook = Instant.MIN;
   private Instant lastTrial;
   private boolean needsFull;
-  private boolean needsPruning;
+  private Instant lastBackup = Instant.EPOCH;
+  private long lastRunFrom;
 
   private ScheduledBackups(
       Export source, Backups backups, BackupSchedule schedule, BooleanSupplier isOnDuty) {
@@ -182,18 +184,22 @@ public final class ScheduledBackups implements AutoCloseable {
       // The archive is about to begin, and could not build on a backup made before.
       return;
     }
+    if (Timelines.isFuture(
+        Collections.max(List.of(lastBackup, lastTrial)).toEpochMilli(),
+        repository.platform.clock())) {
+      // The clock was set back.
+      newest = null;
+      lastBackup = now;
+      lastTrial = now;
+    }
     if (now.isAfter(nextLook) || isDue(now)) {
       look(now);
     }
     if (isDue(now)) {
       BackupRun.run(source, repository, schedule.rate(), needsFull);
       needsFull = false;
-      needsPruning = true;
       look(now);
-    }
-    if (needsPruning) {
-      backups.prune(schedule.retention());
-      needsPruning = false;
+      attempt("pruning", () -> backups.prune(schedule.retention()));
     }
     if (trial != null && !trial.next().apply(lastTrial).isAfter(now)) {
       lastTrial = now;
@@ -203,12 +209,34 @@ public final class ScheduledBackups implements AutoCloseable {
 
   private void look(Instant now) {
     String timeline = repository.retries.ask(source::layout).timeline();
-    newest =
-        repository.backups().stream()
+    Timelines found = Timelines.of(repository);
+    Name last =
+        found.backups().stream()
             .filter(name -> name.timeline().equals(timeline))
             .max(Name.BY_END)
             .orElse(null);
+    if (last != null && !last.equals(newest)) {
+      // The times of a store never go back, even when its clock does.
+      boolean isAhead = !attempt("dating the backup", () -> checkPresent(last));
+      lastBackup = isAhead ? now : last.moment();
+    }
+    newest = last;
+    lastRunFrom =
+        found.runs().stream()
+            .filter(run -> run.timeline().equals(timeline))
+            .mapToLong(Timelines.Run::from)
+            .max()
+            .orElse(0);
     nextLook = now.plus(LOOK);
+  }
+
+  private void checkPresent(Name backup) {
+    if (Timelines.isFuture(backup.until(), repository.platform.clock())) {
+      throw KvException.notApplied(
+          ErrorCode.CONDITION_FAILED,
+          "its moment is %s (expected: about now), as a clock was ahead; backups go on, but only the listed moments can be restored"
+              .formatted(backup.moment()));
+    }
   }
 
   private boolean isDue(Instant now) {
@@ -216,8 +244,8 @@ public final class ScheduledBackups implements AutoCloseable {
     long runFrom = archiver == null ? Archiver.NO_RUN : archiver.runFrom();
     return last == null
         || needsFull
-        || !schedule.next().apply(last.moment()).isAfter(now)
-        || (runFrom != Archiver.NO_RUN && last.until() < runFrom);
+        || !schedule.next().apply(lastBackup).isAfter(now)
+        || (runFrom != Archiver.NO_RUN && last.until() < Math.max(runFrom, lastRunFrom));
   }
 
   private void tryOut(Trial trial) {
@@ -242,6 +270,7 @@ public final class ScheduledBackups implements AutoCloseable {
     return new Status(
         last == null ? null : last.moment(),
         archived == 0 ? null : Instant.ofEpochMilli(archived),
+        archiver == null ? 0 : archiver.gaps(),
         List.copyOf(failures.values()));
   }
 

@@ -2,10 +2,14 @@ package dev.quoin.kv.backup;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -72,8 +76,9 @@ record Timelines(String place, List<Name> backups, List<Run> runs) {
 
   List<Backups.Window> windows() {
     List<Backups.Window> windows = new ArrayList<>();
+    Map<String, Instant> ends = new HashMap<>();
     for (Name backup : backups) {
-      if (windows.isEmpty() || reach(backup).isAfter(windows.get(windows.size() - 1).last())) {
+      if (!reach(backup).equals(ends.put(backup.timeline(), reach(backup)))) {
         windows.add(new Backups.Window(backup.moment(), reach(backup)));
       }
     }
@@ -81,8 +86,15 @@ record Timelines(String place, List<Name> backups, List<Run> runs) {
   }
 
   Instant latest() {
-    List<Backups.Window> windows = nonEmpty().windows();
-    return windows.get(windows.size() - 1).last();
+    return nonEmpty().backups.stream()
+        .map(this::reach)
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /** Returns whether a time is so far ahead of now that one of the two clocks must be wrong. */
+  static boolean isFuture(long millis, Clock clock) {
+    return millis - clock.wallMillis() > Duration.ofMinutes(5).toMillis();
   }
 
   /**

@@ -34,6 +34,7 @@ final class Verification {
                 neededBy.containsKey(part)
                     ? problem + ", for the backups of " + neededBy.get(part)
                     : problem));
+    neededBy.keySet().forEach(repository::markDamaged);
     return new Backups.Verified(
         timelines.backups().size(), read.size(), bytes, List.copyOf(problems));
   }
@@ -54,6 +55,7 @@ final class Verification {
       return;
     }
     Manifest manifest = copies.get(0);
+    bytes += (long) copies.size() * manifest.encode().length();
     for (Manifest.Slice slice : manifest.slices()) {
       for (Manifest.Layer layer : slice.layers()) {
         check(Repository.DATA, layer.rows(), "entries of " + manifest.describe(slice));
@@ -78,6 +80,7 @@ final class Verification {
             problem -> problems.add(problem + "; it holds " + content))
         .ifPresent(
             manifest -> {
+              bytes += manifest.encode().length();
               check(Repository.CHANGES, manifest.changes(), content);
               // Pruning leaves a first segment in which a backup ends; any other has lost what came
               // before.

@@ -103,6 +103,8 @@ final class ArchiveTest extends Fixture {
         ErrorCode.DAMAGED, middle.getFileName().toString(), () -> content(backups.latest()));
     assertThat(content(backups.latest().skippingDamaged(warnings::add)).get("users")).hasSize(2);
     Files.delete(middle);
+    backups.latest();
+    assertThat(warnings).last().asString().contains("nothing later can be restored");
     assertThat(backups.verify().problems()).singleElement().asString().contains("is missing");
     assertFails(ErrorCode.NOT_FOUND, "do not cover", () -> backups.at(moments.get(2)));
     assertThat(content(backups.at(moments.get(0))).get("users")).hasSize(1);
@@ -159,10 +161,7 @@ final class ArchiveTest extends Fixture {
             free.join();
           };
       stuck.join();
-      Bytes large = Bytes.copyOf(new byte[1 << 20]);
-      for (long i = 0; i < Math.min(256, Runtime.getRuntime().maxMemory() >> 24) + 2; i++) {
-        users.put(key(1), large);
-      }
+      overflowHistory();
       Instant lost = moment();
       free.complete(true);
       Awaits.until(() -> scheduled.status().backup().isAfter(lost));
@@ -196,5 +195,81 @@ final class ArchiveTest extends Fixture {
       aheadMillis.addAndGet(Duration.ofDays(1).toMillis());
       Awaits.until("the next one that is due", () -> backups.list().size() == 3);
     }
+  }
+
+  private void overflowHistory() {
+    Bytes large = Bytes.copyOf(new byte[1 << 20]);
+    for (long i = 0; i < Math.min(256, Runtime.getRuntime().maxMemory() >> 24) + 2; i++) {
+      users.put(key(1), large);
+    }
+  }
+
+  @Test
+  void theSecondsBeforeABurstAreSaved() {
+    Archiver archiver =
+        new Archiver(StoreExport.live(kv), backups.repository(), Duration.ofMinutes(10));
+    archiver.step(false);
+    backUp();
+    users.put(key(1), utf8("before"));
+    Map<String, List<Entry>> expected = content(kv);
+    Instant before = moment();
+    archiver.step(false);
+    overflowHistory();
+    archiver.step(false);
+    assertThat(archiver.gaps()).isOne();
+    assertThat(content(backups.at(before))).isEqualTo(expected);
+  }
+
+  @Test
+  void aScheduleGoesOnAfterItsClockWasAhead() throws Exception {
+    aheadMillis.set(Duration.ofDays(365).toMillis());
+    try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
+      Awaits.until(() -> scheduled.status().backup() != null);
+      aheadMillis.set(0);
+      Awaits.until(() -> scheduled.status().failures().toString().contains("a clock was ahead"));
+      aheadMillis.set(Duration.ofDays(2).toMillis());
+      Awaits.until(() -> backups.list().size() == 2);
+    }
+  }
+
+  @Test
+  void theLastMomentOfAKeyspaceIsFoundBehindLaterBackups() {
+    Archiver archiver = archiver();
+    archiver.step(false);
+    for (int i = 0; i < 9; i++) {
+      kv.keyspace(i < 6 ? "users" : "orders").put(key(i), utf8("x"));
+      moment();
+      if (i == 5) {
+        kv.dropKeyspace("users");
+      }
+      archiver.step(false);
+      if (i % 8 == 0) {
+        backUp();
+      }
+    }
+    Instant last =
+        new DroppedKeyspace(backups.repository(), "users")
+            .lastMoment(backups.latest().moment().toEpochMilli())
+            .orElseThrow();
+    assertThat(content(backups.at(last)).get("users")).hasSize(6);
+    assertFails(
+        ErrorCode.NOT_FOUND,
+        last.toString(),
+        () -> backups.at(last.plusMillis(1)).keyspace("users"));
+  }
+
+  @Test
+  void aVolumeThatIsAwayForAWhileLeavesNoGap() throws IOException {
+    Archiver archiver = archiver();
+    archiver.step(false);
+    backUp();
+    Path place = directory.resolve("backups");
+    Path away = Files.move(place, directory.resolve("away"));
+    users.put(key(1), utf8("meanwhile"));
+    moment();
+    assertFails(ErrorCode.IO_ERROR, "mount their volume", () -> archiver.step(false));
+    Files.move(away, place);
+    archiver.step(false);
+    assertThat(content(backups.latest())).isEqualTo(content(kv));
   }
 }

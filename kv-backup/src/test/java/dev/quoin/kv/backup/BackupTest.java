@@ -268,7 +268,55 @@ final class BackupTest extends Fixture {
     assertFails(ErrorCode.INVALID_ARGUMENT, "rate", () -> Backup.of(kv).rate(0));
     assertFails(
         ErrorCode.INVALID_ARGUMENT, "last -1", () -> new Retention(-1, 0, 0, 0, Duration.ZERO));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "whole path", () -> Backups.open("~/backups"));
     backups.close();
     assertFails(ErrorCode.CANCELLED, "closed", this::backUp);
+  }
+
+  @Test
+  void pruningSparesWhatABackupUnderWayBuildsOn() {
+    fill(users, 10);
+    backUp();
+    aheadMillis.addAndGet(10);
+    beforeWrite =
+        name -> {
+          if (name.endsWith(".manifest")) {
+            beforeWrite = other -> {};
+            Backup.of(kv).full().to(backups);
+            backups.prune(new Retention(1, 0, 0, 0, Duration.ZERO));
+          }
+        };
+    assertThat(content(backups.at(backUp().moment()))).isEqualTo(content(kv));
+  }
+
+  @Test
+  void backupsDatedAheadDoNotPushOutThoseOfThePresent() {
+    fill(users, 1);
+    Instant good = backUp().moment();
+    aheadMillis.set(Duration.ofDays(365).toMillis());
+    backUp();
+    aheadMillis.set(10);
+    try (EmbeddedKv copy = restored(backups.at(good));
+        EmbeddedKv second = restored(backups.at(good))) {
+      assertThat(copy.keyspace("users").put(key(1), utf8("a")))
+          .isNotEqualTo(second.keyspace("users").put(key(1), utf8("b")));
+      Instant present = Backup.of(copy).to(backups).moment();
+      backups.prune(new Retention(1, 0, 0, 0, Duration.ZERO));
+      assertThat(content(backups.at(present))).isEqualTo(content(copy));
+    }
+    assertFails(ErrorCode.INVALID_ARGUMENT, "in the future", backups::latest);
+  }
+
+  @Test
+  void theNextBackupDoesWithoutWhatVerifyFoundDamaged() throws IOException {
+    fill(users, 10);
+    backUp();
+    flip(files(Repository.DATA).get(0));
+    assertThat(backups.verify().problems()).hasSize(1);
+    backUp();
+    backups.prune(new Retention(1, 0, 0, 0, Duration.ZERO));
+    assertThat(backups.verify().problems()).isEmpty();
+    assertThat(files(Repository.DATA)).hasSize(2);
+    assertThat(Files.getPosixFilePermissions(directory.resolve("backups"))).hasSize(3);
   }
 }

@@ -178,9 +178,10 @@ final class BackupCommand {
       for (BackupInfo each : all) {
         Instant until =
             windows.stream()
+                .filter(window -> !window.first().isAfter(each.moment()))
                 .map(Backups.Window::last)
                 .filter(last -> !last.isBefore(each.moment()))
-                .findFirst()
+                .reduce((earlier, later) -> later)
                 .orElse(each.moment());
         rows.add(
             each.moment().toString(),
@@ -191,6 +192,10 @@ final class BackupCommand {
             each.addedBytes());
       }
       rows.end();
+      if (form == null) {
+        terminal().out().println();
+        windows.forEach(window -> terminal().out().println("restorable: " + window));
+      }
       return 0;
     }
   }
@@ -215,7 +220,7 @@ final class BackupCommand {
         terminal()
             .err()
             .println(
-                "kv: '%1$s backup create --full' makes a backup that needs none of these; '%1$s restore --skip-damaged' restores the rest"
+                "kv: the next backup will need none of these; '%s restore --skip-damaged' restores the rest"
                     .formatted(Terminal.command()));
       }
       done(
@@ -237,7 +242,8 @@ final class BackupCommand {
   /** {@code kv backup prune}. */
   @Command(
       name = "prune",
-      description = "Removes the backups that no --keep option wants. The newest one always stays.",
+      description =
+          "Removes the backups that no --keep option wants and the archive of the last --log-days does not build on. The newest one always stays.",
       sortOptions = false)
   static final class Prune extends OfBackups {
     @Option(names = "--keep-last", paramLabel = "N", description = "Keeps the newest N.")

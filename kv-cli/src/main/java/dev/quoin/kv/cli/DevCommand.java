@@ -208,6 +208,12 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
                   TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
                 security.tell(terminal().out(), main, http);
+                if (security.isOn() && !security.knowsPassword(hosts)) {
+                  terminal()
+                      .out()
+                      .println(
+                          "admin has another password than the one above: it was changed, or came with a restore");
+                }
                 ready(endpoints, security.isOn() ? "https" : "http", http);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

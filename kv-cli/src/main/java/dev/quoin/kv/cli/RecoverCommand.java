@@ -1,5 +1,7 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.NodeStorage;
 import dev.quoin.kv.consensus.cluster.Salvage;
 import dev.quoin.kv.server.backup.NewDirectory;
@@ -88,6 +90,10 @@ final class RecoverCommand extends TerminalCommand implements Callable<Integer> 
       target.keep();
       terminal().out().println("recovered " + RestoreCommand.describe(data, names, storage));
       return 0;
+    } catch (KvException e) {
+      throw e.code() == ErrorCode.IN_USE
+          ? new Failures.Advised(e, "stop all nodes that are left first")
+          : e;
     }
   }
 
@@ -123,7 +129,7 @@ final class RecoverCommand extends TerminalCommand implements Callable<Integer> 
   }
 
   private boolean isConfirmed() throws IOException {
-    terminal().out().println("Found the new cluster in " + data + "? (yes/no)");
+    terminal().out().println("Create the new cluster in " + data + "? (yes/no)");
     terminal().out().flush();
     String answer =
         new BufferedReader(new InputStreamReader(terminal().in(), StandardCharsets.UTF_8))

@@ -58,6 +58,9 @@ final class BackupCommandsTest {
     assertThat(run(1, "backup list --to ~/b")).contains("no backup");
     assertThat(run(2, "backup create --data ~/store --to ~/store/b")).contains("inside the store");
     run(0, "backup create --data ~/store --to ~/b");
+    assertThat(run(0, "backup list --to ~/b")).contains("restorable: 20");
+    Files.writeString(directory.resolve("c.conf"), "quoin { store.data = d, backup.to = d/b }");
+    assertThat(run(2, "server --check --config ~/c.conf")).contains("outside quoin.store.data");
     assertThat(run(2, "backup prune --to ~/b")).contains("--keep-last");
     assertThat(run(2, "restore --from ~/b")).contains("nowhere");
     assertThat(run(2, "restore --from ~/b --data ~/store")).contains("has files");

@@ -18,6 +18,7 @@ import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -194,11 +195,11 @@ final class ClusterBackupTest {
                     "--data",
                     directory.resolve("new"),
                     "--nodes",
-                    "n1,n2,n3,n4")
+                    "n1,n2,n3")
                 .err())
         .contains("carts is in an eventual pool");
     Instant restored = Instant.now();
-    try (LocalNodes nodes = new LocalNodes(directory.resolve("new"), 4, 0, scheduled())) {
+    try (LocalNodes nodes = new LocalNodes(directory.resolve("new"), 3, 0, scheduled())) {
       assertThat(nodes.client.keyspaces()).containsExactlyInAnyOrder("carts", "default", "users");
       assertThat(content(nodes.client.keyspace("users"))).isEqualTo(users);
       assertThat(content(nodes.client.keyspace("carts"))).isEqualTo(Map.of("alice", "an apple"));
@@ -209,6 +210,19 @@ final class ClusterBackupTest {
                   .put(first.key(), utf8("new"), PutOptions.ifVersion(first.version())))
           .isGreaterThan(first.version());
       nodes.awaitAfter("backup_latest", restored);
+
+      nodes.stop(1);
+      Files.move(directory.resolve("new/n2"), directory.resolve("lost"));
+      nodes.start(1);
+      Awaits.until(
+          "a new disk to take a restored shard over",
+          () ->
+              nodes.client.admin().replicas().get("n2").orElse(List.of()).stream()
+                  .anyMatch(
+                      replica ->
+                          replica.group() > 0
+                              && replica.role() == ReplicaStatus.Role.FOLLOWER
+                              && replica.appliedIndex() > first.version().index()));
     }
     succeed("backup", "verify", "--to", place());
   }

@@ -13,6 +13,7 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -167,7 +168,7 @@ public final class StoreExport implements Export, AutoCloseable {
    * Makes a store in an empty engine, durably. Until that has ended, the engine refuses to be
    * opened as a store.
    */
-  public static void restore(Image image, StorageEngine engine) {
+  public static void restore(Image image, StorageEngine engine, RandomSource random) {
     Layout layout = image.layout();
     if (layout.isCluster()) {
       throw KvException.notApplied(
@@ -180,7 +181,7 @@ public final class StoreExport implements Export, AutoCloseable {
           "the engine holds data (expected: an empty one); choose a new directory");
     }
     StoreLayout.RESTORING.mark(engine);
-    EngineImport rows = new EngineImport(engine);
+    EngineImport rows = new EngineImport(engine, random);
     image.replay(rows::add);
     rows.flush();
     Table meta = engine.table(MetaRecord.TABLE);

@@ -153,7 +153,9 @@ public final class Node implements AutoCloseable {
               given.log(),
               given.engine(config.store().engine()),
               config.store().settings());
-      NodeBackups backups = new NodeBackups(backup, backing.export(), backing.cluster(), storage);
+      NodeBackups backups =
+          new NodeBackups(
+              backup, config.store().data(), backing.export(), backing.cluster(), storage);
       closers.add(backups::close);
       facts.add(backups::facts);
       telemetry.watch(backups);

@@ -93,6 +93,10 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
                 "How many of backup, archiving and trial restore are failing",
                 its -> its.status().failures().size())
             .add(
+                "gaps",
+                "How often changes were gone before this node could archive them",
+                its -> (double) its.status().gaps())
+            .add(
                 "latest.timestamp.seconds",
                 "The moment of the newest backup; 0 on nodes that are not on duty",
                 its -> seconds(its.status().backup()))

@@ -17,11 +17,13 @@ public final class FeatureLevel {
   /** Pools whose shards need no leader. */
   public static final int EVENTUAL_POOLS = 4;
 
-  /** Commit times that follow the order of transactions, as a restore to a moment needs. */
-  public static final int COMMIT_TIMES = 5;
+  /**
+   * Restores to a moment: commit times in the order of transactions, and purges without history.
+   */
+  public static final int POINT_IN_TIME = 5;
 
   /** The highest level that this software understands. */
-  public static final int LATEST = COMMIT_TIMES;
+  public static final int LATEST = POINT_IN_TIME;
 
   private FeatureLevel() {}
 }

@@ -156,7 +156,8 @@ public final class ClusterImport {
         opened.add(engine::close);
         seeds.put(
             pool.groups().get(shard),
-            new Seed(group, pool.mode(), engine, new EngineImport(engine)));
+            new Seed(
+                group, pool.mode(), engine, new EngineImport(engine, storage.platform().random())));
       }
     }
   }

@@ -1,9 +1,9 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.Consistency;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
@@ -52,14 +52,15 @@ final class DroppedKeyspaces {
       Set<Integer> done = empty.computeIfAbsent(group, number -> new HashSet<>());
       for (int keyspace = 1; keyspace <= state.lastKeyspace(); keyspace++) {
         if (!done.contains(keyspace) && state.isDropped(keyspace)) {
-          underWay = clean(replica, keyspace, done).exceptionally(failure -> false);
+          underWay = clean(replica, keyspace, state, done).exceptionally(failure -> false);
           return;
         }
       }
     }
   }
 
-  private CompletableFuture<Boolean> clean(GroupReplica replica, int keyspace, Set<Integer> done) {
+  private CompletableFuture<Boolean> clean(
+      GroupReplica replica, int keyspace, CatalogState state, Set<Integer> done) {
     long deadline = clock.nanos() + PATIENCE.toNanos();
     Query first = new Query.ReadPage(keyspace, Scan.all().limit(1).keysOnly());
     return replica
@@ -69,7 +70,9 @@ final class DroppedKeyspaces {
               if (((Response.Page) reading.response()).entries().isEmpty()) {
                 return CompletableFuture.completedFuture(done.add(keyspace));
               }
-              Command delete = new Command.DeleteRange(keyspace, KeyRange.all(), STEP_ENTRIES);
+              Command.Purge purge = new Command.Purge(keyspace, STEP_ENTRIES);
+              Command delete =
+                  state.featureLevel() >= FeatureLevel.POINT_IN_TIME ? purge : purge.removal();
               return replica.submit(Submission.of(delete), deadline).thenApply(applied -> true);
             });
   }

@@ -329,4 +329,15 @@ public sealed interface Command {
    * @param idleSince the hybrid time
    */
   record ExpireSessions(long idleSince) implements Command {}
+
+  /**
+   * Removes the first entries of a dropped keyspace, and keeps that out of the history of changes:
+   * by another node's clock it could seem to have come before the drop.
+   */
+  record Purge(int keyspace, int limit) implements Command {
+    /** Returns the command that removes the same entries. */
+    public DeleteRange removal() {
+      return new DeleteRange(keyspace, KeyRange.all(), limit);
+    }
+  }
 }

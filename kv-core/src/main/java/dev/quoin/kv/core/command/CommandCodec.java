@@ -43,6 +43,7 @@ public final class CommandCodec {
   private static final int APPEND = 8;
   private static final int EXPIRE = 9;
   private static final int REMOVE_EXPIRED = 10;
+  static final int PURGE = 21;
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
   private static final int VERSION_IS = 2;
@@ -107,6 +108,8 @@ public final class CommandCodec {
       out.octet(REGISTER_SESSION).number(register.session());
     } else if (command instanceof Command.ExpireSessions expire) {
       out.octet(EXPIRE_SESSIONS).number(expire.idleSince());
+    } else if (command instanceof Command.Purge purge) {
+      out.octet(PURGE).number(purge.keyspace()).number(purge.limit());
     } else if (command instanceof Command.OfTransaction part) {
       TransactionCodec.encode(part, out);
     } else if (command instanceof Command.Read read) {
@@ -159,6 +162,7 @@ public final class CommandCodec {
               in.number(),
               WHEN.get(in.number("condition", 0, WHEN.size() - 1)),
               in.number("limit", 0, MAX_VALUE_BYTES));
+      case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
       case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
       default -> TransactionCodec.decode(kind, in);
     };

@@ -79,7 +79,8 @@ final class TransactionCodec {
       case ABORT -> new Command.Abort(id(in));
       case RESOLVE -> new Command.Resolve(id(in), in.number());
       case FORGET -> new Command.Forget(id(in));
-      default -> throw in.malformed("kind: " + kind + " (expected: 1 to " + DECIDE_TIMED + ")");
+      default ->
+          throw in.malformed("kind: " + kind + " (expected: 1 to " + CommandCodec.PURGE + ")");
     };
   }
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.runtime.RandomSource;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -19,19 +20,22 @@ public final class EngineImport {
   private static final long BATCH_BYTES = 1 << 20;
 
   /**
-   * How many versions are skipped. Clients may hold versions that the old store gave after the
-   * moment that is restored, and a condition on one of those must fail.
+   * How many versions are skipped at least. Clients may hold versions that the old store gave after
+   * the moment that is restored, and a condition on one of those must fail. As many again at most
+   * are skipped at random, so that two restores of one backup differ too.
    */
   private static final long SKIPPED_VERSIONS = 1L << 32;
 
   private final StorageEngine engine;
+  private final long skipped;
   private final Map<Integer, Table> tables = new HashMap<>();
   private final List<Row> pending = new ArrayList<>();
   private long pendingBytes;
   private long lastIndex;
 
   /** Makes one that has written nothing. */
-  public EngineImport(StorageEngine engine) {
+  public EngineImport(StorageEngine engine, RandomSource random) {
+    this.skipped = SKIPPED_VERSIONS + Math.floorMod(random.nextLong(), SKIPPED_VERSIONS);
     this.engine = engine;
   }
 
@@ -87,6 +91,6 @@ public final class EngineImport {
 
   /** Returns the index above which new writes are to get their versions. */
   public long nextIndex() {
-    return lastIndex + SKIPPED_VERSIONS;
+    return lastIndex + skipped;
   }
 }

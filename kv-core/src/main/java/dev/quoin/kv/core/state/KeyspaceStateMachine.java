@@ -343,6 +343,9 @@ public final class KeyspaceStateMachine {
       return sessions.expire(expire.idleSince(), overlay);
     } else if (command instanceof Command.RemoveExpired expired) {
       return overlay.removeExpired(expired.from(), transactions);
+    } else if (command instanceof Command.Purge purge) {
+      overlay.mute();
+      return execute(purge.removal(), now, overlay);
     } else if (command instanceof Command.OfTransaction part
         && !(part instanceof Command.Transact)) {
       return transactions.execute(part, now, overlay);

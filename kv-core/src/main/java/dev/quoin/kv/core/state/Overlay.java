@@ -57,6 +57,7 @@ final class Overlay implements WriteView {
   private final Map<Bytes, Optional<Bytes>> transactions = new TreeMap<>();
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
   private long judgedAt;
+  private boolean isMuted;
   private long entryBytes;
   private long allBytes;
 
@@ -91,6 +92,12 @@ final class Overlay implements WriteView {
   void beginCommand(ValueHeader header, long asOf) {
     stamp = header;
     judgedAt = asOf;
+    isMuted = false;
+  }
+
+  /** Keeps the changes of this command out of the history. */
+  void mute() {
+    isMuted = true;
   }
 
   @Override
@@ -254,7 +261,7 @@ final class Overlay implements WriteView {
   }
 
   private void change(int keyspace, Bytes key, Change change) {
-    if (keyspace != ExpiryIndex.KEYSPACE) {
+    if (keyspace != ExpiryIndex.KEYSPACE && !isMuted) {
       tell(keyspace, key, change);
     }
     changes.computeIfAbsent(keyspace, number -> new TreeMap<>()).put(key, change);

@@ -39,13 +39,23 @@ public final class NewDirectory implements AutoCloseable {
       if (!found.isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "%s has files, such as %s (expected: an empty or a new directory); nothing is ever overwritten"
+            "%s has files, such as %s (expected: an empty or a new directory); nothing is overwritten, so remove what an interrupted restore has left"
                 .formatted(path, found.get(0).getFileName()));
       }
     } catch (IOException e) {
       throw KvException.notApplied(
           DiskFullException.codeOf(e), "cannot use " + path + " as a directory: " + e, e);
     }
+  }
+
+  /** Takes a scratch directory, removing what is there. */
+  static NewDirectory replacing(FileStore files, Path path) {
+    try {
+      remove(files, path);
+    } catch (IOException e) {
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot clean up " + path + ": " + e, e);
+    }
+    return new NewDirectory(files, path);
   }
 
   /** Returns the directory. */
@@ -64,7 +74,7 @@ public final class NewDirectory implements AutoCloseable {
         ClusterImport.run(image, nodes, path, storage);
       } else {
         try (StorageEngine engine = storage.open(path)) {
-          StoreExport.restore(image, engine);
+          StoreExport.restore(image, engine, storage.platform().random());
         }
       }
     } catch (KvException e) {
@@ -83,12 +93,12 @@ public final class NewDirectory implements AutoCloseable {
     return files.list(path).stream().filter(file -> !file.endsWith(LOST_AND_FOUND)).toList();
   }
 
-  private void remove(Path file) throws IOException {
+  private static void remove(FileStore files, Path file) throws IOException {
     try {
       files.delete(file);
     } catch (DirectoryNotEmptyException e) {
       for (Path below : files.list(file)) {
-        remove(below);
+        remove(files, below);
       }
       files.delete(file);
     }
@@ -101,7 +111,7 @@ public final class NewDirectory implements AutoCloseable {
     }
     try {
       for (Path file : existed ? content() : List.of(path)) {
-        remove(file);
+        remove(files, file);
       }
     } catch (IOException e) {
       throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot clean up " + path + ": " + e, e);

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.backup;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.backup.ScheduledBackups;
@@ -9,8 +10,8 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.NodeStorage;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.server.config.BackupConfig;
+import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -34,11 +35,26 @@ public final class NodeBackups implements AutoCloseable {
   /**
    * Starts the schedule.
    *
+   * @param data the directory of the node
    * @param cluster null for a node that is its own store
    */
   public NodeBackups(
-      BackupConfig config, Export source, @Nullable Cluster cluster, NodeStorage storage) {
+      BackupConfig config,
+      Path data,
+      Export source,
+      @Nullable Cluster cluster,
+      NodeStorage storage) {
     this.cluster = cluster;
+    // Always the same for one node, so that a trial clears what a killed one has left.
+    Path scratch =
+        config
+            .trialDirectory()
+            .resolve(
+                "quoin-trial-%016x"
+                    .formatted(
+                        KeyHash.of(
+                            Bytes.utf8(
+                                (cluster == null ? "" : cluster.node()) + data.toAbsolutePath()))));
     UnaryOperator<Instant> nextTrial = config.nextTrial();
     this.scheduled =
         ScheduledBackups.start(
@@ -49,7 +65,7 @@ public final class NodeBackups implements AutoCloseable {
             nextTrial == null
                 ? null
                 : new ScheduledBackups.Trial(
-                    nextTrial, restore -> tryOut(restore, config.trialDirectory(), storage)));
+                    nextTrial, restore -> tryOut(restore, scratch, storage)));
   }
 
   private static boolean isOnDuty(@Nullable Cluster cluster) {
@@ -61,15 +77,11 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   private static boolean isUpgraded(@Nullable Cluster cluster) {
-    return cluster == null || cluster.catalog().featureLevel() >= FeatureLevel.COMMIT_TIMES;
+    return cluster == null || cluster.catalog().featureLevel() >= FeatureLevel.POINT_IN_TIME;
   }
 
-  private static void tryOut(Restore restore, Path parent, NodeStorage storage) {
-    Platform platform = storage.platform();
-    try (NewDirectory scratch =
-        new NewDirectory(
-            platform.files(),
-            parent.resolve("quoin-trial-%016x".formatted(platform.random().nextLong())))) {
+  private static void tryOut(Restore restore, Path path, NodeStorage storage) {
+    try (NewDirectory scratch = NewDirectory.replacing(storage.platform().files(), path)) {
       scratch.fill(restore, List.of("trial"), storage);
     }
     System.getLogger(NodeBackups.class.getName())
@@ -79,12 +91,12 @@ public final class NodeBackups implements AutoCloseable {
   /** Returns how it is going; nothing while another node is on duty. */
   public ScheduledBackups.Status status() {
     if (!isOnDuty(cluster)) {
-      return new ScheduledBackups.Status(null, null, List.of());
+      return new ScheduledBackups.Status(null, null, 0, List.of());
     }
     return isUpgraded(cluster)
         ? scheduled.status()
         : new ScheduledBackups.Status(
-            null, null, List.of("scheduled backups begin after 'kv upgrade finish'"));
+            null, null, 0, List.of("scheduled backups begin after 'kv upgrade finish'"));
   }
 
   /** Returns the same for people. */
@@ -95,6 +107,9 @@ public final class NodeBackups implements AutoCloseable {
         .ifPresent(moment -> facts.put(FACT + "latest", moment.toString()));
     Optional.ofNullable(status.archived())
         .ifPresent(moment -> facts.put(FACT + "archived_until", moment.toString()));
+    if (status.gaps() > 0) {
+      facts.put(FACT + "gaps", Long.toString(status.gaps()));
+    }
     if (!status.failures().isEmpty()) {
 
       facts.put(FACT + "problem", String.join("; ", status.failures()));

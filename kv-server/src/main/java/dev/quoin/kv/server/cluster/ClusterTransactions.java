@@ -174,7 +174,11 @@ final class ClusterTransactions {
       prepared.add(group);
       Command prepare =
           new Command.Prepare(
-              id, decider, part.checks(), part.steps(), shards.hasLevel(FeatureLevel.COMMIT_TIMES));
+              id,
+              decider,
+              part.checks(),
+              part.steps(),
+              shards.hasLevel(FeatureLevel.POINT_IN_TIME));
       return shards
           .submit(group, Submission.of(prepare), asked.deadlineNanos())
           .thenCompose(

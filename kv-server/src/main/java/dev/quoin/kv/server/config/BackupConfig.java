@@ -10,6 +10,7 @@ import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Retention;
 import dev.quoin.kv.spi.backup.BackupTarget;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +39,16 @@ public record BackupConfig(
   private static final int MOST_KEPT = 100_000;
 
   /** Returns null if the node makes none. */
-  static @Nullable BackupConfig read(Settings settings, Map<String, String> environment) {
+  static @Nullable BackupConfig read(
+      Settings settings, Path data, Map<String, String> environment) {
     String to = settings.text("to");
+    if (!to.isEmpty() && !to.contains("://")) {
+      Path place = settings.path("to").toAbsolutePath().normalize();
+      if (place.startsWith(data.toAbsolutePath().normalize()) || Files.isRegularFile(place)) {
+        throw settings.unexpected(
+            "to", "a directory outside quoin.store.data, best on another disk");
+      }
+    }
     Settings log = settings.block("log");
     Settings keep = settings.block("keep");
     Duration interval =

@@ -137,7 +137,7 @@ public record NodeConfig(
     Duration patience = shutdown.duration("patience");
     shutdown.refuseOthers();
     SecurityConfig security = SecurityConfig.read(settings.block("security"));
-    BackupConfig backup = BackupConfig.read(settings.block("backup"), environment);
+    BackupConfig backup = BackupConfig.read(settings.block("backup"), store.data(), environment);
     settings.refuseOthers();
     return new NodeConfig(
         name, clusterId, cluster, store, sessions, listeners, dispatch, patience, security, backup);

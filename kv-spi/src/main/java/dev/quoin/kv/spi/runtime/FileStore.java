@@ -40,6 +40,14 @@ public interface FileStore {
   /** Makes a directory, and those it stands in, durably; does nothing if it exists. */
   void createDirectories(Path directory) throws IOException;
 
+  /**
+   * As {@link #createDirectories}; a new one is for its owner only, where the file system can say
+   * so.
+   */
+  default void createPrivateDirectory(Path directory) throws IOException {
+    createDirectories(directory);
+  }
+
   /** Removes a file or an empty directory; does nothing if there is none. */
   void delete(Path path) throws IOException;
 

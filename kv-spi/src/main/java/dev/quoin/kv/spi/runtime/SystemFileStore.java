@@ -14,6 +14,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,6 +72,20 @@ final class SystemFileStore implements FileStore {
     DiskRoom.need(absolute, () -> Files.createDirectories(absolute));
     if (parent != null) {
       syncDirectory(parent);
+    }
+  }
+
+  @Override
+  public void createPrivateDirectory(Path directory) throws IOException {
+    boolean isNew = !Files.exists(directory);
+    createDirectories(directory);
+    if (isNew) {
+      try {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+      } catch (UnsupportedOperationException | FileSystemException e) {
+        System.getLogger(SystemFileStore.class.getName())
+            .log(System.Logger.Level.WARNING, "others may be able to read " + directory + ": " + e);
+      }
     }
   }
 
