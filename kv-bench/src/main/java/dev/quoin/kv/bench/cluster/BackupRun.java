@@ -31,10 +31,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Writes with and without a backup under way, then an incremental backup, then a restore. */
 final class BackupRun {
   private static final int NODES = 3;
+  private static final int FILLED_AT_ONCE = 500;
   private static final String ALONE = "writes";
   private static final String BESIDE = "writes during a full backup";
 
@@ -73,7 +75,7 @@ final class BackupRun {
       try (LocalCluster cluster = start(directory);
           QuoinStore store = new QuoinStore(cluster.endpoints(), 1, payload)) {
         progress.accept("filling");
-        new Runner(payload).fill(new StoreSubject(store));
+        fill(store);
         rounds(store, directory.resolve("scratch"));
         increment(store, place);
       }
@@ -86,6 +88,17 @@ final class BackupRun {
 
   private LocalCluster start(Path directory) throws IOException {
     return LocalCluster.start(NODES, plan.engine(), plan.heap(), plan.settings(), directory);
+  }
+
+  private void fill(QuoinStore store) throws IOException, InterruptedException {
+    for (int from = 0; from < payload.keyCount(); from += FILLED_AT_ONCE) {
+      IntStream keys = IntStream.range(from, Math.min(from + FILLED_AT_ONCE, payload.keyCount()));
+      Runner.await(
+          CompletableFuture.allOf(
+              keys.mapToObj(key -> store.call(Operation.SET, key))
+                  .toArray(CompletableFuture[]::new)),
+          "writing the keys");
+    }
   }
 
   private void rounds(QuoinStore store, Path place) throws InterruptedException {
