@@ -1,6 +1,5 @@
 package dev.quoin.kv.backup;
 
-
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;

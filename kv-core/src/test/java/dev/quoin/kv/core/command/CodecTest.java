@@ -234,7 +234,7 @@ class CodecTest {
         Map.ofEntries(
             Map.entry("", "malformed command at byte 0: it ends here"),
             Map.entry("0000", "format: 0"),
-            Map.entry("010000", "kind: 0 (expected: 1 to 18)"),
+            Map.entry("010000", "kind: 0 (expected: 1 to 21)"),
             Map.entry("010013", "kind: 19"),
             Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483647)"),
             Map.entry("010002070000", "empty key"),
