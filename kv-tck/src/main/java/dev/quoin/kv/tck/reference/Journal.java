@@ -49,6 +49,7 @@ final class Journal {
   private volatile long end;
   private volatile long appended;
   private volatile long synced;
+  private long rewritten = -1;
   private final AtomicBoolean broken = new AtomicBoolean();
   private volatile @Nullable Throwable failure;
 
@@ -147,6 +148,10 @@ final class Journal {
     synchronized (syncing) {
       synchronized (lock) {
         checkHealthy();
+        if (rewritten == appended) {
+          // Else a caller who compacts in a loop keeps the lock, and starves the writers.
+          return;
+        }
         try {
           FileStore files = platform.files();
           Path next = directory.resolve(NEXT);
@@ -158,6 +163,7 @@ final class Journal {
           file = files.open(directory.resolve(NAME), OpenMode.WRITE);
           end = file.size();
           synced = appended;
+          rewritten = appended;
         } catch (IOException e) {
           throw failed("rewrite", e);
         }
