@@ -127,6 +127,7 @@ class CodecTest {
         "010b09ffffffffffffffffff01080002030107000a010701016b02767605" + "04",
         new Result.Decided(ID, 8, TRANSACTED));
     golden.put("010c", new Result.GivenUp());
+    golden.put("010d070000", new Result.Prepared(7, new Result.Transacted(-1, List.of())));
     golden.put("010a", new Result.Locked());
     return golden;
   }
@@ -235,7 +236,7 @@ class CodecTest {
             Map.entry("", "malformed command at byte 0: it ends here"),
             Map.entry("0000", "format: 0"),
             Map.entry("010000", "kind: 0 (expected: 1 to 21)"),
-            Map.entry("010013", "kind: 19"),
+            Map.entry("010016", "kind: 22"),
             Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483647)"),
             Map.entry("010002070000", "empty key"),
             Map.entry("01000207e103", "key of 481 bytes (expected: <= 480)"),
@@ -260,8 +261,8 @@ class CodecTest {
         Map.of(
             "00",
             "format: 0",
-            "010d",
-            "malformed result at byte 2: kind: 13 (expected: 1 to 12)",
+            "010e",
+            "malformed result at byte 2: kind: 14 (expected: 1 to 13)",
             "010203" + "02",
             "more: 2 (expected: 0 to 1)",
             "0102ffffffffffffffffff0100",

@@ -133,6 +133,7 @@ class ConfigurationPageTest {
             "sessions",
             "listeners",
             "dispatch",
+            "backup",
             "limits",
             "security",
             "shutdown");
