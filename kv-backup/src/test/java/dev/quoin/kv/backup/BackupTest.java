@@ -319,4 +319,24 @@ final class BackupTest extends Fixture {
     assertThat(files(Repository.DATA)).hasSize(2);
     assertThat(Files.getPosixFilePermissions(directory.resolve("backups"))).hasSize(3);
   }
+
+  /** Two backups, the second incremental, and archived changes after them. */
+  @Test
+  void formatOneIsRestoredAndBuiltOn() throws IOException {
+    Path released = Path.of("src/test/resources/format-1");
+    try (Stream<Path> all = Files.walk(released)) {
+      for (Path file : all.toList()) {
+        Files.copy(file, directory.resolve("backups").resolve(released.relativize(file)));
+      }
+    }
+    assertThat(backups.verify().problems()).isEmpty();
+    try (EmbeddedKv copy = restored(backups.latest())) {
+      assertThat(content(copy).get("users"))
+          .map(entry -> entry.key().toUtf8() + "=" + entry.value().toUtf8())
+          .containsExactly("alice=1", "carol=2", "dave=3");
+      BackupInfo next = Backup.of(copy).to(backups);
+      assertThat(next.addedBytes()).isLessThan(next.bytes());
+      assertThat(content(backups.latest())).isEqualTo(content(copy));
+    }
+  }
 }
