@@ -17,6 +17,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.cli</quoin.module.name>
+    <!-- Hashing passwords is several times slower without the second compiler. -->
+    <quoin.test.jit/>
     <quoin.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</quoin.jvm.opens>
   </properties>
 

@@ -17,6 +17,8 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.transport.netty</quoin.module.name>
+    <!-- TLS is several times slower without the second compiler. -->
+    <quoin.test.jit/>
     <!-- Futures of Netty are of writes and closes: what fails them closes the channel, and that is
          what is listened to. -->
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:FutureReturnValueIgnored:OFF</errorprone.args>

@@ -26,10 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** What the documents tell people to type. */
 final class ShellLinesTest {
+  private static final CommandLine KV = Commands.all();
+
   /** A table of all verbs, in which words in capitals stand for what people have. */
   private static final Path SYNOPSIS = Path.of("docs/command.md");
 
@@ -104,7 +107,7 @@ final class ShellLinesTest {
   @ParameterizedTest
   @MethodSource("calls")
   void isUnderstood(Call call) {
-    assertThatCode(() -> Commands.all().parseArgs(words(call.words()))).doesNotThrowAnyException();
+    assertThatCode(() -> KV.parseArgs(words(call.words()))).doesNotThrowAnyException();
   }
 
   @Test
