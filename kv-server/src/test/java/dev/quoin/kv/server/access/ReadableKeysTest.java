@@ -3,6 +3,7 @@ package dev.quoin.kv.server.access;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.server.dispatch.FakeResponder;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Overview;
@@ -36,6 +37,10 @@ final class ReadableKeysTest {
         .containsExactly(call("eu-1"), call("us-1").withoutKey(), call("us-2").withoutKey());
     assertThat(ReadableKeys.of(new Request.Describe(), RIGHTS, caller)).isSameAs(caller);
     assertThat(RIGHTS.missing(new Request.GetOverview())).isNull();
+    assertThat(
+            new Rights(List.of(Grant.parse("read,write:*")))
+                .missing(new Request.Export(Bytes.EMPTY)))
+        .isEqualTo("admin:*");
     assertThat(new Rights(List.of(Grant.parse("read,write:*"))).missing(new Request.GetOverview()))
         .isEqualTo("admin:*");
   }
