@@ -31,7 +31,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** What the documents tell people to type. */
 final class ShellLinesTest {
-  private static final CommandLine KV = Commands.all();
+  private static final CommandLine ALL = Commands.all();
 
   /** A table of all verbs, in which words in capitals stand for what people have. */
   private static final Path SYNOPSIS = Path.of("docs/command.md");
@@ -107,7 +107,7 @@ final class ShellLinesTest {
   @ParameterizedTest
   @MethodSource("calls")
   void isUnderstood(Call call) {
-    assertThatCode(() -> KV.parseArgs(words(call.words()))).doesNotThrowAnyException();
+    assertThatCode(() -> ALL.parseArgs(words(call.words()))).doesNotThrowAnyException();
   }
 
   @Test
