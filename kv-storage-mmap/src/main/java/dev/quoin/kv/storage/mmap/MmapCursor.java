@@ -143,10 +143,12 @@ final class MmapCursor implements Cursor {
     }
     for (int i = 0; i < ready; i++) {
       Segment segment = keys.segment(addresses[i]);
-      touched += segment.shapeAt(Address.offset(addresses[i]));
+      int offset = Address.offset(addresses[i]);
       if (!segment.header.ordered()) {
+        segment.fetch(offset, !range.keysOnly());
         apart++;
       }
+      touched += segment.shapeAt(offset);
     }
     MapFaults.surface(); // here, and not when the caller has gone on
     disorder.met(apart);

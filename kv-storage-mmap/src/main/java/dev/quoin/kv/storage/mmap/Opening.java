@@ -24,6 +24,7 @@ import dev.quoin.kv.storage.mmap.segment.LostSync;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
+import dev.quoin.kv.storage.mmap.segment.PagesAhead;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentFiles;
 import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
@@ -307,7 +308,8 @@ final class Opening {
             roller,
             compactor,
             budget,
-            new SpaceGuard(reserve, compactor::watch));
+            new SpaceGuard(reserve, compactor::watch),
+            new PagesAhead(platform, listener));
     return new Parts(
         options,
         directory,

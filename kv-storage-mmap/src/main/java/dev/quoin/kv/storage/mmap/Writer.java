@@ -8,6 +8,7 @@ import dev.quoin.kv.storage.mmap.index.IndexBudget;
 import dev.quoin.kv.storage.mmap.index.Merger;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
+import dev.quoin.kv.storage.mmap.segment.PagesAhead;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentLog;
@@ -35,6 +36,7 @@ final class Writer {
   private final Compactor compactor;
   private final IndexBudget budget;
   private final SpaceGuard room;
+  private final PagesAhead pages;
 
   /** The batch being entered, and the last sequence of the last batch that was entered whole. */
   private volatile @Nullable BatchInFlight inFlight;
@@ -51,7 +53,8 @@ final class Writer {
       SegmentRoller roller,
       Compactor compactor,
       IndexBudget budget,
-      SpaceGuard room) {
+      SpaceGuard room,
+      PagesAhead pages) {
     this.lock = lock;
     this.log = log;
     this.segments = segments;
@@ -62,6 +65,7 @@ final class Writer {
     this.compactor = compactor;
     this.budget = budget;
     this.room = room;
+    this.pages = pages;
   }
 
   /** Writes all records, with this durability on return. */
@@ -119,6 +123,7 @@ final class Writer {
       enterBatch(records, segment, at, sequence);
     }
     delta.publish();
+    pages.wrote(segment, at, log.end());
     return log.appended();
   }
 

@@ -98,6 +98,7 @@ public final class HashIndex {
           return -1;
         }
         int offset = Address.offset(address);
+        segment.fetch(offset, checked);
         if (segment.holds(offset, table, key, from, length)) {
           return address;
         }

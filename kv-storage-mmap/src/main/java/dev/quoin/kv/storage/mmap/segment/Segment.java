@@ -29,6 +29,7 @@ public final class Segment {
   private final int capacity;
   private final ByteBuffer map;
   private final DamageReports damages;
+  private final ColdReads cold;
 
   /** Whether the file may have other names, under which somebody relies on what is in it. */
   private volatile boolean shared;
@@ -62,7 +63,9 @@ public final class Segment {
       ByteBuffer map,
       int capacity,
       long epoch,
-      DamageReports damages) {
+      DamageReports damages,
+      ColdReads cold) {
+    this.cold = cold;
     this.id = header.id();
     this.slot = (int) (id & (Address.SLOTS - 1));
     this.path = path;
@@ -111,6 +114,11 @@ public final class Segment {
 
   public long address(int offset) {
     return Address.of(slot, offset);
+  }
+
+  /** Announces a random read of a record, or of its key; see {@link ColdReads}. */
+  public void fetch(int offset, boolean withValue) {
+    cold.fetch(map, offset, limit, withValue);
   }
 
   public long shapeAt(int offset) {
@@ -297,6 +305,18 @@ public final class Segment {
         file.resize(limit);
         file.sync();
         durable = true;
+      }
+    } finally {
+      fileLock.unlock();
+    }
+  }
+
+  /** Reads from the file, unless it is closed by now. */
+  void readIfOpen(ByteBuffer target, int offset) throws IOException {
+    fileLock.lock();
+    try {
+      if (file != null) {
+        file.read(target, offset);
       }
     } finally {
       fileLock.unlock();

@@ -19,6 +19,7 @@ public final class SegmentFiles {
   private final Path directory;
   private final DamageReports damages;
   private final SpareSegments spares;
+  private final ColdReads cold = new ColdReads();
 
   public SegmentFiles(
       FileStore files, Path directory, DamageReports damages, SpareSegments spares) {
@@ -71,7 +72,8 @@ public final class SegmentFiles {
       file.sync();
       files.syncDirectory(directory);
       ByteBuffer map = mapped == null ? file.map(0, capacity) : mapped;
-      Segment segment = new Segment(path, header, file, map, capacity, spares.epoch(), damages);
+      Segment segment =
+          new Segment(path, header, file, map, capacity, spares.epoch(), damages, cold);
       made = true;
       return segment;
     } finally {
@@ -93,7 +95,8 @@ public final class SegmentFiles {
     }
     try (StorageFile file = files.open(path, OpenMode.READ)) {
       ByteBuffer map = file.map(0, size);
-      Segment segment = new Segment(path, header(file, entry.id()), file, map, size, 0, damages);
+      Segment segment =
+          new Segment(path, header(file, entry.id()), file, map, size, 0, damages, cold);
       segment.share();
       segment.closeFile();
       return segment;
@@ -115,7 +118,7 @@ public final class SegmentFiles {
         file.resize(entry.capacity());
       }
       ByteBuffer map = file.map(0, entry.capacity());
-      Segment segment = new Segment(path, header, file, map, entry.capacity(), 0, damages);
+      Segment segment = new Segment(path, header, file, map, entry.capacity(), 0, damages, cold);
       segment.share();
       opened = true;
       return segment;

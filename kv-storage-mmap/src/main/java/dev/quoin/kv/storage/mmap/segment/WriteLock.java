@@ -9,7 +9,9 @@ import java.util.concurrent.locks.LockSupport;
  * section. Not reentrant, not fair.
  */
 public final class WriteLock {
-  private static final int SPINS = 128;
+  /** Outlasts a write that needs a new page: a thread that yields may wait a whole time slice. */
+  private static final int SPINS = 2_048;
+
   private static final int YIELDS = 1_000;
   private static final long SLEEP_NANOS = 50_000;
 

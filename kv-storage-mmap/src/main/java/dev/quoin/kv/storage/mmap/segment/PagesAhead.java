@@ -1,0 +1,74 @@
+package dev.quoin.kv.storage.mmap.segment;
+
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the kernel find and clear the pages that the log is about to write, in the background: a put
+ * that meets a new page takes several times as long. It reads the hole behind the end of the log,
+ * which cannot harm a record however late it runs.
+ */
+public final class PagesAhead {
+  private static final int STEP_BYTES = 1 << 20;
+  private static final int STEPS_AHEAD = 3;
+  private static final int READ_BYTES = 64 << 10;
+
+  /** A log that takes longer for a step is not held up by new pages. */
+  private static final long FAST_STEP_NANOS = 20_000_000;
+
+  private record Place(Segment segment, int offset) {}
+
+  private final StorageListener listener;
+  private final SerialTask reading;
+  private final Clock clock;
+  private final AtomicReference<@Nullable Place> written = new AtomicReference<>();
+  private long steppedNanos;
+
+  // Of the task: how far it has read.
+  private long segmentId;
+  private int end;
+
+  public PagesAhead(Platform platform, StorageListener listener) {
+    this.clock = platform.clock();
+    this.steppedNanos = clock.nanos();
+    this.listener = listener;
+    this.reading = new SerialTask(platform.scheduler()::execute, this::read);
+  }
+
+  /** Notes that the log has grown from one offset to another. Under the write lock. */
+  public void wrote(Segment segment, int from, int to) {
+    if (from / STEP_BYTES != to / STEP_BYTES) {
+      long now = clock.nanos();
+      if (now - steppedNanos < FAST_STEP_NANOS) {
+        written.set(new Place(segment, to));
+        reading.run();
+      }
+      steppedNanos = now;
+    }
+  }
+
+  private void read() {
+    Place place = written.getAndSet(null);
+    if (place == null) {
+      return;
+    }
+    Segment segment = place.segment();
+    int next = (place.offset() / STEP_BYTES + 1) * STEP_BYTES;
+    end = segment.id == segmentId ? Math.max(end, next) : next;
+    segmentId = segment.id;
+    ByteBuffer scratch = ByteBuffer.allocate(READ_BYTES);
+    try {
+      for (; end < Math.min(segment.limit(), next + STEPS_AHEAD * STEP_BYTES); end += READ_BYTES) {
+        segment.readIfOpen(scratch.clear(), end);
+      }
+    } catch (IOException e) {
+      listener.backgroundFailed(e);
+    }
+  }
+}
