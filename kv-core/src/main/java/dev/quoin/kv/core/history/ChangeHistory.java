@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,7 +37,11 @@ public final class ChangeHistory {
   /** What is looked at for one answer; whoever finds nothing in that asks on from there. */
   private static final int MOST_LOOKED_AT = 100_000;
 
-  private record Written(List<StoredChange> changes, long bytes) {}
+  /** From how many bytes on recent writes are packed into one block. */
+  private static final int BLOCK_BYTES = 32 << 10;
+
+  /** More than this is not copied into a block: it is a few large values, or a huge batch. */
+  private static final int MOST_PACKED_BYTES = 1 << 20;
 
   private record Waiting(
       Query.ReadChanges query, long from, long untilNanos, CompletableFuture<Part> answer) {
@@ -52,10 +57,12 @@ public final class ChangeHistory {
   private final AtomicBoolean isToLook = new AtomicBoolean();
 
   // Guarded by this.
-  private final TreeMap<Long, Written> written = new TreeMap<>();
+  private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
   private List<Waiting> waiting = new ArrayList<>();
   private long bytes;
   private long begin;
+  private long packed;
+  private long recentBytes;
   private long end;
   private boolean closed;
 
@@ -91,10 +98,13 @@ public final class ChangeHistory {
     synchronized (this) {
       end = position;
       if (!changes.isEmpty()) {
-        long more = changes.stream().mapToLong(StoredChange::bytes).sum();
-        written.put(position, new Written(changes, more));
-        budget.add(more);
-        bytes += more;
+        // Watchers that are about to be told would each unpack the block.
+        if (recentBytes >= (isToTell.get() ? MOST_PACKED_BYTES / 2 : BLOCK_BYTES)) {
+          pack();
+        }
+        ChangeBlock block = ChangeBlock.Recent.of(changes);
+        keep(position, block);
+        recentBytes += block.bytes();
       }
     }
     budget.makeRoom();
@@ -103,22 +113,42 @@ public final class ChangeHistory {
     }
   }
 
+  private void pack() {
+    SortedMap<Long, ChangeBlock> recent = written.tailMap(packed, false);
+    packed = written.lastKey();
+    if (recentBytes <= MOST_PACKED_BYTES) {
+      ChangeBlock block = ChangeBlock.Packed.of(recent.values());
+      recent.values().forEach(this::forget);
+      recent.clear();
+      keep(packed, block);
+    }
+    recentBytes = 0;
+  }
+
+  private void keep(long position, ChangeBlock block) {
+    written.put(position, block);
+    bytes += block.bytes();
+    budget.add(block.bytes());
+  }
+
   /** Returns about what this takes in memory. */
   synchronized long bytes() {
     return bytes;
   }
 
-  /** Lets go of the oldest write, unless it is the last one; returns whether it did. */
-  synchronized boolean forgetOldest() {
-    if (written.size() < 2) {
-      return false;
+  /**
+   * Drops the oldest writes to free so many bytes, never the last; returns whether it dropped any.
+   */
+  synchronized boolean forgetOldest(long wanted) {
+    long before = bytes;
+    while (written.size() > 1 && before - bytes <= wanted) {
+      begin = written.firstKey();
+      forget(written.pollFirstEntry().getValue());
     }
-    begin = written.firstKey();
-    forget(written.pollFirstEntry().getValue());
-    return true;
+    return bytes < before;
   }
 
-  private void forget(Written oldest) {
+  private void forget(ChangeBlock oldest) {
     bytes -= oldest.bytes();
     budget.add(-oldest.bytes());
   }
@@ -128,6 +158,8 @@ public final class ChangeHistory {
     synchronized (this) {
       written.values().forEach(this::forget);
       written.clear();
+      packed = 0;
+      recentBytes = 0;
       begin = position;
       end = position;
     }
@@ -200,7 +232,7 @@ public final class ChangeHistory {
   /** Adds a page of the changes after a position; returns whether there are more. */
   private boolean collect(long from, List<StoredChange> found) {
     long size = 0;
-    for (Written each : written.tailMap(from, false).values()) {
+    for (ChangeBlock each : written.tailMap(from, false).values()) {
       for (StoredChange change : each.changes()) {
         if (change.changed().position() > from) {
           size += change.bytes();
@@ -218,7 +250,7 @@ public final class ChangeHistory {
   private boolean tell(Waiting asked) {
     long from = asked.from();
     while (!asked.answer().isDone()) {
-      Collection<Written> news;
+      Collection<ChangeBlock> news;
       long last;
       synchronized (this) {
         if (closed || from > end) {
@@ -252,11 +284,11 @@ public final class ChangeHistory {
   }
 
   private static Part find(
-      Query.ReadChanges query, long from, long last, Collection<Written> news) {
+      Query.ReadChanges query, long from, long last, Collection<ChangeBlock> news) {
     List<Changed> found = new ArrayList<>();
     long size = 0;
     int looked = 0;
-    for (Written each : news) {
+    for (ChangeBlock each : news) {
       for (StoredChange change : each.changes()) {
         long position = change.changed().position();
         if (position <= from) {

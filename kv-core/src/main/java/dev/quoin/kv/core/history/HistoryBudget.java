@@ -13,6 +13,9 @@ public final class HistoryBudget {
   private static final long MOST_BYTES = 256L << 20;
   private static final int SHARE_OF_HEAP = 16;
 
+  /** Room is made in steps, as finding the longest history takes the lock of each. */
+  private static final int STEPS = 1_024;
+
   private final long limitBytes;
   private final AtomicLong bytes = new AtomicLong();
   private final Set<ChangeHistory> histories = ConcurrentHashMap.newKeySet();
@@ -47,7 +50,7 @@ public final class HistoryBudget {
       isShorter =
           histories.stream()
               .max(Comparator.comparingLong(ChangeHistory::bytes))
-              .map(ChangeHistory::forgetOldest)
+              .map(longest -> longest.forgetOldest(limitBytes / STEPS))
               .orElse(false);
     }
   }

@@ -144,4 +144,31 @@ class ChangeHistoryTest {
     time.advance(Duration.ofMinutes(2));
     assertThat(history.keepsPrevious()).isFalse();
   }
+
+  @Test
+  void packingKeepsEveryFieldAndEveryPosition() {
+    List<StoredChange> all = new ArrayList<>();
+    for (int i = 1; i <= 8_000; i++) {
+      ValueHeader header =
+          new ValueHeader(i, i % 7, (long) i << 20, i % 2 == 0 ? ValueHeader.NEVER : i);
+      StoredChange change =
+          StoredChange.of(
+              i,
+              0,
+              KEYSPACE,
+              utf8("k" + i),
+              i % 3 == 0 ? null : utf8("v".repeat(i % 4)),
+              header,
+              i % 5 == 0 ? utf8("before") : null);
+      all.add(i % 9 == 0 ? change.expired(null) : change);
+      history.add(List.of(all.get(i - 1)), StoredChange.endOf(i));
+    }
+    // As objects they would not fit into the budget.
+    assertThat(ChangeBlock.Recent.of(all).bytes()).isGreaterThan(1 << 20);
+    assertThat(ChangeBlock.Packed.of(List.of(ChangeBlock.Recent.of(all))).changes()).isEqualTo(all);
+    for (int from = 0; from < all.size(); from += 37) {
+      assertThat(keys(history.read(after(StoredChange.endOf(from), KeyRange.all(), 1))))
+          .containsExactly("k" + (from + 1));
+    }
+  }
 }

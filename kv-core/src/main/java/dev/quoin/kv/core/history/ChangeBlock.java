@@ -1,0 +1,79 @@
+package dev.quoin.kv.core.history;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Response;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** The changes of one write, or of several in a row. Immutable. */
+sealed interface ChangeBlock {
+  List<StoredChange> changes();
+
+  /** Returns about what this takes in memory. */
+  long bytes();
+
+  /** Changes as objects, which all watchers that keep up share. */
+  record Recent(List<StoredChange> changes, long bytes) implements ChangeBlock {
+    static Recent of(List<StoredChange> changes) {
+      long bytes = 0;
+      for (StoredChange change : changes) {
+        bytes += change.bytes();
+      }
+      return new Recent(changes, bytes);
+    }
+  }
+
+  /**
+   * Changes in one array. A history lives just long enough for the garbage collector to copy it in
+   * every pause, which five objects for each change would make several times as long.
+   */
+  record Packed(Bytes encoded) implements ChangeBlock {
+    static Packed of(Collection<ChangeBlock> blocks) {
+      BinaryWriter out = new BinaryWriter();
+      for (ChangeBlock block : blocks) {
+        for (StoredChange change : block.changes()) {
+          Response.Changed changed = change.changed();
+          out.number(change.keyspace())
+              .number(changed.position())
+              .bytes(changed.key())
+              .optional(changed.value())
+              .version(changed.version())
+              .number(changed.millis())
+              .optional(changed.previous())
+              .flag(changed.isExpiry())
+              .number(change.expiresAtMillis());
+        }
+      }
+      return new Packed(out.finish());
+    }
+
+    @Override
+    public List<StoredChange> changes() {
+      List<StoredChange> changes = new ArrayList<>();
+      int most = encoded.length();
+      BinaryReader in = new BinaryReader(encoded, "history");
+      while (in.remaining() > 0) {
+        int keyspace = (int) in.number();
+        Response.Changed changed =
+            new Response.Changed(
+                in.number(),
+                in.bytes("key", most),
+                in.optional("value", most),
+                in.version(),
+                in.number(),
+                in.optional("previous", most),
+                in.flag("expiry"));
+        changes.add(new StoredChange(keyspace, changed, in.number()));
+      }
+      return changes;
+    }
+
+    @Override
+    public long bytes() {
+      return encoded.length();
+    }
+  }
+}
