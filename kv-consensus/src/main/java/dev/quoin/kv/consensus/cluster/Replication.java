@@ -49,9 +49,9 @@ final class Replication implements AutoCloseable {
   private static final int APPLYING_THREADS =
       Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
 
-  /** What entries of all groups may take in memory. */
+  /** What entries of all groups may take in memory; every garbage collection copies them. */
   private static final long PAYLOAD_BYTES =
-      Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 64);
 
   /** What states on their way to other nodes may take of the disk and the network. */
   private static final long TRANSFER_BYTES_PER_SECOND = 64L << 20;

@@ -32,7 +32,7 @@ public record ReplicaOptions(
       new ReplicaOptions(
           16_384,
           64L << 20,
-          8,
+          1,
           16_384,
           8L << 20,
           Duration.ofSeconds(1),

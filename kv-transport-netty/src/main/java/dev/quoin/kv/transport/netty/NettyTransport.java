@@ -75,7 +75,7 @@ public final class NettyTransport {
   /** Returns a new transport between nodes, which owns its event loops. */
   public static PeerTransport peer(NettyOptions options) {
     return new NettyPeers(
-        name -> EventLoops.open(name, options.threadsOr(few()), options.epoll()),
+        name -> EventLoops.open(name, options.threadsOr(processors() > 2 ? 2 : 1), options.epoll()),
         new PeerSettings(
             options.platform(),
             options.maxFrameBytes(),

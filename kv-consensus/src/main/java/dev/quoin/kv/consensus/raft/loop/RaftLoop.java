@@ -74,10 +74,12 @@ public final class RaftLoop implements Executor {
       LoopListener listener) {
     this.clock = clock;
     this.raftClock = new RaftClock(clock, timeScale);
-    this.outbox = outbox;
+
     this.listener = listener;
-    this.gate = new SyncGate(barrier, syncLane, this, outbox);
+
     this.timers = new Timers(clock.nanos(), raftClock.realNanos(GRID.toNanos()));
+    this.outbox = new CommitNotices(outbox, timers, clock);
+    this.gate = new SyncGate(barrier, syncLane, this, this.outbox);
   }
 
   /** Runs a task in this turn or a later one; those of one thread keep their order. Any thread. */

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogDirectory {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.(log|spare)");
-  private static final int ZEROS_BYTES = 1 << 20;
+
+  /** Linux caches a file in units as large as its writes, and each sync walks a whole unit. */
+  private static final int ZEROS_BYTES = 64 << 10;
 
   /** Enough for the small file that is replaced when something is dropped. */
   private static final int MOST_RESERVED = 1 << 16;
