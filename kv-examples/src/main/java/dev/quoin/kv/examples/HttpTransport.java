@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A wire of one's own: entries by HTTP, for a node that is handed this factory. {@code curl -T file
@@ -86,8 +87,16 @@ public final class HttpTransport implements ServerTransportFactory {
 
     @Override
     public boolean drain(Duration patience) {
-      server.stop((int) patience.toSeconds());
-      return true;
+      // HttpServer.stop waits out its whole delay if no request is under way.
+      threads.shutdown();
+      try {
+        return threads.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      } finally {
+        close();
+      }
     }
 
     @Override
