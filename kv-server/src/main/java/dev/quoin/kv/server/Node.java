@@ -150,7 +150,8 @@ public final class Node implements AutoCloseable {
       NodeStorage storage =
           new NodeStorage(
               platform,
-              given.log(),
+              // A single node never opens one, and may have none.
+              (directory, world) -> given.log().open(directory, world),
               given.engine(config.store().engine()),
               config.store().settings());
       NodeBackups backups =

@@ -51,6 +51,11 @@ final class HaltingFiles extends ForwardingFiles {
   }
 
   @Override
+  public void createPrivateDirectory(Path directory) throws IOException {
+    change(() -> files.createPrivateDirectory(directory));
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     change(() -> files.delete(path));
   }

@@ -43,6 +43,11 @@ public class ForwardingFiles implements FileStore {
   }
 
   @Override
+  public void createPrivateDirectory(Path directory) throws IOException {
+    files.createPrivateDirectory(directory);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     files.delete(path);
   }

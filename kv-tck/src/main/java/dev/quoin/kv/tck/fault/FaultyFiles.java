@@ -126,6 +126,12 @@ public final class FaultyFiles extends ForwardingFiles {
   }
 
   @Override
+  public void createPrivateDirectory(Path directory) throws IOException {
+    before(FileOperation.CREATE_DIRECTORY, directory);
+    super.createPrivateDirectory(directory);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     before(FileOperation.DELETE, path);
     super.delete(path);
