@@ -114,6 +114,7 @@
     <mapdb.version>3.1.0</mapdb.version>
     <chronicle-map.version>2026.1</chronicle-map.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <ycsb.version>0.17.0</ycsb.version>
 
     <!-- Versions of what those bring, made one. -->
     <guava.version>33.8.0-jre</guava.version>
@@ -478,6 +479,18 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>site.ycsb</groupId>
+        <artifactId>core</artifactId>
+        <version>${ycsb.version}</version>
+        <exclusions>
+          <!-- Jackson 1 is unmaintained, and only YCSB's JSON exporters use it. -->
+          <exclusion>
+            <groupId>org.codehaus.jackson</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
 
       <!-- Where libraries disagree about another one, or ask for a range of versions. -->

@@ -38,6 +38,20 @@ public final class ChildProcess {
 
   private ChildProcess() {}
 
+  /** Returns the launcher of the running JVM. */
+  public static String java() {
+    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  }
+
+  /** Returns the start of a command on this class path, to which the caller adds the main class. */
+  public static List<String> command(String heap) {
+    List<String> command = new ArrayList<>(List.of(java()));
+    command.addAll(flags(heap));
+    command.addAll(OPENS);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    return command;
+  }
+
   /** Returns the flags of every process, without the ones that only open packages. */
   public static List<String> flags(String heap) {
     List<String> flags =
@@ -72,13 +86,9 @@ public final class ChildProcess {
       Consumer<String> progress,
       Consumer<Measurement> results)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(flags(heap));
-    command.addAll(OPENS);
+    List<String> command = command(heap);
     command.add("-XX:ErrorFile=" + directory.resolve("crash.log"));
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
+
     command.add(ChildMain.class.getName());
     command.add(directory.toString());
     command.addAll(plan.arguments());
@@ -104,7 +114,8 @@ public final class ChildProcess {
     }
   }
 
-  private static String tail(Path log) throws IOException {
+  /** Returns what a log says about why its process failed. */
+  public static String tail(Path log) throws IOException {
     List<String> lines =
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
     // The exception, if there is one, says more than the frames below it.

@@ -79,7 +79,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the words that start {@code kv} in a process of its own. */
   static List<String> java(String heap) {
     List<String> java = new ArrayList<>();
-    java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    java.add(ChildProcess.java());
     java.addAll(ChildProcess.flags(heap));
     // Whatever becomes of this process, no node stays behind.
     java.add("-Dquoin.kv.parent=" + ProcessHandle.current().pid());

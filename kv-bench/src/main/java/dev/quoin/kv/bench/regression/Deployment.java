@@ -1,0 +1,133 @@
+package dev.quoin.kv.bench.regression;
+
+import dev.quoin.kv.bench.ChildProcess;
+import dev.quoin.kv.bench.workload.Directories;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.tck.FreePorts;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** The processes of one build: its nodes, if any, and the {@link Probe} that makes the calls. */
+final class Deployment implements AutoCloseable {
+  /** Where the store is. */
+  enum Kind {
+    EMBEDDED(0),
+    NODE(1),
+    CLUSTER(3);
+
+    final int nodes;
+
+    Kind(int nodes) {
+      this.nodes = nodes;
+    }
+  }
+
+  private static final long PATIENCE_SECONDS = 120;
+
+  private final Build build;
+  private final List<String> flags;
+  private final Path directory;
+  private final List<Process> processes = new ArrayList<>();
+
+  Deployment(Build build, List<String> flags, Path parent) throws IOException {
+    this.build = build;
+    this.flags = flags;
+    this.directory = Files.createDirectory(parent.resolve(build.name()));
+  }
+
+  /** Starts the processes, and returns when all keys are written. */
+  void start(Kind kind) throws IOException {
+    if (kind == Kind.EMBEDDED) {
+      answer(launch("embedded", directory.resolve("store").toString()), 0);
+      return;
+    }
+    int port = FreePorts.next(2 * kind.nodes);
+    StringJoiner endpoints = new StringJoiner(",");
+    for (int node = 0; node < kind.nodes; node++) {
+      launch("node", config(kind, node, port).toString());
+      endpoints.add("127.0.0.1:" + (port + node));
+    }
+    for (Process node : processes) {
+      answer(node, 0);
+    }
+    answer(launch("client", endpoints.toString()), 0);
+  }
+
+  private Path config(Kind kind, int node, int port) throws IOException {
+    List<String> lines = new ArrayList<>();
+    lines.add("quoin.node.name = n" + node);
+    lines.add("quoin.store.engine = mmap");
+    lines.add("quoin.store.data = \"\"\"" + directory.resolve("n" + node) + "\"\"\"");
+    lines.add("quoin.listeners.main.endpoint = \"127.0.0.1:" + (port + node) + "\"");
+    if (kind == Kind.CLUSTER) {
+      lines.add("quoin.cluster.shards = " + kind.nodes);
+      for (int i = 0; i < kind.nodes; i++) {
+        lines.add(
+            "quoin.cluster.founders.n%s = \"127.0.0.1:%s\"".formatted(i, port + kind.nodes + i));
+      }
+    }
+    return Files.write(directory.resolve("n" + node + ".conf"), lines);
+  }
+
+  private Process launch(String role, String argument) throws IOException {
+    List<String> command = new ArrayList<>(List.of(ChildProcess.java()));
+    command.addAll(flags);
+    command.addAll(List.of("-cp", build.classPath(), Probe.class.getName(), role, argument));
+    Process process =
+        new ProcessBuilder(command).redirectError(log(processes.size()).toFile()).start();
+    processes.add(process);
+    return process;
+  }
+
+  private Path log(int process) {
+    return directory.resolve(process + ".log");
+  }
+
+  /** Runs a load and returns its calls per second. */
+  double measure(Probe.Load load, double seconds) throws IOException {
+    Process probe = processes.get(processes.size() - 1);
+    probe
+        .outputWriter(StandardCharsets.UTF_8)
+        .append(load + " " + (long) (seconds * 1e9) + "\n")
+        .flush();
+    return Double.parseDouble(answer(probe, seconds));
+  }
+
+  /** Reads the next answer; a process that is far too late with it is ended. */
+  private String answer(Process process, double seconds) throws IOException {
+    Scheduler.Cancellable watchdog =
+        Platform.system()
+            .scheduler()
+            .schedule(
+                () -> process.toHandle().destroyForcibly(),
+                Duration.ofSeconds(PATIENCE_SECONDS + (long) seconds));
+    try {
+      BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.startsWith(Probe.ANSWER)) {
+          return line.substring(Probe.ANSWER.length());
+        }
+      }
+    } finally {
+      watchdog.cancel();
+    }
+    throw new IOException(
+        "a process of the %s build ended or did not answer: %s"
+            .formatted(build.name(), ChildProcess.tail(log(processes.indexOf(process)))));
+  }
+
+  @Override
+  public void close() throws IOException {
+    processes.forEach(Process::destroyForcibly);
+    processes.forEach(process -> process.onExit().join());
+    Directories.remove(directory);
+  }
+}

@@ -1,0 +1,244 @@
+package dev.quoin.kv.bench.ycsb;
+
+import static dev.quoin.kv.Bytes.utf8;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.Vector;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import site.ycsb.ByteArrayByteIterator;
+import site.ycsb.ByteIterator;
+import site.ycsb.DB;
+import site.ycsb.DBException;
+import site.ycsb.Status;
+import site.ycsb.workloads.CoreWorkload;
+
+/**
+ * YCSB's view of a store. A table is a keyspace, and a record is one value with all its fields. An
+ * update of some fields is a compare-and-set, so that concurrent ones lose nothing.
+ *
+ * <p>Properties: {@code quoin.endpoints} for nodes, or {@code quoin.data} and {@code quoin.engine}
+ * (default: mmap) for an embedded store. YCSB makes a binding for each thread; they share one
+ * store.
+ */
+public final class QuoinBinding extends DB {
+  static final String ENDPOINTS = "quoin.endpoints";
+  static final String DATA = "quoin.data";
+  static final String ENGINE = "quoin.engine";
+
+  private static final System.Logger LOG = System.getLogger(QuoinBinding.class.getName());
+
+  // Both are guarded by the class.
+  private static @Nullable Kv shared;
+  private static int users;
+
+  private final Map<String, Keyspace> keyspaces = new HashMap<>();
+  private boolean writesAllFields;
+  private boolean failedBefore;
+
+  /** For YCSB. */
+  public QuoinBinding() {}
+
+  @Override
+  public void init() throws DBException {
+    writesAllFields =
+        Boolean.parseBoolean(getProperties().getProperty(CoreWorkload.WRITE_ALL_FIELDS_PROPERTY));
+    try {
+      acquire(getProperties());
+    } catch (KvException e) {
+      throw new DBException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void cleanup() {
+    release();
+  }
+
+  private static synchronized void acquire(Properties properties) throws DBException {
+    if (shared == null) {
+      shared = open(properties);
+    }
+    users++;
+  }
+
+  private static synchronized void release() {
+    Kv kv = shared;
+    if (kv != null && --users == 0) {
+      shared = null;
+      kv.close();
+    }
+  }
+
+  private static synchronized Keyspace keyspace(String table) {
+    Kv kv = Objects.requireNonNull(shared, "init() was not called");
+    return kv.keyspace(table);
+  }
+
+  private static Kv open(Properties properties) throws DBException {
+    String endpoints = properties.getProperty(ENDPOINTS);
+    String data = properties.getProperty(DATA);
+    if (endpoints != null && data == null) {
+      return KvClient.builder()
+          .transport(NettyTransport.client())
+          .endpoints(endpoints.strip().split("\\s*,\\s*"))
+          .build();
+    }
+    if (endpoints != null || data == null) {
+      throw new DBException(
+          "%s is %s and %s is %s (expected: exactly one of them)"
+              .formatted(ENDPOINTS, endpoints, DATA, data));
+    }
+    String engine = properties.getProperty(ENGINE, "mmap").strip();
+    for (StorageEngineFactory factory : ServiceLoader.load(StorageEngineFactory.class)) {
+      if (factory.name().equals(engine)) {
+        return EmbeddedKv.open(
+            factory.open(Path.of(data), Platform.system(), StorageListener.NONE, Map.of()));
+      }
+    }
+    throw new DBException(ENGINE + ": " + engine + " (expected: mmap, rocks or lmdb)");
+  }
+
+  @Override
+  public Status read(
+      String table, String key, @Nullable Set<String> fields, Map<String, ByteIterator> result) {
+    return call(
+        table,
+        keyspace -> {
+          Optional<Entry> found = keyspace.get(utf8(key));
+          found.ifPresent(entry -> select(entry, fields, result));
+          return found.isPresent();
+        });
+  }
+
+  @Override
+  public Status scan(
+      String table,
+      String from,
+      int count,
+      @Nullable Set<String> fields,
+      Vector<HashMap<String, ByteIterator>> result) {
+    List<HashMap<String, ByteIterator>> records = result;
+    return call(
+        table,
+        keyspace -> {
+          new ScanIterator(keyspace, Scan.range(new KeyRange(utf8(from), null)).limit(count))
+              .forEachRemaining(
+                  entry -> {
+                    HashMap<String, ByteIterator> record = new HashMap<>();
+                    select(entry, fields, record);
+                    records.add(record);
+                  });
+          return true;
+        });
+  }
+
+  @Override
+  public Status update(String table, String key, Map<String, ByteIterator> values) {
+    return writesAllFields
+        ? insert(table, key, values)
+        : call(table, keyspace -> merge(keyspace, utf8(key), drain(values)));
+  }
+
+  private static boolean merge(Keyspace keyspace, Bytes key, Map<String, Bytes> changed) {
+    for (Optional<Entry> found = keyspace.get(key); found.isPresent(); found = keyspace.get(key)) {
+      Map<String, Bytes> record = new LinkedHashMap<>();
+      decode(found.get(), record::put);
+      record.putAll(changed);
+      if (keyspace.compareAndSet(key, found.get().version(), encode(record)).isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public Status insert(String table, String key, Map<String, ByteIterator> values) {
+    return call(
+        table,
+        keyspace -> {
+          keyspace.put(utf8(key), encode(drain(values)));
+          return true;
+        });
+  }
+
+  @Override
+  public Status delete(String table, String key) {
+    return call(table, keyspace -> keyspace.delete(utf8(key)));
+  }
+
+  /** Runs an operation that returns whether it found its record. YCSB counts failures by name. */
+  private Status call(String table, Predicate<Keyspace> operation) {
+    try {
+      return operation.test(keyspaces.computeIfAbsent(table, QuoinBinding::keyspace))
+          ? Status.OK
+          : Status.NOT_FOUND;
+    } catch (KvException e) {
+      if (!failedBefore) {
+        failedBefore = true;
+        LOG.log(System.Logger.Level.WARNING, "the first failure of this thread", e);
+      }
+      return new Status(e.code().name(), "The call failed.");
+    }
+  }
+
+  private static Map<String, Bytes> drain(Map<String, ByteIterator> values) {
+    Map<String, Bytes> fields = new LinkedHashMap<>();
+    values.forEach((name, value) -> fields.put(name, UnsafeBytes.wrap(value.toArray())));
+    return fields;
+  }
+
+  private static Bytes encode(Map<String, Bytes> fields) {
+    BinaryWriter out = new BinaryWriter();
+    fields.forEach((name, value) -> out.text(name).bytes(value));
+    return out.finish();
+  }
+
+  private static void decode(Entry entry, BiConsumer<String, Bytes> fields) {
+    BinaryReader in = new BinaryReader(entry.value(), "YCSB record");
+    while (in.remaining() > 0) {
+      fields.accept(in.bytes("name", in.remaining()).toUtf8(), in.bytes("field", in.remaining()));
+    }
+  }
+
+  private static void select(
+      Entry entry, @Nullable Set<String> fields, Map<String, ByteIterator> result) {
+    decode(
+        entry,
+        (name, value) -> {
+          if (fields == null || fields.contains(name)) {
+            result.put(
+                name,
+                new ByteArrayByteIterator(
+                    UnsafeBytes.array(value), UnsafeBytes.offset(value), value.length()));
+          }
+        });
+  }
+}

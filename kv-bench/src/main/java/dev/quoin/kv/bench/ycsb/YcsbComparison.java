@@ -1,0 +1,124 @@
+package dev.quoin.kv.bench.ycsb;
+
+import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.report.Report;
+import dev.quoin.kv.bench.workload.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Stores take turns at each workload; the round with the median rate is reported. */
+final class YcsbComparison {
+  /** Stands in a property for a directory that is new with each load. */
+  static final String DIRECTORY = "{data}";
+
+  private static final List<String> HEAD =
+      List.of("workload", "store", "call", "ops/s", "p50 µs", "p95", "p99");
+
+  private record Cell(String workload, String store) {}
+
+  private final Map<String, Map<String, String>> stores;
+  private final String heap;
+  private final Path directory;
+  private final Consumer<String> progress;
+  private final Map<Cell, List<YcsbRun>> runs = new LinkedHashMap<>();
+  private final Map<String, String> problems = new LinkedHashMap<>();
+  private int loads;
+
+  /** Takes the properties of each store by its name; they override those of a workload. */
+  YcsbComparison(
+      Map<String, Map<String, String>> stores,
+      String heap,
+      Path directory,
+      Consumer<String> progress) {
+    this.stores = stores;
+    this.heap = heap;
+    this.directory = directory;
+    this.progress = progress;
+  }
+
+  void round(List<Mix> mixes, int seconds) throws IOException, InterruptedException {
+    boolean loaded = false;
+    for (Mix mix : mixes) {
+      if (!loaded) {
+        Directories.remove(directory.resolve("stores"));
+        loads++;
+        runAll("load", Map.of("dotransactions", "false"));
+      }
+      Map<String, String> properties = new HashMap<>(mix.properties());
+      properties.put("maxexecutiontime", Integer.toString(seconds));
+      // YCSB widens its range of keys by the inserts it expects, and draws again until one exists.
+      properties.put("operationcount", mix == Mix.E ? "1000000" : "1000000000");
+      runAll(mix.name(), properties);
+      loaded = !mix.inserts();
+    }
+  }
+
+  private void runAll(String workload, Map<String, String> ofWorkload)
+      throws IOException, InterruptedException {
+    for (Map.Entry<String, Map<String, String>> store : stores.entrySet()) {
+      String name = store.getKey();
+      if (problems.containsKey(name)) {
+        continue;
+      }
+      progress.accept(workload + ": " + name);
+      Path data = Files.createDirectories(directory.resolve("stores").resolve(name));
+      Map<String, String> properties = new TreeMap<>(ofWorkload);
+      properties.put("workload", "site.ycsb.workloads.CoreWorkload");
+      properties.put("table", "usertable" + loads);
+      properties.put("hdrhistogram.percentiles", "50,95,99");
+      store
+          .getValue()
+          .forEach((key, value) -> properties.put(key, value.replace(DIRECTORY, data.toString())));
+      try {
+        YcsbRun run = YcsbRun.of(properties, heap, directory.resolve("ycsb.log"));
+        runs.computeIfAbsent(new Cell(workload, name), cell -> new ArrayList<>()).add(run);
+      } catch (IOException e) {
+        problems.put(name, "%s, from %s on: %s".formatted(name, workload, e.getMessage()));
+      }
+    }
+  }
+
+  boolean isComplete() {
+    return problems.isEmpty();
+  }
+
+  String report(Map<String, String> header) {
+    List<List<String>> table = new ArrayList<>(List.of(HEAD));
+    runs.forEach(
+        (cell, rounds) -> {
+          YcsbRun median =
+              rounds.stream()
+                  .sorted(Comparator.comparingDouble(YcsbRun::rate))
+                  .toList()
+                  .get((rounds.size() - 1) / 2);
+          String rate = Numbers.count(median.rate());
+          for (String call : median.operations()) {
+            table.add(
+                List.of(
+                    cell.workload(),
+                    cell.store(),
+                    call.toLowerCase(Locale.ROOT),
+                    rate,
+                    Numbers.digits(median.micros(call, 50)),
+                    Numbers.digits(median.micros(call, 95)),
+                    Numbers.digits(median.micros(call, 99))));
+            rate = "";
+          }
+        });
+    return new Report(header)
+        .title("workloads; ops/s counts all calls of one")
+        .table(table, 3, true)
+        .problems(List.copyOf(problems.values()))
+        .toString();
+  }
+}

@@ -1,0 +1,64 @@
+package dev.quoin.kv.bench.regression;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Verdicts and mistakes. The build runs the command itself, against the first release. */
+class RegressionCommandTest {
+  @TempDir Path directory;
+  private final StringWriter err = new StringWriter();
+
+  private static Rates rates(double... current) {
+    Rates rates = new Rates();
+    Arrays.stream(current).forEach(rate -> rates.add(100, rate));
+    return rates;
+  }
+
+  private int execute(String... arguments) {
+    return new CommandLine(new RegressionContribution().command())
+        .setErr(new PrintWriter(err, true))
+        .execute(arguments);
+  }
+
+  @Test
+  void aLossCountsOnlyBeyondNoiseAndTolerance() {
+    Rates steady = rates(89, 90, 91, 90);
+    assertThat(steady.ratio()).isCloseTo(0.9, within(0.001));
+    assertThat(steady.noise()).isCloseTo(1.0145, within(0.001));
+    assertThat(steady.isSlower(0)).isTrue();
+    assertThat(steady.isSlower(0.1)).isFalse();
+    assertThat(rates(60, 120, 75, 110).isSlower(0)).isFalse();
+    assertThat(rates(120, 125, 118).isFaster()).isTrue();
+    assertThat(rates(100, 100).isFaster()).isFalse();
+  }
+
+  @Test
+  void theReleasedBuildNeverFallsBackOnCurrentClasses() throws IOException {
+    Path jar = Files.createFile(directory.resolve("empty.jar"));
+    assertThat(execute("--quick", "--released=" + directory, "--data=" + directory)).isEqualTo(3);
+    assertThat(err.toString()).contains("a process of the released build ended");
+    try (Stream<Path> left = Files.list(directory)) {
+      assertThat(left).containsExactly(jar);
+    }
+  }
+
+  @Test
+  void mistakesAreNamed() {
+    assertThat(execute("--released=" + directory.resolve("none"))).isEqualTo(2);
+    assertThat(execute("--released=" + directory, "--forks=0")).isEqualTo(2);
+    assertThat(execute("--released=" + directory)).isEqualTo(3);
+    assertThat(err.toString())
+        .contains("expected: a directory of jars", "--forks: 0", "has no jars");
+  }
+}

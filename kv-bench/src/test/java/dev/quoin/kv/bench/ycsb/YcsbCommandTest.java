@@ -1,0 +1,57 @@
+package dev.quoin.kv.bench.ycsb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class YcsbCommandTest {
+  @TempDir Path data;
+  private final StringWriter said = new StringWriter();
+
+  private int execute(String... arguments) {
+    PrintWriter out = new PrintWriter(said, true);
+    return new CommandLine(new YcsbContribution().command())
+        .setOut(out)
+        .setErr(out)
+        .execute(arguments);
+  }
+
+  @Test
+  void reportsTheStoreThatWorksAndNamesTheOneThatDoesNot() {
+    int code =
+        execute(
+            "--stores=mmap",
+            "--binding=" + QuoinBinding.class.getName(),
+            "--workloads=a,e",
+            "--records=200",
+            "--threads=2",
+            "--repeats=1",
+            "--heap=64m",
+            "-p",
+            "operationcount=400",
+            "-p",
+            "dataintegrity=true",
+            "--data=" + data);
+    assertThat(code).as("%s", said).isEqualTo(3);
+    assertThat(said.toString())
+        .containsPattern("A +mmap +verify +\\d")
+        .containsPattern("E +mmap +scan +\\d")
+        .containsPattern("QuoinBinding, from load on: .*exactly one of them")
+        .doesNotContain("mmap, from");
+    assertThat(data).isEmptyDirectory();
+  }
+
+  @Test
+  void mistakesAreUsage() {
+    for (String mistake :
+        List.of("--stores=paper", "--workloads=g", "--binding=no.Such", "--records=1", "-p=db=x")) {
+      assertThat(execute(mistake)).as(mistake).isEqualTo(2);
+    }
+  }
+}
