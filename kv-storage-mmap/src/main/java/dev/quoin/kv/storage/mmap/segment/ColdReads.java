@@ -37,7 +37,7 @@ final class ColdReads {
 
   /** Counting reads would make all readers write to one cache line. */
   private boolean isSampled(int offset) {
-    return (offset + samples) * 0x9E37_79B9 >>> (Integer.SIZE - SAMPLE_BITS) == 0;
+    return ((offset + samples) * 0x9E37_79B9) >>> (Integer.SIZE - SAMPLE_BITS) == 0;
   }
 
   private void check(MappedByteBuffer map, int offset, int limit, boolean withValue) {
