@@ -49,6 +49,10 @@ public abstract class BenchCommand implements Callable<Integer> {
     if (asked.equals(List.of("all"))) {
       return known;
     }
+    check(
+        !asked.isEmpty(),
+        option + " is empty (expected: all or some of %s)",
+        String.join(", ", known));
     for (String name : asked) {
       check(
           known.contains(name),

@@ -8,10 +8,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
 /** The class path on which a {@link Probe} runs. */
 record Build(String name, String classPath) {
+  private static final Set<String> NEEDED =
+      Set.of("spi", "core", "client", "server", "consensus", "storage/mmap", "transport/netty");
+
   static Build current() {
     return new Build("current", System.getProperty("java.class.path"));
   }
@@ -28,15 +35,30 @@ record Build(String name, String classPath) {
           .sorted()
           .forEach(path::add);
     }
-    if (path.isEmpty()) {
-      throw new IOException(directory + " has no jars (expected: the lib directory of a release)");
-    }
+
+    checkWhole(directory, path);
     // First, so that a release with benchmarks of its own runs the same probe.
     path.add(0, probe());
     Arrays.stream(current().classPath().split(File.pathSeparator))
         .filter(Build::isLibrary)
         .forEach(path::add);
     return new Build("released", String.join(File.pathSeparator, path));
+  }
+
+  private static void checkWhole(Path directory, List<String> jars) throws IOException {
+    Set<String> missing = new TreeSet<>(NEEDED);
+    for (String jar : jars) {
+      try (ZipFile zip = new ZipFile(jar)) {
+        missing.removeIf(name -> zip.getEntry("dev/quoin/kv/" + name + "/") != null);
+      } catch (ZipException e) {
+        throw new IOException(jar + " is not a jar: " + e.getMessage(), e);
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw new IOException(
+          "%s has no jars for %s (expected: the whole lib directory of a release)"
+              .formatted(directory, String.join(", ", missing)));
+    }
   }
 
   private static boolean isLibrary(String part) {

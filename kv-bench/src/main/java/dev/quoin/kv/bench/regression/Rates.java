@@ -11,6 +11,8 @@ final class Rates {
     12.71, 4.30, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26, 2.23
   };
 
+  private static final int LEAST_LOST = 5;
+
   private record Pair(double released, double current) {
     double ratio() {
       return current / released;
@@ -50,9 +52,13 @@ final class Rates {
             * Math.sqrt(squares / freedom / pairs.size()));
   }
 
-  /** Returns whether the current build loses more than this share even at the interval's best. */
+  /**
+   * Returns whether the current build loses more than this share: even at the interval's best, or
+   * in all but one of many pairs, as a single stall makes the interval very wide.
+   */
   boolean isSlower(double tolerance) {
-    return ratio() * noise() < 1 - tolerance;
+    long lost = pairs.stream().filter(pair -> pair.ratio() < 1 - tolerance).count();
+    return ratio() * noise() < 1 - tolerance || lost >= Math.max(LEAST_LOST, pairs.size() - 1);
   }
 
   boolean isFaster() {

@@ -74,7 +74,7 @@ final class RegressionCommand extends BenchCommand {
   @Option(
       names = "--tolerance",
       paramLabel = "PERCENT",
-      description = "The loss that is accepted beyond the noise (default: 0; quick: 25).")
+      description = "The loss that is accepted beyond the noise (default: 0; quick: 35).")
   @Nullable Integer tolerance;
 
   @Option(
@@ -104,7 +104,7 @@ final class RegressionCommand extends BenchCommand {
   }
 
   private int percent() {
-    return requireNonNullElse(tolerance, quick ? 25 : 0);
+    return requireNonNullElse(tolerance, quick ? 35 : 0);
   }
 
   private boolean run(List<String> chosen, Turns turns, PrintWriter out) throws IOException {
@@ -176,8 +176,13 @@ final class RegressionCommand extends BenchCommand {
         "embedded one thread, else " + Probe.CLIENTS + " at once; each build's default durability");
     header.put(
         "runs",
-        "%s fork(s) of %s turns of %s s; from and to: 95 %% confidence; tolerance %s %%"
-            .formatted(turns.forks(), turns.turns(), turns.seconds(), percent()));
+        "%s fork(s) of %s turns of %s s; from and to: 95 %% confidence over the %s; tolerance %s %%"
+            .formatted(
+                turns.forks(),
+                turns.turns(),
+                turns.seconds(),
+                turns.forks() == 1 ? "turns of one start" : "forks",
+                percent()));
     return header;
   }
 

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.Vector;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;
@@ -54,6 +55,9 @@ public final class QuoinBinding extends DB {
   static final String ENGINE = "quoin.engine";
 
   private static final System.Logger LOG = System.getLogger(QuoinBinding.class.getName());
+
+  /** Threads take turns at a hot record; if they raced, all but one would retry in each round. */
+  private static final Object[] UPDATING = Stream.generate(Object::new).limit(4_096).toArray();
 
   // Both are guarded by the class.
   private static @Nullable Kv shared;
@@ -139,6 +143,7 @@ public final class QuoinBinding extends DB {
   }
 
   @Override
+  @SuppressWarnings("NonApiType") // YCSB's signature
   public Status scan(
       String table,
       String from,
@@ -162,9 +167,13 @@ public final class QuoinBinding extends DB {
 
   @Override
   public Status update(String table, String key, Map<String, ByteIterator> values) {
-    return writesAllFields
-        ? insert(table, key, values)
-        : call(table, keyspace -> merge(keyspace, utf8(key), drain(values)));
+    if (writesAllFields) {
+      return insert(table, key, values);
+    }
+    Map<String, Bytes> changed = drain(values);
+    synchronized (UPDATING[Math.floorMod(key.hashCode(), UPDATING.length)]) {
+      return call(table, keyspace -> merge(keyspace, utf8(key), changed));
+    }
   }
 
   private static boolean merge(Keyspace keyspace, Bytes key, Map<String, Bytes> changed) {

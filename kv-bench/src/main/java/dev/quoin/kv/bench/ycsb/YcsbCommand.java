@@ -32,7 +32,15 @@ final class YcsbCommand extends BenchCommand {
       split = ",",
       description =
           "mmap, rocks, lmdb (embedded), cluster (three nodes, started here) or all (default: mmap,rocks).")
-  List<String> stores = List.of("mmap", "rocks");
+  @Nullable List<String> stores;
+
+  @Option(
+      names = "--endpoints",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Nodes that run already, instead of the default stores; their keyspaces usertable* are written.")
+  List<String> endpoints = List.of();
 
   @Option(
       names = "--binding",
@@ -76,7 +84,12 @@ final class YcsbCommand extends BenchCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    List<String> ours = some("--stores", stores, List.of("mmap", "rocks", "lmdb", CLUSTER));
+    List<String> usual = endpoints.isEmpty() ? List.of("mmap", "rocks") : List.of();
+    List<String> ours =
+        stores == null
+            ? usual
+            : some("--stores", stores, List.of("mmap", "rocks", "lmdb", CLUSTER));
+    endpoints.forEach(each -> endpoint("--endpoints", each, 7400));
     List<String> asked =
         some(
             "--workloads",
@@ -94,6 +107,10 @@ final class YcsbCommand extends BenchCommand {
           binding);
     }
     for (String name : properties.keySet()) {
+      check(
+          !name.startsWith("quoin."),
+          "-p %s (expected: --stores, --endpoints or --data instead)",
+          name);
       check(
           !Set.of("db", "recordcount", "threadcount", "maxexecutiontime").contains(name),
           "-p %s (expected: --binding, --records, --threads or --seconds instead)",
@@ -114,12 +131,17 @@ final class YcsbCommand extends BenchCommand {
       Map<String, Map<String, String>> all = new LinkedHashMap<>();
       for (String store : ours) {
         Map<String, String> its = properties(QuoinBinding.class.getName());
-        its.keySet().removeIf(name -> name.startsWith("quoin."));
+
         its.putAll(
             cluster != null && store.equals(CLUSTER)
                 ? Map.of(QuoinBinding.ENDPOINTS, String.join(",", cluster.endpoints()))
                 : Map.of(QuoinBinding.DATA, YcsbComparison.DIRECTORY, QuoinBinding.ENGINE, store));
         all.put(store, its);
+      }
+      if (!endpoints.isEmpty()) {
+        Map<String, String> its = properties(QuoinBinding.class.getName());
+        its.put(QuoinBinding.ENDPOINTS, String.join(",", endpoints));
+        all.put("endpoints", its);
       }
       bindings.forEach(binding -> all.put(binding, properties(binding)));
       YcsbComparison comparison = new YcsbComparison(all, heap, scratch.path(), this::progress);

@@ -22,7 +22,7 @@ final class YcsbComparison {
   static final String DIRECTORY = "{data}";
 
   private static final List<String> HEAD =
-      List.of("workload", "store", "call", "ops/s", "p50 µs", "p95", "p99");
+      List.of("workload", "store", "call", "ops/s", "calls", "p50 µs", "p95", "p99");
 
   private record Cell(String workload, String store) {}
 
@@ -109,6 +109,7 @@ final class YcsbComparison {
                     cell.store(),
                     call.toLowerCase(Locale.ROOT),
                     rate,
+                    Numbers.count(median.calls(call)),
                     Numbers.digits(median.micros(call, 50)),
                     Numbers.digits(median.micros(call, 95)),
                     Numbers.digits(median.micros(call, 99))));
@@ -116,7 +117,7 @@ final class YcsbComparison {
           }
         });
     return new Report(header)
-        .title("workloads; ops/s counts all calls of one")
+        .title("workloads; ops/s is that of the whole workload")
         .table(table, 3, true)
         .problems(List.copyOf(problems.values()))
         .toString();

@@ -28,9 +28,9 @@ final class YcsbRun {
       String operation = line.group(1);
       String name = line.group(2);
       figures.put(operation + name, Double.parseDouble(line.group(3)));
-      if (name.equals(RETURN + "OK")) {
+      if (name.equals("Operations") && !operation.equals("CLEANUP")) {
         operations.add(operation);
-      } else if (name.startsWith(RETURN)) {
+      } else if (name.startsWith(RETURN) && !name.equals(RETURN + "OK")) {
         failures.add(
             "%s of %s returned %s"
                 .formatted(line.group(3), operation, name.substring(RETURN.length())));
@@ -59,10 +59,12 @@ final class YcsbRun {
     YcsbRun run = new YcsbRun(new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
     if (!run.failures.isEmpty()
         || run.operations.isEmpty()
-        || run.figure("CLEANUP", "Operations")
-            != Integer.parseInt(properties.getOrDefault("threadcount", "1"))) {
+        || run.calls("CLEANUP") != Integer.parseInt(properties.getOrDefault("threadcount", "1"))) {
       throw new IOException(
-          "YCSB did not finish its calls %s: %s".formatted(run.failures, ChildProcess.tail(log)));
+          "%s: %s"
+              .formatted(
+                  run.failures.isEmpty() ? "YCSB ended early" : String.join(", ", run.failures),
+                  ChildProcess.tail(log)));
     }
     return run;
   }
@@ -73,6 +75,10 @@ final class YcsbRun {
 
   List<String> operations() {
     return operations;
+  }
+
+  double calls(String operation) {
+    return figure(operation, "Operations");
   }
 
   double micros(String operation, int percentile) {

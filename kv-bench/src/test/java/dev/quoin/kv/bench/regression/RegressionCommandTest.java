@@ -3,13 +3,17 @@ package dev.quoin.kv.bench.regression;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.stream.Stream;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -45,11 +49,16 @@ class RegressionCommandTest {
 
   @Test
   void theReleasedBuildNeverFallsBackOnCurrentClasses() throws IOException {
-    Path jar = Files.createFile(directory.resolve("empty.jar"));
-    assertThat(execute("--quick", "--released=" + directory, "--data=" + directory)).isEqualTo(3);
-    assertThat(err.toString()).contains("a process of the released build ended");
-    try (Stream<Path> left = Files.list(directory)) {
-      assertThat(left).containsExactly(jar);
+    Path release = Path.of("../kv-architecture/src/test/resources/released/3dce908/lib");
+    List<URL> path = new ArrayList<>();
+    for (String part : Build.released(release).classPath().split(File.pathSeparator, -1)) {
+      path.add(Path.of(part).toUri().toURL());
+    }
+    try (URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), null)) {
+      assertThat(Collections.list(loader.getResources("dev/quoin/kv/Kv.class")))
+          .singleElement()
+          .asString()
+          .contains("3dce908");
     }
   }
 
@@ -60,5 +69,12 @@ class RegressionCommandTest {
     assertThat(execute("--released=" + directory)).isEqualTo(3);
     assertThat(err.toString())
         .contains("expected: a directory of jars", "--forks: 0", "has no jars");
+  }
+
+  @Test
+  void oneStallDoesNotHideALoss() {
+    assertThat(rates(50, 50, 50, 50, 50, 120).isSlower(0.35)).isTrue();
+    assertThat(rates(50, 50, 50, 50, 50, 1).isSlower(0.35)).isTrue();
+    assertThat(rates(99, 101, 100, 102, 98, 1).isSlower(0.35)).isFalse();
   }
 }

@@ -50,7 +50,14 @@ class YcsbCommandTest {
   @Test
   void mistakesAreUsage() {
     for (String mistake :
-        List.of("--stores=paper", "--workloads=g", "--binding=no.Such", "--records=1", "-p=db=x")) {
+        List.of(
+            "--stores=paper",
+            "--workloads=g",
+            "--binding=no.Such",
+            "--records=1",
+            "-p=db=x",
+            "--stores=,",
+            "-p=quoin.endpoints=localhost:1")) {
       assertThat(execute(mistake)).as(mistake).isEqualTo(2);
     }
   }
