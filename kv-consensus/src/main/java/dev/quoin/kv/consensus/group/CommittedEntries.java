@@ -33,7 +33,7 @@ final class CommittedEntries implements MarkedStateMachine, InternalCommitAware 
   @Override
   public Object runOperation(long index, Object operation) {
     Operation committed = (Operation) operation;
-    if (committed.payload().isEmpty()) {
+    if (committed.length() == 0) {
       replica.committedTo(index);
     } else {
       replica.committed(index, committed.payload(), (PendingEntry) committed.takeLocal());

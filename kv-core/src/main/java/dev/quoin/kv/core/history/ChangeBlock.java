@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.history;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
@@ -14,6 +15,11 @@ sealed interface ChangeBlock {
 
   /** Returns about what this takes in memory. */
   long bytes();
+
+  /** Returns one of its changes in a form that a watcher may keep. */
+  default Response.Changed detach(Response.Changed changed) {
+    return changed;
+  }
 
   /** Changes as objects, which all watchers that keep up share. */
   record Recent(List<StoredChange> changes, long bytes) implements ChangeBlock {
@@ -74,6 +80,25 @@ sealed interface ChangeBlock {
     @Override
     public long bytes() {
       return encoded.length();
+    }
+
+    /** A view would keep the whole block alive. */
+    @Override
+    public Response.Changed detach(Response.Changed changed) {
+      Bytes value = changed.value();
+      Bytes previous = changed.previous();
+      return new Response.Changed(
+          changed.position(),
+          copy(changed.key()),
+          value == null ? null : copy(value),
+          changed.version(),
+          changed.millis(),
+          previous == null ? null : copy(previous),
+          changed.isExpiry());
+    }
+
+    private static Bytes copy(Bytes view) {
+      return UnsafeBytes.wrap(view.toByteArray());
     }
   }
 }

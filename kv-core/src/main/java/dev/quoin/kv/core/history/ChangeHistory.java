@@ -296,7 +296,9 @@ public final class ChangeHistory {
         }
         if (change.keyspace() == query.keyspace()
             && query.range().contains(change.changed().key())) {
-          found.add(query.previous() ? change.changed() : change.changed().withoutPrevious());
+          found.add(
+              each.detach(
+                  query.previous() ? change.changed() : change.changed().withoutPrevious()));
           size += change.bytes();
         }
         if (size >= query.bytes() || ++looked == MOST_LOOKED_AT) {

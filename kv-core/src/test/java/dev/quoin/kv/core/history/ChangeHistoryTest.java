@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
@@ -166,6 +167,9 @@ class ChangeHistoryTest {
     // As objects they would not fit into the budget.
     assertThat(ChangeBlock.Recent.of(all).bytes()).isGreaterThan(1 << 20);
     assertThat(ChangeBlock.Packed.of(List.of(ChangeBlock.Recent.of(all))).changes()).isEqualTo(all);
+    assertThat(UnsafeBytes.array(ask(StoredChange.endOf(0)).join().changes().get(0).key()))
+        .as("what a kept key holds on to")
+        .hasSize(2);
     for (int from = 0; from < all.size(); from += 37) {
       assertThat(keys(history.read(after(StoredChange.endOf(from), KeyRange.all(), 1))))
           .containsExactly("k" + (from + 1));

@@ -122,7 +122,13 @@ final class MmapCursor implements Cursor {
   private byte[] read(long address) {
     Segment segment = keys.segment(address);
     int offset = Address.offset(address);
-    return range.keysOnly() ? segment.readKey(offset) : segment.read(offset);
+    if (range.keysOnly()) {
+      return segment.readKey(offset);
+    }
+    if (!segment.header.ordered()) {
+      segment.fetch(offset, true);
+    }
+    return segment.read(offset);
   }
 
   private boolean isBeyond(Bytes key) {
@@ -145,7 +151,7 @@ final class MmapCursor implements Cursor {
       Segment segment = keys.segment(addresses[i]);
       int offset = Address.offset(addresses[i]);
       if (!segment.header.ordered()) {
-        segment.fetch(offset, !range.keysOnly());
+        segment.fetch(offset, false);
         apart++;
       }
       touched += segment.shapeAt(offset);

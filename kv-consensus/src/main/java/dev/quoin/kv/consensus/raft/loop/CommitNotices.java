@@ -11,7 +11,7 @@ import java.util.Map;
  * An outbox that delays messages which only say how far the log is committed. MicroRaft sends one
  * to each follower after every commit, and each is answered, which doubles the messages of a write.
  * The next request of the same group says the same, and replaces the notice; notices that are left
- * leave together. Heartbeats look alike, and are delayed as well.
+ * leave together.
  */
 final class CommitNotices implements Outbox {
   /** The longest delay: what a sequential read or a watch at a follower may wait in addition. */
@@ -38,7 +38,13 @@ final class CommitNotices implements Outbox {
       delayed.put(follower, message);
       if (!scheduled) {
         scheduled = true;
-        timers.schedule(this::release, clock.nanos(), DELAY_NANOS);
+        timers.schedule(
+            () -> {
+              scheduled = false;
+              release();
+            },
+            clock.nanos(),
+            DELAY_NANOS);
       }
       return;
     }
@@ -56,8 +62,7 @@ final class CommitNotices implements Outbox {
         && request.getFlowControlSequenceNumber() == 0;
   }
 
-  private void release() {
-    scheduled = false;
+  void release() {
     delayed.forEach((follower, notice) -> outbox.send(follower.member(), notice));
     delayed.clear();
   }

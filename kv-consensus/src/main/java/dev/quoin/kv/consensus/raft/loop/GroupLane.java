@@ -167,6 +167,7 @@ final class GroupLane implements RaftNodeExecutor, Transport {
           () -> {
             state.stepDownWithoutMajority();
             task.run();
+            loop.releaseHeartbeats();
           },
           nanos,
           true);

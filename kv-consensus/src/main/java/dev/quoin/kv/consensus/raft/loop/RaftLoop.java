@@ -38,7 +38,7 @@ public final class RaftLoop implements Executor {
   private final Clock clock;
   private final RaftClock raftClock;
   private final LoopListener listener;
-  private final Outbox outbox;
+  private final CommitNotices outbox;
   private final SyncGate gate;
   private final Timers timers;
 
@@ -222,6 +222,11 @@ public final class RaftLoop implements Executor {
    */
   public void whenDurable(Runnable task) {
     gate.whenDurable(task);
+  }
+
+  /** Lets the heartbeats that were just sent leave in this turn: they look like commit notices. */
+  void releaseHeartbeats() {
+    outbox.release();
   }
 
   /** Counts what a node has in its log as flushed, once it is durable. */

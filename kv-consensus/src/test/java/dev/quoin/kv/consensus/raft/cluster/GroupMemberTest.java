@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import io.microraft.RaftRole;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,6 +36,8 @@ class GroupMemberTest {
   @Test
   void allKnowWhoLeadsAndHowFarTheLogGoes() {
     cluster.accept(1, "word");
+    // Time stands still while refresh() keeps the loops busy, and commit notices need some.
+    cluster.run(Duration.ofMillis(10));
     GroupMember leader = cluster.awaitLeader(1).members.get(1L);
     for (String node : List.of("a", "b", "c")) {
       cluster.until(

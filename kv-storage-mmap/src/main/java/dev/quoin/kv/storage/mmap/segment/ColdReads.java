@@ -49,8 +49,11 @@ final class ColdReads {
             ? RecordFormat.length(shape)
             : RecordFormat.HEADER + RecordFormat.keyLength(shape);
     missed |= load(map.slice(offset, Math.min(length, limit - offset)));
-    if (!missed) {
-      checksLeft = Math.max(0, checksLeft - 1);
+    if (!missed && checksLeft > 0) {
+      checksLeft--;
+    } else if (!missed) {
+      // Rare misses must not add up over the life of the engine.
+      tolerance = samples % HITS_TO_WARM == 0 ? TOLERATED_MISSES : tolerance;
     } else if (tolerance > 0) {
       tolerance--;
     } else {
