@@ -75,6 +75,9 @@ final class GroupLane implements RaftNodeExecutor, Transport {
       full = isFull;
       majority.heard(mended).forEach(one -> hand(node, one));
       defects.delivered();
+      if (mended instanceof AppendEntriesSuccessResponse answer) {
+        state.resumeAppending(answer);
+      }
       full = false;
     }
   }

@@ -15,6 +15,7 @@ import io.microraft.impl.task.FlushTask;
 import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.util.ArrayRingbuffer;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -253,6 +254,26 @@ final class NodeState {
     }
     sent.nextIndex(next);
     return true;
+  }
+
+  /**
+   * Sends a follower the entries that were appended while it answered a request without any, as for
+   * a read. MicroRaft goes on only after an answer that acknowledges something new, so they would
+   * wait for the next heartbeat.
+   */
+  void resumeAppending(AppendEntriesSuccessResponse answer) {
+    LeaderState leader = state().leaderState();
+    FollowerState follower =
+        leader == null ? null : leader.getFollowerStateOrNull(answer.getSender());
+    long index = answer.getLastLogIndex();
+    // Index 0 is an EarlyAck, of a follower that cannot take more yet.
+    if (follower != null
+        && index > 0
+        && index == follower.matchIndex()
+        && index < lastIndex()
+        && !isTerminal()) {
+      node.sendAppendEntriesRequest(answer.getSender());
+    }
   }
 
   private RaftState state() {

@@ -103,4 +103,16 @@ class GroupMemberTest {
     assertThat(failure(leader.handOver(new NodeId("x"))).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
+
+  @Test
+  void aWriteDuringAReadDoesNotWaitForTheNextHeartbeat() {
+    cluster.accept(1, "before");
+    cluster.run(Duration.ofMillis(10));
+    SimNode leader = cluster.awaitLeader(1);
+    long began = cluster.clock.nanos();
+    CompletableFuture<Long> read = leader.groups.get(1L).readIndex();
+    done(SimCluster.propose(leader, 1, "during"));
+    assertThat(read).isCompleted();
+    assertThat(cluster.clock.nanos() - began).isZero();
+  }
 }
