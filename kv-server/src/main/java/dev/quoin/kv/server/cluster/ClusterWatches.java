@@ -81,12 +81,52 @@ final class ClusterWatches {
               request.previous(),
               Math.max(LEAST_BYTES, ANSWER_BYTES / concerned.size()),
               isBrief ? 0 : request.waitMillis());
-      parts.add(shards.changes(shard.group(), query, asked.deadlineNanos()));
+      CompletableFuture<Part> part = new CompletableFuture<>();
+      poll(query, asked.deadlineNanos(), part);
+      parts.add(part);
     }
     CompletableFuture<Answer> answer = new Gathering(number, parts, begins, isBrief).answer();
     return isBrief && !begins && request.waitMillis() > 0
         ? answer.thenCompose(brief -> goOn(asked, request, token, brief))
         : answer;
+  }
+
+  /**
+   * Asks a shard until it has a change or the query's time is up. A shard on another node answers
+   * early, and would go unheard while the others wait.
+   */
+  private void poll(Query.ReadChanges query, long deadlineNanos, CompletableFuture<Part> answer) {
+    long began = clock.nanos();
+    CompletableFuture<Part> asked = shards.changes(query.group(), query, deadlineNanos);
+    var unused = answer.whenComplete((found, failure) -> asked.cancel(true));
+    unused =
+        asked
+            .thenApply(
+                found -> {
+                  int left = query.waitMillis() - (int) ((clock.nanos() - began) / 1_000_000);
+                  if (found.changes().isEmpty() && left > 0 && !answer.isDone()) {
+                    poll(
+                        new Query.ReadChanges(
+                            query.keyspace(),
+                            query.range(),
+                            query.group(),
+                            found.position(),
+                            query.previous(),
+                            query.bytes(),
+                            left),
+                        deadlineNanos,
+                        answer);
+                  } else {
+                    answer.complete(found);
+                  }
+                  return found;
+                })
+            .whenComplete(
+                (found, failure) -> {
+                  if (failure != null) {
+                    answer.completeExceptionally(failure);
+                  }
+                });
   }
 
   /** Waits after all, if there was nothing to tell. */

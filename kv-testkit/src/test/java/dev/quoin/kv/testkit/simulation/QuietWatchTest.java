@@ -1,0 +1,41 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.WatchOptions;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class QuietWatchTest {
+  @Test
+  void aChangeAfterAQuietSecondArrivesAtOnceFromShardsOfOtherNodes() {
+    try (VirtualCluster cluster =
+        VirtualCluster.start(SimulationOptions.usual().nodes(5).shards(5), 1)) {
+      Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
+      keyspace.put(utf8("first"), utf8("v"));
+      try (Watch watch = keyspace.watch(KeyRange.all(), WatchOptions.DEFAULT)) {
+        for (int i = 0; i < 10; i++) {
+          Bytes key = utf8("key-" + i);
+          long began = cluster.world().time().nanos();
+          cluster
+              .world()
+              .time()
+              .schedule(
+                  () -> {
+                    var unused = keyspace.async().put(key, key);
+                  },
+                  Duration.ofSeconds(1));
+          assertThat(watch.next(Duration.ofSeconds(10)).orElseThrow().key()).isEqualTo(key);
+          assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
+              .isLessThan(Duration.ofMillis(1_200));
+        }
+      }
+    }
+  }
+}
