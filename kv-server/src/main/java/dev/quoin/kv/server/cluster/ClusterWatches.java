@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,9 @@ final class ClusterWatches {
 
   /** Spreads the numbers of questions, so that a quarter of them is brief, whoever asks. */
   private static final int SPREAD = 0x9E3779B9;
+
+  /** How long one replica is waited for before the shard is asked anew. */
+  private static final int POLL_MILLIS = 500;
 
   private final Shards shards;
   private final Clock clock;
@@ -64,6 +68,7 @@ final class ClusterWatches {
     // While one shard always has something to tell, the token must go on in the others as well.
     boolean isBrief = begins || ((questions.incrementAndGet() * SPREAD) >>> 30) == 3;
     List<CompletableFuture<Part>> parts = new ArrayList<>(concerned.size());
+    AtomicBoolean anyFailed = new AtomicBoolean();
     for (Shard shard : concerned) {
       long from = token.positions().index(shard.group());
       if (!begins && from == 0) {
@@ -82,7 +87,7 @@ final class ClusterWatches {
               Math.max(LEAST_BYTES, ANSWER_BYTES / concerned.size()),
               isBrief ? 0 : request.waitMillis());
       CompletableFuture<Part> part = new CompletableFuture<>();
-      poll(query, asked.deadlineNanos(), part);
+      poll(query, asked.deadlineNanos(), anyFailed, part);
       parts.add(part);
     }
     CompletableFuture<Answer> answer = new Gathering(number, parts, begins, isBrief).answer();
@@ -92,19 +97,29 @@ final class ClusterWatches {
   }
 
   /**
-   * Asks a shard until it has a change or the query's time is up. A shard on another node answers
-   * early, and would go unheard while the others wait.
+   * Asks a shard again and again until it has a change or the query's time is up, as its replica
+   * may move or lose its leader meanwhile. Once a shard has failed the others stop too, so that it
+   * does not go unheard while they wait.
    */
-  private void poll(Query.ReadChanges query, long deadlineNanos, CompletableFuture<Part> answer) {
+  private void poll(
+      Query.ReadChanges query,
+      long deadlineNanos,
+      AtomicBoolean anyFailed,
+      CompletableFuture<Part> answer) {
     long began = clock.nanos();
-    CompletableFuture<Part> asked = shards.changes(query.group(), query, deadlineNanos);
+    CompletableFuture<Part> asked =
+        shards.changes(
+            query.group(), query.waiting(Math.min(query.waitMillis(), POLL_MILLIS)), deadlineNanos);
     var unused = answer.whenComplete((found, failure) -> asked.cancel(true));
     unused =
         asked
             .thenApply(
                 found -> {
                   int left = query.waitMillis() - (int) ((clock.nanos() - began) / 1_000_000);
-                  if (found.changes().isEmpty() && left > 0 && !answer.isDone()) {
+                  if (found.changes().isEmpty()
+                      && left > 0
+                      && !answer.isDone()
+                      && !anyFailed.get()) {
                     poll(
                         new Query.ReadChanges(
                             query.keyspace(),
@@ -115,6 +130,7 @@ final class ClusterWatches {
                             query.bytes(),
                             left),
                         deadlineNanos,
+                        anyFailed,
                         answer);
                   } else {
                     answer.complete(found);
@@ -124,6 +140,7 @@ final class ClusterWatches {
             .whenComplete(
                 (found, failure) -> {
                   if (failure != null) {
+                    anyFailed.set(true);
                     answer.completeExceptionally(failure);
                   }
                 });
