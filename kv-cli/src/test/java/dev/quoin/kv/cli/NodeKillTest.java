@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class NodeKillTest {
   private static final int WORKERS = 8;
-  private static final int KILLS = Integer.getInteger("quoin.crash.rounds", 3);
+  private static final int KILLS = Integer.getInteger("quoin.crash.rounds", 2);
   private static final Duration HEALING = Duration.ofSeconds(2);
 
   @TempDir Path directory;

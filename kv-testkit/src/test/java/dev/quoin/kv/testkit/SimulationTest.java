@@ -6,6 +6,7 @@ import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Whole clusters in simulated worlds, in which everything fails that can. */
@@ -24,8 +25,6 @@ class SimulationTest {
   void whateverHappensAllAnswersCanBeTrue() {
     long seed = Seeds.next("a simulated cluster");
     Simulation simulation = new Simulation(SimulationOptions.usual(), LENGTH);
-    for (int i = Seeds.rounds(30); i > 0; i--) {
-      simulation.run(seed++);
-    }
+    LongStream.range(0, Seeds.rounds(30)).parallel().forEach(i -> simulation.run(seed + i));
   }
 }

@@ -126,8 +126,14 @@ abstract class WatchSuite extends KvSuite {
       Iterator<Change> changes = watch.iterator();
       for (int i = 0; i < 3; i++) {
         assertThat(changes.hasNext()).isTrue();
-        assertThat(watch.token()).as("what was only looked at").isEqualTo(tokens.get(i));
+        // Tokens that differ may stand for the same place, so only going on from one tells.
+        String looked = watch.token();
         Change change = changes.next();
+        try (Watch other = users.watch(KeyRange.all(), WatchOptions.DEFAULT.from(looked))) {
+          assertThat(other.iterator().next().value())
+              .as("what was only looked at")
+              .isEqualTo(change.value());
+        }
         assertThat(watch.token()).isNotEqualTo(tokens.get(i));
         tokens.add(change.token());
       }
