@@ -11,6 +11,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
+import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.transport.Transport;
 import java.util.List;
@@ -33,6 +34,7 @@ final class GroupLane implements RaftNodeExecutor, Transport {
 
   private MicroRaftFixes defects;
   private Majority majority;
+  private OverwrittenPromotion promotion;
 
   /** Whether the next task belongs to what the loop is doing, and is not to wait. */
   private boolean delivering;
@@ -58,6 +60,7 @@ final class GroupLane implements RaftNodeExecutor, Transport {
     state = inside;
     defects = new MicroRaftFixes(inside);
     majority = new Majority(inside);
+    promotion = new OverwrittenPromotion(inside);
     inside.onFlushed(() -> majority.released().forEach(answer -> hand(node, answer)));
   }
 
@@ -77,6 +80,11 @@ final class GroupLane implements RaftNodeExecutor, Transport {
       defects.delivered();
       if (mended instanceof AppendEntriesSuccessResponse answer) {
         state.resumeAppending(answer);
+      } else if (mended instanceof PreVoteRequest request) {
+        RaftMessage relayed = promotion.relay(node.getLocalEndpoint(), request);
+        if (relayed != null) {
+          send(request.getSender(), relayed);
+        }
       }
       full = false;
     }

@@ -15,6 +15,7 @@ import io.microraft.impl.task.FlushTask;
 import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.util.ArrayRingbuffer;
+import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import java.lang.reflect.Field;
 import java.util.Collection;
@@ -104,6 +105,24 @@ final class NodeState {
 
   boolean contains(long index, int term) {
     return contains(index) && log().getLogEntry(index).getTerm() == term;
+  }
+
+  /** Returns the term of the snapshot, or of an entry after it. */
+  int termAt(long index) {
+    return index == snapshotIndex() ? snapshotTerm() : log().getLogEntry(index).getTerm();
+  }
+
+  /** Returns the first entry after the snapshot whose term is later than this one, or null. */
+  @Nullable LogEntry firstEntryAfter(int term) {
+    long index = lastIndex();
+    while (index > snapshotIndex() && termAt(index) > term) {
+      index--;
+    }
+    return index == lastIndex() ? null : log().getLogEntry(index + 1);
+  }
+
+  boolean isLeaderlessLearner() {
+    return state().role() == RaftRole.LEARNER && state().leader() == null && !isTerminal();
   }
 
   /** Returns the index of the last change of members, committed or not. */

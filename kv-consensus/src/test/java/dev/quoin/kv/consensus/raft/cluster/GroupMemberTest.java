@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GroupMemberTest {
@@ -114,5 +115,30 @@ class GroupMemberTest {
     done(SimCluster.propose(leader, 1, "during"));
     assertThat(read).isCompleted();
     assertThat(cluster.clock.nanos() - began).isZero();
+  }
+
+  @Test
+  void aLeaderIsFoundAfterAPromotionWasOverwrittenAtTheLearnerOnly() {
+    cluster.accept(1, "before");
+    String old = cluster.awaitLeader(1).id.text();
+    List<String> others = Stream.of("a", "b", "c").filter(name -> !name.equals(old)).toList();
+    cluster.join("d");
+    done(at(old).addLearner(new NodeId("d")));
+    cluster.run(Duration.ofSeconds(1));
+
+    others.forEach(other -> cluster.cut(old, other));
+    var unused = at(old).add(new NodeId("d"));
+    cluster.until("the learner has its promotion", () -> at("d").role() != RaftRole.LEARNER);
+    cluster.crash("d");
+    cluster.until("another leader", () -> others.stream().anyMatch(name -> at(name).leads()));
+    cluster.cut(others.get(0), others.get(1));
+    String next = others.stream().filter(name -> at(name).leads()).findAny().orElseThrow();
+    cluster.start("d");
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(at("d").role()).isEqualTo(RaftRole.LEARNER);
+
+    cluster.crash(next);
+    cluster.mend();
+    cluster.accept(1, "after");
   }
 }
