@@ -25,11 +25,17 @@ public final class Keys {
   }
 
   byte[] key(long address) {
-    return segment(address).keyAt(Address.offset(address));
+    return fetched(address).keyAt(Address.offset(address));
   }
 
   int compare(long address, byte[] key, int from, int length) {
-    return segment(address).compareKey(Address.offset(address), key, from, length);
+    return fetched(address).compareKey(Address.offset(address), key, from, length);
+  }
+
+  private Segment fetched(long address) {
+    Segment segment = segment(address);
+    segment.fetch(Address.offset(address), false);
+    return segment;
   }
 
   /** Returns how many bytes two keys share at their beginning. */

@@ -1,5 +1,6 @@
 package dev.quoin.kv.storage.mmap.index;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -122,8 +123,8 @@ final class LeafMerge {
 
   /** Returns a leaf with a longer prefix, or null if a key is too short for it. */
   private @Nullable Leaf shifted(int from, int to) {
-    byte[] first = keys.key(addresses[from]);
-    byte[] last = keys.key(addresses[to - 1]);
+    byte[] first = key(from);
+    byte[] last = key(to - 1);
     int longer =
         to - from == 1
             ? Math.max(prefix.length, first.length - 8)
@@ -133,7 +134,7 @@ final class LeafMerge {
     }
     long[] further = new long[to - from];
     for (int i = from; i < to; i++) {
-      byte[] key = keys.key(addresses[i]);
+      byte[] key = key(i);
       if (key.length < longer) {
         return null;
       }
@@ -141,5 +142,15 @@ final class LeafMerge {
     }
     return new Leaf(
         Arrays.copyOf(first, longer), further, Arrays.copyOfRange(addresses, from, to), keyLength);
+  }
+
+  /** Reads a key from its segment only if prefix and head do not hold all of it. */
+  private byte[] key(int i) {
+    if (keyLength < prefix.length || keyLength > prefix.length + Long.BYTES) {
+      return keys.key(addresses[i]);
+    }
+    return Arrays.copyOf(
+        ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(heads[i]).array(),
+        keyLength);
   }
 }
