@@ -13,6 +13,7 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.report.RaftNodeReportListener;
 import io.microraft.transport.Transport;
 import java.util.List;
 import java.util.Random;
@@ -41,6 +42,9 @@ final class GroupLane implements RaftNodeExecutor, Transport {
 
   /** Whether the disk has no room for the entries of the request that is dealt with. */
   private boolean full;
+
+  /** Whether the request that is dealt with was relayed by a learner. */
+  private boolean takingRelayed;
 
   /** The quorum round that was answered last. */
   private long answeredQuery;
@@ -76,8 +80,13 @@ final class GroupLane implements RaftNodeExecutor, Transport {
         defects.inbound(isFull ? withoutEntries((AppendEntriesRequest) message) : message);
     if (mended != null) {
       full = isFull;
+      takingRelayed = OverwrittenPromotion.isRelayed(mended);
       majority.heard(mended).forEach(one -> hand(node, one));
       defects.delivered();
+      if (takingRelayed) {
+        takingRelayed = false;
+        state.forgetLeader(mended.getSender());
+      }
       if (mended instanceof AppendEntriesSuccessResponse answer) {
         state.resumeAppending(answer);
       } else if (mended instanceof PreVoteRequest request) {
@@ -120,6 +129,17 @@ final class GroupLane implements RaftNodeExecutor, Transport {
     delivering = true;
     node.handle(message);
     delivering = false;
+  }
+
+  /**
+   * Returns a listener that skips the reports in which a relaying learner passes for the leader.
+   */
+  RaftNodeReportListener filtered(RaftNodeReportListener reports) {
+    return report -> {
+      if (!takingRelayed) {
+        reports.accept(report);
+      }
+    };
   }
 
   long snapshotIndex() {

@@ -121,6 +121,12 @@ final class NodeState {
     return index == lastIndex() ? null : log().getLogEntry(index + 1);
   }
 
+  void forgetLeader(RaftEndpoint supposed) {
+    if (supposed.equals(state().leader())) {
+      node.leader(null);
+    }
+  }
+
   boolean isLeaderlessLearner() {
     return state().role() == RaftRole.LEARNER && state().leader() == null && !isTerminal();
   }

@@ -4,6 +4,7 @@ import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
+import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class OverwrittenPromotion {
   /** A relayed entry ends the voter's pre-vote, which it may yet win without the learner. */
   private static final int REFUSALS_PER_RELAY = 4;
+
+  /** The number for flow control that marks a relayed request; no leader counts so far. */
+  private static final long RELAYED = Long.MAX_VALUE;
 
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
@@ -48,6 +52,13 @@ final class OverwrittenPromotion {
         .setPreviousLogIndex(previous)
         .setPreviousLogTerm(state.termAt(previous))
         .setLogEntries(List.of(entry))
+        .setFlowControlSequenceNumber(RELAYED)
         .build();
+  }
+
+  /** Returns whether a message was relayed, so that its sender must not pass for the leader. */
+  static boolean isRelayed(RaftMessage message) {
+    return message instanceof AppendEntriesRequest request
+        && request.getFlowControlSequenceNumber() == RELAYED;
   }
 }

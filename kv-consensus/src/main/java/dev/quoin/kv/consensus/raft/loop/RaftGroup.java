@@ -67,7 +67,7 @@ public final class RaftGroup {
             .setTransport(lane)
             .setStore(store)
             .setStateMachine(machine)
-            .setRaftNodeReportListener(parts.reports())
+            .setRaftNodeReportListener(lane.filtered(parts.reports()))
             .setRandom(random)
             .setClock(loop.raftClock())
             .build();

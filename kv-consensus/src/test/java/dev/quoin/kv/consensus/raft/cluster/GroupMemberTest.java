@@ -140,5 +140,6 @@ class GroupMemberTest {
     cluster.crash(next);
     cluster.mend();
     cluster.accept(1, "after");
+    assertThat(cluster.nodes.get(old).told.get(1L)).noneMatch(told -> told.startsWith("d in"));
   }
 }
