@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Replication implements AutoCloseable {
-  private static final Duration IDLE = Duration.ofMillis(500);
 
   /** How many threads apply entries; a few groups that are slow must not hold up all others. */
   private static final int APPLYING_THREADS =
@@ -130,14 +129,7 @@ final class Replication implements AutoCloseable {
       PeriodicTask carrier =
           PeriodicTask.start(
               given.platform().scheduler(),
-              () -> {
-                room.look();
-                if (room.mayCarry()) {
-                  return log.carryForward() ? Duration.ZERO : IDLE;
-                }
-                log.dropVoid();
-                return IDLE;
-              },
+              new LogUpkeep(log, room, groups)::step,
               around.failed());
       opened.add(carrier::close);
       complete = true;

@@ -45,6 +45,11 @@ final class Carrier {
     return extent.bytes();
   }
 
+  /** Returns the position before which entries should go, a little ahead of the next cut; or 0. */
+  long crowdedBefore() {
+    return extent.leaving(targetBytes / 8 * 3);
+  }
+
   synchronized boolean step() {
     appends.check(Outcome.NOT_APPLIED);
     try {

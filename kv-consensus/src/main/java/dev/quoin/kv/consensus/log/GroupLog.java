@@ -290,6 +290,16 @@ public final class GroupLog {
     return lowest;
   }
 
+  /** Returns the last entry that is needed and before a position, or 0. */
+  synchronized long lastIndexBefore(long position) {
+    for (long index = run.next() - 1; position > 0 && index >= run.first(); index--) {
+      if (run.position(index) < position) {
+        return index;
+      }
+    }
+    return 0;
+  }
+
   /** Returns about how many bytes are needed and before {@code cut}. */
   synchronized long bytesBefore(long cut) {
     boolean stateIs = !forgotten && statePosition != 0 && statePosition < cut;

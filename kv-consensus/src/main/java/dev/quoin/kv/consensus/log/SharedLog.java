@@ -118,6 +118,15 @@ public final class SharedLog {
   }
 
   /**
+   * Returns up to which entry a group should cut its log, so that this one keeps to its target and
+   * nothing has to be carried forward; 0 if there is no need.
+   */
+  public long surplus(long group) {
+    GroupLog its = groups.get(group);
+    return its == null ? 0 : its.lastIndexBefore(carrier.crowdedBefore());
+  }
+
+  /**
    * Drops what is void at the beginning, and writes nothing: all that can be done about the length
    * of the log on a full disk. As {@link #carryForward} otherwise.
    */

@@ -40,7 +40,9 @@ final class SimulatedNode {
   /** So few that followers that were away for a moment are sent the state. */
   private static final int SNAPSHOT_EVERY = 100;
 
-  private static final long LOG_BYTES = 1 << 20;
+  /** So little that logs are cut for their size, too. */
+  private static final long LOG_BYTES = 64 << 10;
+
   private static final int MOST_REQUESTS = 10_000;
   private static final long MOST_REQUEST_BYTES = 64 << 20;
 
@@ -210,10 +212,15 @@ final class SimulatedNode {
     return running != null && running.life.isPaused();
   }
 
+  /** Returns a deadline on the clock of this node. */
+  long deadline(Duration patience) {
+    return running().life.nanos() + patience.toNanos();
+  }
+
   /** Has the catalog changed over this node. */
   CompletableFuture<?> change(CatalogCommand command, Duration patience) {
     Running now = running();
-    long deadline = now.life.nanos() + patience.toNanos();
+    long deadline = deadline(patience);
     CompletableFuture<Object> changed = new CompletableFuture<>();
     now.life.run(
         () -> {

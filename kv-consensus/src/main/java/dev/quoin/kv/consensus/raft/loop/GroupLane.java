@@ -13,6 +13,7 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReportListener;
 import io.microraft.transport.Transport;
 import java.util.List;
@@ -132,22 +133,18 @@ final class GroupLane implements RaftNodeExecutor, Transport {
   }
 
   /**
-   * Returns a listener that skips the reports in which a relaying learner passes for the leader.
+   * Returns a listener that mends the log after a snapshot, and skips the reports in which a
+   * relaying learner passes for the leader.
    */
   RaftNodeReportListener filtered(RaftNodeReportListener reports) {
     return report -> {
+      if (report.getReason() == RaftNodeReport.RaftNodeReportReason.TAKE_SNAPSHOT) {
+        state.skipDroppedEntries();
+      }
       if (!takingRelayed) {
         reports.accept(report);
       }
     };
-  }
-
-  long snapshotIndex() {
-    return state.snapshotIndex();
-  }
-
-  long commitIndex() {
-    return state.commitIndex();
   }
 
   /** Cuts the log at what is committed now. In a task of the loop's own. */

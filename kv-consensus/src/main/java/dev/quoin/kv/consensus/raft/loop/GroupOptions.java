@@ -53,7 +53,8 @@ public record GroupOptions(int snapshotEvery, int mostPending, int mostPerReques
   /**
    * Returns whether a snapshot may be taken at an index. MicroRaft takes one of its own at every
    * multiple of the room, and keeps a tenth of that of the log below it: entries that are not there
-   * any more if there was another one shortly before.
+   * any more if there was another one shortly before. Nodes of earlier releases, which may be sent
+   * this snapshot, do not notice that.
    */
   boolean mayCutAt(long index) {
     long room = (long) ROOM * snapshotEvery;

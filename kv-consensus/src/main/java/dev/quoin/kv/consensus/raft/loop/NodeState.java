@@ -17,6 +17,8 @@ import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.util.ArrayRingbuffer;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -156,17 +158,62 @@ final class NodeState {
     if (index <= lastIndex()) {
       return;
     }
+    ArrayRingbuffer<?> entries = entries();
+    entries.clear();
+    entries.setHeadSequence(index);
+    entries.setTailSequence(index - 1);
+  }
+
+  /** Drops the entries up to an index that the snapshot covers; MicroRaft keeps thousands. */
+  void dropUpTo(long index) {
+    ArrayRingbuffer<?> entries = entries();
+    long last = Math.min(index, snapshotIndex());
+    for (long sequence = entries.headSequence(); sequence < last; sequence++) {
+      entries.set(sequence, null);
+      entries.setHeadSequence(sequence + 1);
+    }
+    try {
+      state().store().truncateLogEntriesUntil(last);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * After a snapshot MicroRaft has its log begin a fixed distance before it, even where those
+   * entries were dropped earlier.
+   */
+  void skipDroppedEntries() {
+    ArrayRingbuffer<?> entries = entries();
+    while (entries.headSequence() < snapshotIndex()
+        && entries.read(entries.headSequence()) == null) {
+      entries.setHeadSequence(entries.headSequence() + 1);
+    }
+  }
+
+  /** The sequence of an entry is its index less one. */
+  private ArrayRingbuffer<?> entries() {
     try {
       Field field = RaftLog.class.getDeclaredField("log");
       field.setAccessible(true);
-      ArrayRingbuffer<?> entries = (ArrayRingbuffer<?>) field.get(log());
-      entries.clear();
-      // The sequence of an entry is its index less one.
-      entries.setHeadSequence(index);
-      entries.setTailSequence(index - 1);
+      return (ArrayRingbuffer<?>) field.get(log());
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("MicroRaft has no RaftLog.log (expected: version 0.7)", e);
     }
+  }
+
+  /**
+   * Returns whether this node leads a member that lacks an entry, or a learner, for which MicroRaft
+   * keeps nothing when it takes a snapshot.
+   */
+  boolean leadsMemberBehind(long index) {
+    LeaderState leader = state().leaderState();
+    return leader != null
+        && state().remoteMembers().stream()
+            .anyMatch(
+                member ->
+                    !state().isVotingMember(member)
+                        || leader.getFollowerState(member).matchIndex() < index);
   }
 
   boolean isTerminal() {

@@ -40,6 +40,7 @@ public final class RaftGroup {
   private final RaftLoop loop;
   private final GroupLane lane;
   private final RaftNode node;
+  private final NodeState state;
   private final GroupOptions options;
 
   /** Whether the log is about to be cut; of the loop. */
@@ -71,7 +72,7 @@ public final class RaftGroup {
             .setRandom(random)
             .setClock(loop.raftClock())
             .build();
-    NodeState state = new NodeState(node);
+    this.state = new NodeState(node);
     store.belongsTo(state);
     lane.belongsTo(node, state);
   }
@@ -111,9 +112,10 @@ public final class RaftGroup {
    */
   private void committed(long index) {
     if (!cutting
-        && index - lane.snapshotIndex() >= options.snapshotEvery()
+        && index - state.snapshotIndex() >= options.snapshotEvery()
         && options.mayCutAt(index)
         && !lane.isHelping()) {
+
       cutting = true;
       loop.execute(this::cut);
     }
@@ -121,9 +123,31 @@ public final class RaftGroup {
 
   private void cut() {
     cutting = false;
-    if (options.mayCutAt(lane.commitIndex())) {
+    if (options.mayCutAt(state.commitIndex())) {
       lane.cut(node);
     }
+  }
+
+  /**
+   * Lets go of the committed entries up to an index, however few they are. A leader keeps them
+   * while another member is behind. Does not block.
+   */
+  public void cutUpTo(long index) {
+    loop.execute(
+        () -> {
+          long last = Math.min(index, state.commitIndex());
+          // A member behind the snapshot can only go on from an entry that is still here.
+          long needed =
+              Math.max(
+                  Math.min(last + 1, state.commitIndex()),
+                  state.commitIndex() - options.mostPerRequest());
+          if (!state.isTerminal() && !state.leadsMemberBehind(needed)) {
+            if (state.snapshotIndex() < last && options.mayCutAt(state.commitIndex())) {
+              lane.cut(node);
+            }
+            state.dropUpTo(last);
+          }
+        });
   }
 
   /** Returns the group's number. */

@@ -6,6 +6,7 @@ import static dev.quoin.kv.consensus.raft.loop.Lab.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import java.time.Duration;
@@ -82,5 +83,38 @@ class LogCutTest {
     assertThat(options.mayCutAt(450)).isTrue();
     assertThat(options.mayCutAt(451)).isFalse();
     assertThat(options.mayCutAt(500)).isTrue();
+  }
+
+  private void acknowledge(NodeId follower) {
+    lab.tell(Lab.appended(follower, lab.term(), lab.lastIndex(), 0));
+  }
+
+  @Test
+  void aLeaderCutsForSizeOnlyOnceEveryMemberHasTheEntries() {
+    lab.elect(B);
+    commit(20);
+    lab.group.cutUpTo(10);
+    lab.run();
+    assertThat(lab.snapshotIndex()).isZero();
+    acknowledge(C);
+    lab.group.cutUpTo(10);
+    lab.run();
+    assertThat(lab.snapshotIndex()).isEqualTo(lab.commitIndex());
+  }
+
+  @Test
+  void aSecondCutDoesNotBringBackWhatTheFirstDropped() {
+    for (int index = 1; index <= 20; index++) {
+      lab.tell(Lab.append(B, 1, index - 1, index == 1 ? 0 : 1, index, Lab.entry(index, 1)));
+      if (index == 10) {
+        lab.group.cutUpTo(8);
+        lab.run();
+      }
+    }
+    var unused = lab.group.node().takeSnapshot();
+    lab.run();
+    NodeState state = new NodeState(lab.group.node());
+    assertThat(state.contains(8)).isFalse();
+    assertThat(state.contains(9, 1)).isTrue();
   }
 }
