@@ -4,8 +4,10 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.Neighbourhood;
 import dev.quoin.kv.spi.routing.PoolMode;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +17,13 @@ import org.jspecify.annotations.Nullable;
  * other may both do it. Thread-safe.
  */
 final class EventualRing implements Neighbourhood {
+  /** The members of groups under one state of the catalog: every call needs them. */
+  private record Placed(long epoch, Map<Long, Collection<String>> members) {}
+
   private final CatalogView view;
   private final PeerNodes neighbours;
   private final NodeDirectory directory;
+  private volatile Placed placed = new Placed(-1, new ConcurrentHashMap<>());
   private volatile LongPredicate behind = group -> false;
 
   /** What those that are there last said of themselves, by their ids. */
@@ -54,7 +60,7 @@ final class EventualRing implements Neighbourhood {
   /** Returns the name of the node that coordinates, or null if no replica is there. */
   @Nullable String primary(long group) {
     String first = null;
-    for (String id : Members.of(view.state(), group).all()) {
+    for (String id : members(group)) {
       if (isThere(id)) {
         if (!isBehind(id, group)) {
           return Members.name(id);
@@ -63,6 +69,16 @@ final class EventualRing implements Neighbourhood {
       }
     }
     return first;
+  }
+
+  private Collection<String> members(long group) {
+    CatalogState state = view.state();
+    Placed known = placed;
+    if (known.epoch() != state.epoch()) {
+      known = new Placed(state.epoch(), new ConcurrentHashMap<>());
+      placed = known;
+    }
+    return known.members().computeIfAbsent(group, number -> Members.of(state, number).all());
   }
 
   /** Returns whether this node lacks writes of a group. */

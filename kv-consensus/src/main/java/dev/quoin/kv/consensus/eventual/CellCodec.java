@@ -16,10 +16,17 @@ public final class CellCodec {
   private static final int FORMAT = 1;
   private static final int MAX_FIELD_BYTES = 17 << 20;
 
+  /** Enough for the numbers in front of a write, or of all of them. */
+  private static final int NUMBERS_BYTES = 24;
+
   private CellCodec() {}
 
+  static int mostBytes(Collection<Cell> cells) {
+    return Math.toIntExact(PendingWrites.bytes(cells) + (cells.size() + 1L) * NUMBERS_BYTES);
+  }
+
   static Bytes encode(Collection<Cell> cells) {
-    BinaryWriter out = new BinaryWriter().octet(FORMAT);
+    BinaryWriter out = new BinaryWriter().reserve(mostBytes(cells)).octet(FORMAT);
     write(cells, out);
     return out.finish();
   }

@@ -104,6 +104,7 @@ public final class EventualCalls {
   /** Tells another node of writes, by group; what becomes of them is not told. */
   CompletableFuture<Bytes> tell(String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
     BinaryWriter request = new BinaryWriter().octet(FORMAT).number(writes.size());
+    request.reserve(writes.values().stream().mapToInt(CellCodec::mostBytes).sum());
     writes.forEach((group, cells) -> CellCodec.write(cells, request.number(group)));
     return calls.call(node, Kind.TELL, request.finish(), deadlineNanos);
   }

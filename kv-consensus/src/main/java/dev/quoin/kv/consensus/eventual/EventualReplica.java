@@ -19,13 +19,15 @@ import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * What one node has of a shard that needs no leader. Writes go into the node's log, by the sync
@@ -56,7 +58,7 @@ public final class EventualReplica implements AutoCloseable {
   private final Queue<Logged> durable = new ConcurrentLinkedQueue<>();
 
   /** All of these are of the thread that merges. */
-  private final Queue<Logged> blocked = new ArrayDeque<>();
+  private final List<Logged> unmerged = new ArrayList<>();
 
   private long merged;
   private long sweptNanos;
@@ -80,7 +82,7 @@ public final class EventualReplica implements AutoCloseable {
     this.engine = engine;
     this.store = store;
     this.log = parts.log().group(spec.number());
-    this.logging = new SerialTask(parts.loop(), this::log);
+    this.logging = new SerialTask(parts.loop()::beforeSync, this::log);
     this.merging = new SerialTask(parts.applying(), this::merge);
     this.readsAtOnce = engine.capabilities().contains(Capability.MAPPED_READS);
     this.merged = log.lastIndex();
@@ -238,11 +240,7 @@ public final class EventualReplica implements AutoCloseable {
       return;
     }
     try {
-      blocked.addAll(drain());
-      while (!blocked.isEmpty()) {
-        merge(blocked.element());
-        blocked.remove();
-      }
+      mergeDurable();
       lacksRoom = false;
       tend();
     } catch (KvException e) {
@@ -256,22 +254,27 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  private List<Logged> drain() {
-    List<Logged> all = new ArrayList<>();
+  private void mergeDurable() {
     for (Logged next = durable.poll(); next != null; next = durable.poll()) {
-      all.add(next);
+      unmerged.add(next);
     }
-    return all;
-  }
-
-  private void merge(Logged entry) {
+    if (unmerged.isEmpty()) {
+      return;
+    }
+    Map<Integer, Boolean> isDropped = new HashMap<>();
+    Predicate<Cell> isVoid = cell -> isDropped.computeIfAbsent(cell.keyspace(), dropped::test);
     List<List<Cell>> all = new ArrayList<>();
-    for (PendingWrites.Write write : entry.writes()) {
-      all.add(write.cells().stream().filter(cell -> !dropped.test(cell.keyspace())).toList());
+    for (Logged entry : unmerged) {
+      for (PendingWrites.Write write : entry.writes()) {
+        List<Cell> cells = new ArrayList<>(write.cells());
+        cells.removeIf(isVoid);
+        all.add(cells);
+      }
     }
     store.mergeAll(all);
-    merged = entry.index();
-    entry.writes().forEach(pending::seen);
+    merged = unmerged.get(unmerged.size() - 1).index();
+    unmerged.forEach(entry -> entry.writes().forEach(pending::seen));
+    unmerged.clear();
   }
 
   /** What fails as the engine is being closed is found in the log again. */

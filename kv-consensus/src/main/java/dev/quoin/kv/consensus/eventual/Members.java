@@ -62,7 +62,10 @@ public record Members(List<String> before, List<String> after) {
   }
 
   /** Returns all of them, first those who stay. */
-  public Set<String> all() {
+  public Collection<String> all() {
+    if (before.equals(after)) {
+      return after;
+    }
     Set<String> all = new LinkedHashSet<>(after);
     all.addAll(before);
     return all;

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.eventual;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.state.Cell;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ final class PendingWrites {
   private final AtomicLong numbers = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
-  static long bytes(List<Cell> cells) {
+  static long bytes(Collection<Cell> cells) {
     long bytes = 0;
     for (Cell cell : cells) {
       bytes += cell.key().length() + cell.stored().length();

@@ -84,10 +84,7 @@ public final class WriteFeed {
 
   void tell(String id, long group, List<Cell> cells) {
     Way way = ways.computeIfAbsent(id, Way::new);
-    long size = 0;
-    for (Cell cell : cells) {
-      size += cell.key().length() + cell.stored().length();
-    }
+    long size = PendingWrites.bytes(cells);
     if (way.bytes.addAndGet(size) > MOST_QUEUED_BYTES) {
       way.bytes.addAndGet(-size);
       return;

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.core.entry.ValueHeader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,8 +29,9 @@ final class RecentWrites {
     /** Returns that of a write with this header, which is known to be whole. */
     static Last of(Cell cell, ValueHeader header, long weight, long batch) {
       long rank = Cell.rank(header, cell.stored());
-      return new Last(
-          cell.keyspace(), cell.key(), header.index(), header.ordinal(), rank, weight, batch);
+      // A view of the key would keep the whole message alive that it came in.
+      Bytes key = UnsafeBytes.wrap(cell.key().toByteArray());
+      return new Last(cell.keyspace(), key, header.index(), header.ordinal(), rank, weight, batch);
     }
 
     boolean isOf(int otherKeyspace, Bytes otherKey) {
@@ -46,13 +48,16 @@ final class RecentWrites {
 
   private final @Nullable Last[] slots = new Last[SLOTS];
 
+  /** Tell most other keys apart without a cache miss for their slot. */
+  private final long[] hashes = new long[SLOTS];
+
   /** Those of the batch that is being made which had to give way: the engine has them not yet. */
   private final Map<Bytes, List<Last>> displaced = new HashMap<>();
 
   /** Returns the last write of a key, or null if it is not known here. */
   @Nullable Last find(long hash, int keyspace, Bytes key) {
     Last last = slots[slot(hash)];
-    if (last != null && last.isOf(keyspace, key)) {
+    if (hashes[slot(hash)] == hash && last != null && last.isOf(keyspace, key)) {
       return last;
     }
     for (Last each : displaced.getOrDefault(key, List.of())) {
@@ -71,6 +76,7 @@ final class RecentWrites {
       those.add(before);
     }
     slots[slot(hash)] = last;
+    hashes[slot(hash)] = hash;
   }
 
   /** Says that the engine has the batch. */

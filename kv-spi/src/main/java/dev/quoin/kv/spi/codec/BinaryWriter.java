@@ -20,6 +20,15 @@ public final class BinaryWriter {
   /** Makes a writer in which nothing is yet. */
   public BinaryWriter() {}
 
+  /** Makes room for so many more bytes at once, which saves copying as a long message grows. */
+  public BinaryWriter reserve(int bytes) {
+    int needed = Math.addExact(length, bytes);
+    if (needed > buffer.length) {
+      buffer = Arrays.copyOf(buffer, needed);
+    }
+    return this;
+  }
+
   /** Puts the lowest eight bits of a number. */
   public BinaryWriter octet(int value) {
     room(1);

@@ -224,6 +224,14 @@ public final class RaftLoop implements Executor {
     gate.whenDurable(task);
   }
 
+  /**
+   * Runs a task just before the next sync. Writing to the log any earlier would make nothing
+   * durable sooner, and take more writes. Any thread.
+   */
+  public void beforeSync(Runnable task) {
+    execute(() -> gate.beforeSync(task));
+  }
+
   /** Lets the heartbeats that were just sent leave in this turn: they look like commit notices. */
   void releaseHeartbeats() {
     outbox.release();

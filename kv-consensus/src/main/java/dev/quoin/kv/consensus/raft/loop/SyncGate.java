@@ -3,9 +3,11 @@ package dev.quoin.kv.consensus.raft.loop;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ final class SyncGate {
   private List<Held> held = new ArrayList<>();
   private final Set<NodeState> unflushed = new LinkedHashSet<>();
   private final List<Runnable> waiting = new ArrayList<>();
+  private final Queue<Runnable> writers = new ArrayDeque<>();
   private @Nullable Round underWay;
 
   /**
@@ -81,6 +84,11 @@ final class SyncGate {
     waiting.add(task);
   }
 
+  /** Runs a task as soon as a sync can begin, which then covers what it has written. */
+  void beforeSync(Runnable task) {
+    writers.add(task);
+  }
+
   /** Lets go of what the sync under way has made durable; returns whether there was anything. */
   boolean release() {
     Round round = underWay;
@@ -111,6 +119,9 @@ final class SyncGate {
    *     of a proposal, and nobody else
    */
   boolean endTurn() {
+    while (underWay == null && !writers.isEmpty()) {
+      writers.remove().run();
+    }
     long written = barrier.written();
     if (!isWaiting()) {
       return false;
