@@ -192,7 +192,7 @@ public final class KvClientBuilder {
     Bulkhead entrance = new Bulkhead(way(router), bulkhead, platform);
     Calls calls =
         new Calls(
-            new Measured(entrance, platform.clock(), listener),
+            new SharedWatches(new Measured(entrance, platform.clock(), listener), platform),
             platform.clock(),
             new Traces(tracer == Tracer.NONE ? platform.tracer() : tracer));
     KvClient client = new KvClient(this, wire, calls, entrance, nodes);

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param connectTimeout how long making one may take; 5 seconds unless told otherwise
  * @param pingAfter how long one may be silent before the node is asked whether it is there, and one
  *     beyond the minimum idle before it is closed; 10 seconds unless told otherwise. While calls
- *     wait for an answer, a tenth of it
+ *     wait for an answer, a fortieth of it
  * @param pingTimeout how long the node may take to say so before the connection is given up, and
  *     its calls are made elsewhere; 1 second unless told otherwise
  * @param firstPause how long to wait before the second attempt to connect; it doubles with every

@@ -41,6 +41,11 @@ final class QuoinStore implements Store {
     return String.join(",", endpoints) + ", KvClient with its defaults";
   }
 
+  /** Returns a further client of the same nodes, which the caller closes. */
+  QuoinStore another() {
+    return new QuoinStore(endpoints, 1, payload);
+  }
+
   /** Returns the client, for what no other store has. */
   KvClient client() {
     return client;

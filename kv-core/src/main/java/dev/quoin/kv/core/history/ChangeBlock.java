@@ -5,6 +5,7 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,7 +37,18 @@ sealed interface ChangeBlock {
    * Changes in one array. A history lives just long enough for the garbage collector to copy it in
    * every pause, which five objects for each change would make several times as long.
    */
-  record Packed(Bytes encoded) implements ChangeBlock {
+  final class Packed implements ChangeBlock {
+    private final Bytes encoded;
+
+    /**
+     * Watches that lag read the same blocks; a garbage collection frees this without copying it.
+     */
+    private volatile WeakReference<List<StoredChange>> unpacked = new WeakReference<>(null);
+
+    private Packed(Bytes encoded) {
+      this.encoded = encoded;
+    }
+
     static Packed of(Collection<ChangeBlock> blocks) {
       BinaryWriter out = new BinaryWriter();
       for (ChangeBlock block : blocks) {
@@ -58,6 +70,15 @@ sealed interface ChangeBlock {
 
     @Override
     public List<StoredChange> changes() {
+      List<StoredChange> changes = unpacked.get();
+      if (changes == null) {
+        changes = unpack();
+        unpacked = new WeakReference<>(changes);
+      }
+      return changes;
+    }
+
+    private List<StoredChange> unpack() {
       List<StoredChange> changes = new ArrayList<>();
       int most = encoded.length();
       BinaryReader in = new BinaryReader(encoded, "history");

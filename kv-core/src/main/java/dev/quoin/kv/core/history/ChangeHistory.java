@@ -43,12 +43,8 @@ public final class ChangeHistory {
   /** More than this is not copied into a block: it is a few large values, or a huge batch. */
   private static final int MOST_PACKED_BYTES = 1 << 20;
 
-  private record Waiting(
-      Query.ReadChanges query, long from, long untilNanos, CompletableFuture<Part> answer) {
-    Waiting after(long position) {
-      return new Waiting(query, position, untilNanos, answer);
-    }
-  }
+  /** From how many waiting queries on it pays to sort the keys that have changed. */
+  private static final int MANY_WAITING = 16;
 
   private final HistoryBudget budget;
   private final Scheduler scheduler;
@@ -58,7 +54,8 @@ public final class ChangeHistory {
 
   // Guarded by this.
   private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
-  private List<Waiting> waiting = new ArrayList<>();
+  private List<PendingChanges> waiting = new ArrayList<>();
+  private long waitingFrom = Long.MAX_VALUE;
   private long bytes;
   private long begin;
   private long packed;
@@ -170,7 +167,7 @@ public final class ChangeHistory {
 
   /** Ends the waiting, and forgets everything. */
   public void close() {
-    List<Waiting> left;
+    List<PendingChanges> left;
     synchronized (this) {
       closed = true;
       left = waiting;
@@ -179,7 +176,7 @@ public final class ChangeHistory {
     }
     restart(Long.MAX_VALUE);
     budget.leave(this);
-    left.forEach(each -> each.answer().completeExceptionally(over()));
+    left.forEach(each -> each.completeExceptionally(over()));
   }
 
   private static KvException over() {
@@ -198,13 +195,12 @@ public final class ChangeHistory {
       keepsPrevious = true;
     }
     long until = clock.nanos() + Duration.ofMillis(query.waitMillis()).toNanos();
-    CompletableFuture<Part> answer = new CompletableFuture<>();
-    Waiting asked = new Waiting(query, query.from(), until, answer);
+    PendingChanges answer = new PendingChanges(query, until);
     if (query.from() == Query.ReadChanges.NOW) {
       synchronized (this) {
         answer.complete(new Part(query.group(), end, List.of()));
       }
-    } else if (!tell(asked)) {
+    } else if (!tell(answer)) {
       look();
     }
     return answer;
@@ -247,38 +243,40 @@ public final class ChangeHistory {
   }
 
   /** Answers, or has it wait; returns whether it was answered. */
-  private boolean tell(Waiting asked) {
-    long from = asked.from();
-    while (!asked.answer().isDone()) {
+  private boolean tell(PendingChanges asked) {
+    while (!asked.isDone()) {
+      long from = asked.position;
       Collection<ChangeBlock> news;
       long last;
       synchronized (this) {
         if (closed || from > end) {
           // Somebody has seen more than is here yet.
-          return closed ? asked.answer().completeExceptionally(over()) : leave(asked.after(from));
+          return closed ? asked.completeExceptionally(over()) : leave(asked);
         } else if (from < begin) {
-          return asked.answer().completeExceptionally(gone(from, begin));
+          return asked.completeExceptionally(gone(from, begin));
         } else if (from == end) {
-          return leave(asked.after(from));
+          return leave(asked);
         }
         last = end;
         news = List.copyOf(written.tailMap(from, false).values());
       }
-      Part found = find(asked.query(), from, last, news);
+      Part found = find(asked.query, from, last, news);
       if (!found.changes().isEmpty() || found.position() < last) {
-        return asked.answer().complete(found);
+        return asked.complete(found);
       }
-      from = last;
+      asked.position = last;
     }
     return true;
   }
 
   /** Has somebody wait; for who holds the lock. */
-  private boolean leave(Waiting asked) {
-    if (asked.untilNanos() - clock.nanos() <= 0) {
-      return asked.answer().complete(new Part(asked.query().group(), asked.from(), List.of()));
+  private boolean leave(PendingChanges asked) {
+    if (asked.untilNanos - clock.nanos() <= 0) {
+      asked.stopWaiting();
+      return true;
     }
     waiting.add(asked);
+    waitingFrom = Math.min(waitingFrom, asked.position);
     somebodyWaits = true;
     return false;
   }
@@ -327,13 +325,58 @@ public final class ChangeHistory {
   private void tellAll() {
     toldNanos = clock.nanos();
     isToTell.set(false);
-    List<Waiting> asked;
+    List<PendingChanges> asked;
+    long from;
+    long last;
+    List<ChangeBlock> news;
     synchronized (this) {
       asked = waiting;
       waiting = new ArrayList<>();
       somebodyWaits = false;
+      from = Math.max(begin, waitingFrom);
+      last = end;
+      waitingFrom = Long.MAX_VALUE;
+      news =
+          asked.size() < MANY_WAITING
+              ? List.of()
+              : List.copyOf(written.tailMap(from, false).values());
     }
-    asked.forEach(this::tell);
+    ChangedKeys keys = news.isEmpty() ? null : new ChangedKeys(news);
+    List<PendingChanges> unconcerned = new ArrayList<>(asked.size());
+    for (PendingChanges each : asked) {
+      if (each.isDone()) {
+        continue;
+      }
+      if (keys != null
+          && from <= each.position
+          && each.position <= last
+          && each.untilNanos - toldNanos > 0
+          && !keys.anyIn(each.query.keyspace(), each.query.range())) {
+        each.position = last;
+        unconcerned.add(each);
+      } else {
+        tell(each);
+      }
+    }
+    if (!unconcerned.isEmpty()) {
+      keepWaiting(unconcerned, last);
+    }
+    if (somebodyWaits) {
+      look();
+    }
+  }
+
+  private void keepWaiting(List<PendingChanges> asked, long position) {
+    boolean hasMoved;
+    synchronized (this) {
+      waiting.addAll(asked);
+      waitingFrom = Math.min(waitingFrom, position);
+      somebodyWaits = true;
+      hasMoved = closed || end != position;
+    }
+    if (hasMoved) {
+      tellSoon();
+    }
   }
 
   private void look() {
@@ -342,9 +385,6 @@ public final class ChangeHistory {
           () -> {
             isToLook.set(false);
             tellAll();
-            if (somebodyWaits) {
-              look();
-            }
           },
           LOOK);
     }

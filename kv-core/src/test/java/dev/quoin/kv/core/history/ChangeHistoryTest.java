@@ -175,4 +175,24 @@ class ChangeHistoryTest {
           .containsExactly("k" + (from + 1));
     }
   }
+
+  @Test
+  void ofManyWhoWaitOnlyThoseConcernedAreToldAndTheOthersMoveOn() {
+    List<CompletableFuture<Part>> all = new ArrayList<>();
+    for (char first = 'a'; first <= 'z'; first++) {
+      all.add(
+          history.read(after(StoredChange.endOf(0), KeyRange.prefix(utf8("" + first)), 1 << 20)));
+    }
+    write(history, "c", "x1", "c2");
+    time.advance(Duration.ofMillis(10));
+    write(history, "b");
+    time.advance(Duration.ofMillis(10));
+    assertThat(all.stream().filter(CompletableFuture::isDone).map(ChangeHistoryTest::keys))
+        .containsExactly(List.of("b"), List.of("c", "c2"), List.of("x1"));
+
+    ((PendingChanges) all.get(0)).stopWaiting();
+    assertThat(all.get(0)).isCompletedWithValue(new Part(9, StoredChange.endOf(2), List.of()));
+    time.advance(WAIT.plusSeconds(1));
+    assertThat(all).allMatch(CompletableFuture::isDone);
+  }
 }

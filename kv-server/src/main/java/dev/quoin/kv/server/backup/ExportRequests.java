@@ -2,6 +2,7 @@ package dev.quoin.kv.server.backup;
 
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
+import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -19,6 +20,11 @@ public record ExportRequests(RequestService others, Export export) implements Re
     } else {
       others.execute(context, request, caller);
     }
+  }
+
+  @Override
+  public boolean takesLong(RequestKind kind) {
+    return others.takesLong(kind);
   }
 
   @Override

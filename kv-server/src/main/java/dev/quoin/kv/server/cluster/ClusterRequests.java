@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.state.EmptyKeyspace;
+import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -84,6 +85,12 @@ public final class ClusterRequests implements RequestService {
                     }
                   });
     }
+  }
+
+  /** A transaction waits in the logs of its shards, as any write does. */
+  @Override
+  public boolean takesLong(RequestKind kind) {
+    return kind.takesLong() && kind != RequestKind.TRANSACT;
   }
 
   @Override

@@ -17,11 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** What has changed in the shards of a keyspace, told as soon as it is known of one of them. */
 final class ClusterWatches {
@@ -32,9 +30,6 @@ final class ClusterWatches {
 
   /** Spreads the numbers of questions, so that a quarter of them is brief, whoever asks. */
   private static final int SPREAD = 0x9E3779B9;
-
-  /** How long one replica is waited for before the shard is asked anew. */
-  private static final int POLL_MILLIS = 500;
 
   private final Shards shards;
   private final Clock clock;
@@ -67,8 +62,7 @@ final class ClusterWatches {
             : asked.map().shards(keyspace, begins ? KeyRange.all() : request.range());
     // While one shard always has something to tell, the token must go on in the others as well.
     boolean isBrief = begins || ((questions.incrementAndGet() * SPREAD) >>> 30) == 3;
-    List<CompletableFuture<Part>> parts = new ArrayList<>(concerned.size());
-    AtomicBoolean anyFailed = new AtomicBoolean();
+    List<Query.ReadChanges> queries = new ArrayList<>(concerned.size());
     for (Shard shard : concerned) {
       long from = token.positions().index(shard.group());
       if (!begins && from == 0) {
@@ -77,7 +71,7 @@ final class ClusterWatches {
             "the token knows nothing of shard %s (expected: one of this cluster); read the entries anew, and watch from then on"
                 .formatted(shard.group()));
       }
-      Query.ReadChanges query =
+      queries.add(
           new Query.ReadChanges(
               keyspace == null ? Query.ReadChanges.NO_KEYSPACE : number,
               request.range(),
@@ -85,65 +79,18 @@ final class ClusterWatches {
               from,
               request.previous(),
               Math.max(LEAST_BYTES, ANSWER_BYTES / concerned.size()),
-              isBrief ? 0 : request.waitMillis());
-      CompletableFuture<Part> part = new CompletableFuture<>();
-      poll(query, asked.deadlineNanos(), anyFailed, part);
-      parts.add(part);
+              isBrief ? 0 : request.waitMillis()));
     }
-    CompletableFuture<Answer> answer = new Gathering(number, parts, begins, isBrief).answer();
+    CompletableFuture<Answer> answer =
+        new ShardPoll(
+                query -> shards.changes(query.group(), query, asked.deadlineNanos()),
+                clock,
+                queries)
+            .start()
+            .thenApply(parts -> Answer.of(new Response.Changes(number, parts)));
     return isBrief && !begins && request.waitMillis() > 0
         ? answer.thenCompose(brief -> goOn(asked, request, token, brief))
         : answer;
-  }
-
-  /**
-   * Asks a shard again and again until it has a change or the query's time is up, as its replica
-   * may move or lose its leader meanwhile. Once a shard has failed the others stop too, so that it
-   * does not go unheard while they wait.
-   */
-  private void poll(
-      Query.ReadChanges query,
-      long deadlineNanos,
-      AtomicBoolean anyFailed,
-      CompletableFuture<Part> answer) {
-    long began = clock.nanos();
-    CompletableFuture<Part> asked =
-        shards.changes(
-            query.group(), query.waiting(Math.min(query.waitMillis(), POLL_MILLIS)), deadlineNanos);
-    var unused = answer.whenComplete((found, failure) -> asked.cancel(true));
-    unused =
-        asked
-            .thenApply(
-                found -> {
-                  int left = query.waitMillis() - (int) ((clock.nanos() - began) / 1_000_000);
-                  if (found.changes().isEmpty()
-                      && left > 0
-                      && !answer.isDone()
-                      && !anyFailed.get()) {
-                    poll(
-                        new Query.ReadChanges(
-                            query.keyspace(),
-                            query.range(),
-                            query.group(),
-                            found.position(),
-                            query.previous(),
-                            query.bytes(),
-                            left),
-                        deadlineNanos,
-                        anyFailed,
-                        answer);
-                  } else {
-                    answer.complete(found);
-                  }
-                  return found;
-                })
-            .whenComplete(
-                (found, failure) -> {
-                  if (failure != null) {
-                    anyFailed.set(true);
-                    answer.completeExceptionally(failure);
-                  }
-                });
   }
 
   /** Waits after all, if there was nothing to tell. */
@@ -223,67 +170,5 @@ final class ClusterWatches {
                                                   WatchToken.NO_KEYSPACE, List.of()))
                                           : reached));
             });
-  }
-
-  /** The answers of the shards, until one of them has something to tell. */
-  private static final class Gathering {
-    private final int keyspace;
-    private final List<CompletableFuture<Part>> parts;
-    private final AtomicInteger left;
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
-
-    /**
-     * Waits for the answers.
-     *
-     * @param isWhole whether all shards must answer; else one that cannot is asked again later
-     * @param isBrief whether all are waited for, as they answer at once
-     */
-    Gathering(int keyspace, List<CompletableFuture<Part>> parts, boolean isWhole, boolean isBrief) {
-      this.keyspace = keyspace;
-      this.parts = parts;
-      this.left = new AtomicInteger(parts.size());
-      for (CompletableFuture<Part> part : parts) {
-        var unused =
-            part.whenComplete((found, failure) -> answered(found, failure, isWhole, isBrief));
-      }
-    }
-
-    CompletableFuture<Answer> answer() {
-      return answer;
-    }
-
-    private void answered(
-        @Nullable Part found, @Nullable Throwable failure, boolean isWhole, boolean isBrief) {
-      boolean isLast = left.decrementAndGet() == 0;
-      Throwable cause = failure == null ? null : AnswerCollector.cause(failure);
-      if (cause != null
-          && (isWhole
-              || !(cause instanceof KvException known && known.code().isRetryable())
-              || (isLast
-                  && parts.stream().allMatch(CompletableFuture::isCompletedExceptionally)))) {
-        end(cause);
-      } else if (isLast || (!isBrief && found != null && !found.changes().isEmpty())) {
-        end(null);
-      }
-    }
-
-    private void end(@Nullable Throwable failure) {
-      if (answer.isDone()) {
-        return;
-      }
-      List<Part> told = new ArrayList<>();
-      for (CompletableFuture<Part> part : parts) {
-        if (part.isDone() && !part.isCompletedExceptionally()) {
-          told.add(part.join());
-        }
-      }
-      boolean isFirst =
-          failure == null
-              ? answer.complete(Answer.of(new Response.Changes(keyspace, told)))
-              : answer.completeExceptionally(failure);
-      if (isFirst) {
-        parts.forEach(part -> part.cancel(true));
-      }
-    }
   }
 }

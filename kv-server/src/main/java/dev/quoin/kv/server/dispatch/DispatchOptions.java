@@ -58,6 +58,9 @@ public record DispatchOptions(
     return asynchronous ? EventLoopModel.NAME : AdaptiveModel.NAME;
   }
 
+  /** The queue is allocated in full. */
+  private static final int MOST_QUEUED_WATCHES = 1 << 16;
+
   private static final OperatingSystemMXBean SYSTEM =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
@@ -82,5 +85,12 @@ public record DispatchOptions(
     return longThreads == 0
         ? new EventLoopModel()
         : new PoolModel("quoin-long", longThreads, longQueue);
+  }
+
+  /** One write may have all watches ask again at once, so the queue has room for all of them. */
+  ExecutionModel newWatchModel() {
+    return longThreads == 0
+        ? new EventLoopModel()
+        : new PoolModel("quoin-watch", longThreads, Math.min(requestLimit, MOST_QUEUED_WATCHES));
   }
 }

@@ -52,6 +52,7 @@ public final class Dispatcher implements RequestHandler {
   private final boolean writesWait;
   private final ExecutionModel threads;
   private final ExecutionModel longThreads;
+  private final ExecutionModel watchThreads;
   private final Set<ScanStream> streams = ConcurrentHashMap.newKeySet();
 
   /** Those who wait for a change, and would do so although the node stops. */
@@ -83,6 +84,7 @@ public final class Dispatcher implements RequestHandler {
     this.writesWait = options.writesWait();
     this.threads = options.newModel(clock);
     this.longThreads = options.newLongModel();
+    this.watchThreads = options.newWatchModel();
   }
 
   /**
@@ -104,7 +106,7 @@ public final class Dispatcher implements RequestHandler {
   public void handle(RequestContext context, Request request, Responder responder) {
     Call call = letIn(context, request, responder);
     if (call != null) {
-      submit(call.kind().takesLong() ? longThreads : threads, new Run(this, call));
+      submit(threadsFor(call.kind()), new Run(this, call));
     }
   }
 
@@ -117,8 +119,8 @@ public final class Dispatcher implements RequestHandler {
       if (call == null) {
         continue;
       }
-      if (call.kind().takesLong()) {
-        submit(longThreads, new Run(this, call));
+      if (service.takesLong(call.kind())) {
+        submit(threadsFor(call.kind()), new Run(this, call));
       } else if (!threads.takesRuns() || (writesWait && call.request().isWrite())) {
         submit(threads, new Run(this, call));
       } else if (run == null) {
@@ -134,6 +136,13 @@ public final class Dispatcher implements RequestHandler {
     if (run != null) {
       submit(threads, run);
     }
+  }
+
+  private ExecutionModel threadsFor(RequestKind kind) {
+    if (kind == RequestKind.WATCH) {
+      return watchThreads;
+    }
+    return service.takesLong(kind) ? longThreads : threads;
   }
 
   private void submit(ExecutionModel model, Run run) {
@@ -225,7 +234,7 @@ public final class Dispatcher implements RequestHandler {
 
   /** Returns how many requests wait for a thread. */
   public int waiting() {
-    return threads.waiting() + longThreads.waiting();
+    return threads.waiting() + longThreads.waiting() + watchThreads.waiting();
   }
 
   /** Returns the calls of the last minutes that took longest, the longest first. */
@@ -257,6 +266,7 @@ public final class Dispatcher implements RequestHandler {
     long began = clock.nanos();
     boolean all = threads.close(patience);
     all &= longThreads.close(left(patience, began));
+    all &= watchThreads.close(left(patience, began));
     return awaitIdle(left(patience, began)) && all;
   }
 

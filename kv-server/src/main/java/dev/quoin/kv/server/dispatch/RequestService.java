@@ -15,6 +15,11 @@ public interface RequestService {
    */
   void execute(RequestContext context, Request request, Caller caller);
 
+  /** Returns whether a request of a kind may hold its thread for long here. */
+  default boolean takesLong(RequestKind kind) {
+    return kind.takesLong();
+  }
+
   /** Begins a scan. */
   Pages scan(RequestContext context, Request.Scan scan);
 

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.overview;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.Overview;
@@ -88,6 +89,11 @@ public final class Overviews implements RequestService, AutoCloseable {
     Cluster cluster = self.cluster();
     List<ReplicaStatus> replicas = cluster == null ? List.of() : cluster.replicas();
     return new NodeReport(self.facts().get(), replicas, traffic.steps(), self.slowest().get());
+  }
+
+  @Override
+  public boolean takesLong(RequestKind kind) {
+    return requests.takesLong(kind);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
@@ -374,5 +375,17 @@ class DispatcherTest {
     assertThat(handle(GET).code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(dispatching.requestsUnderWay()).isZero();
     assertThat(scheduler.size()).isZero();
+  }
+
+  @Test
+  void watchesLeaveTheQueueToOthers() {
+    start("event-loop");
+    service.shut();
+    List<FakeResponder> all = new ArrayList<>();
+    for (int i = 0; i < ExecutionModelTest.options("event-loop").longQueue() + 10; i++) {
+      all.add(handle(new Request.Watch("k", KeyRange.all(), Bytes.EMPTY, false, 0)));
+    }
+    all.add(handle(new Request.Count("k", KeyRange.all())));
+    assertThat(all).noneMatch(FakeResponder::hasEnded);
   }
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A change with its place; few ask for the token, which is not free.
@@ -14,9 +15,10 @@ import java.util.Optional;
  * @param group the number of the group
  * @param changed what has changed
  */
-record ToldChange(WatchToken before, long group, Response.Changed changed) implements Change {
+record ToldChange(Supplier<WatchToken> before, long group, Response.Changed changed)
+    implements Change {
   WatchToken position() {
-    return before.with(group, changed.position());
+    return before.get().with(group, changed.position());
   }
 
   @Override

@@ -8,6 +8,8 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.Base64;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * How far a watch has come. Immutable. To a client it is an opaque text.
@@ -42,11 +44,13 @@ public record WatchToken(int keyspace, ReadToken positions) {
 
   /** Returns how far it has come with all that an answer tells. */
   public WatchToken after(Response.Changes changes) {
-    ReadToken seen = positions;
+    Map<Long, Long> seen = new TreeMap<>(positions.seen());
     for (Response.Changes.Part part : changes.parts()) {
-      seen = seen.with(part.group(), part.position());
+      if (part.position() > 0) {
+        seen.merge(part.group(), part.position(), Math::max);
+      }
     }
-    return new WatchToken(changes.keyspace(), seen);
+    return new WatchToken(changes.keyspace(), new ReadToken(seen));
   }
 
   /** Returns the binary form; {@link #NOW} is empty. */

@@ -1,0 +1,36 @@
+package dev.quoin.kv.bench.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** The command with real nodes. */
+class WatchCommandTest {
+  @Test
+  void reportsTheLagOfBothKindsOfWatchers(@TempDir Path data) {
+    StringWriter out = new StringWriter();
+    int code =
+        new CommandLine(new WatchContribution().command())
+            .setOut(new PrintWriter(out, true))
+            .setErr(new PrintWriter(out, true))
+            .execute(
+                "--watchers=64",
+                "--writes=400",
+                "--seconds=1",
+                "--warmup=0",
+                "--burn-in=0.2",
+                "--repeats=1",
+                "--heap=64m",
+                "--set=cluster.shards=2",
+                "--data=" + data);
+    assertThat(code).as(out.toString()).isZero();
+    assertThat(out.toString())
+        .containsPattern("own range: lag p99 <= 100 ms +\\d")
+        .containsPattern("all keys: lag p99 <= 100 ms +\\d");
+  }
+}
