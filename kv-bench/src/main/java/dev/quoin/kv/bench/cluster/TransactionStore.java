@@ -17,9 +17,11 @@ import java.util.concurrent.CompletableFuture;
  * Writes as transactions: of the one key, or of it and another one in another shard.
  *
  * @param client the client, which is its opener's
+ * @param map fetched beforehand, as that is a call of its own
  * @param shards how many shards each transaction writes to: 1 or 2
  */
-record TransactionStore(KvClient client, Payload payload, int shards) implements Store {
+record TransactionStore(KvClient client, ShardMap map, Payload payload, int shards)
+    implements Store {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @Override
@@ -48,18 +50,18 @@ record TransactionStore(KvClient client, Payload payload, int shards) implements
 
   /** Returns the next key that another shard has. */
   private int elsewhere(int key) {
-    ShardMap map = client.admin().map();
-    long group = group(map, key);
+
+    long group = group(key);
     for (int i = 1; i < payload.keyCount(); i++) {
       int other = (key + i) % payload.keyCount();
-      if (group(map, other) != group) {
+      if (group(other) != group) {
         return other;
       }
     }
     throw new IllegalStateException("all keys are in shard " + group + " (expected: two shards)");
   }
 
-  private long group(ShardMap map, int key) {
+  private long group(int key) {
     Bytes bytes = payload.keyBytes(key);
     return map.shard(map.keyspace(Kv.DEFAULT_KEYSPACE), bytes).group();
   }

@@ -78,7 +78,8 @@ final class TransactionsRun {
   }
 
   private static Store transactions(QuoinStore store, Runner runner, int shards) {
-    return new TransactionStore(store.client(), runner.payload(), shards);
+    return new TransactionStore(
+        store.client(), store.client().admin().map(), runner.payload(), shards);
   }
 
   private Figures closed(Runner runner, Store store, int clients, double seconds)

@@ -17,6 +17,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ final class Bank {
   private final AtomicLong audits = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
+  private final LongAccumulator slowestAttemptNanos = new LongAccumulator(Math::max, 0);
   private volatile boolean ending;
 
   /** Opens the accounts, in which nothing happens yet. */
@@ -54,12 +57,12 @@ final class Bank {
     for (int i = 0; i < clients; i++) {
       Kv kv = connections.get(i % connections.size());
       SplittableRandom its = random.split();
-      start("transfer", 0, () -> transfer(kv, its));
+      start("transfer", 0, onAttempt -> transfer(kv, its, onAttempt));
     }
-    start("audit", PAUSE_MILLIS, () -> audit(connections.get(0)));
+    start("audit", PAUSE_MILLIS, onAttempt -> audit(connections.get(0)));
   }
 
-  private void start(String name, long pauseMillis, Runnable call) {
+  private void start(String name, long pauseMillis, Consumer<Runnable> call) {
     Thread thread =
         new Thread(
             () -> {
@@ -82,11 +85,20 @@ final class Bank {
     }
   }
 
-  private void call(String name, Runnable call) {
+  /**
+   * Times a call, and each of its attempts: one that is run again after a conflict is not stuck.
+   */
+  private void call(String name, Consumer<Runnable> call) {
     long began = System.nanoTime();
+    AtomicLong attemptBegan = new AtomicLong(began);
+    Runnable lap =
+        () -> {
+          long now = System.nanoTime();
+          slowestAttemptNanos.accumulate(now - attemptBegan.getAndSet(now));
+        };
     String end = name;
     try {
-      call.run();
+      call.accept(lap);
     } catch (KvException e) {
       if (e.code() == ErrorCode.INTERNAL) {
         throw e;
@@ -94,14 +106,16 @@ final class Bank {
       failures.incrementAndGet();
       end = name + " that failed as " + e.code();
     }
+    lap.run();
     disturbances.answered(end, System.nanoTime() - began);
   }
 
-  private void transfer(Kv kv, SplittableRandom random) {
+  private void transfer(Kv kv, SplittableRandom random, Runnable onAttempt) {
     Bytes from = account(random.nextInt(ACCOUNTS));
     Bytes to = account(random.nextInt(ACCOUNTS));
     kv.transact(
         tx -> {
+          onAttempt.run();
           long balance = balance(tx.get(Kv.DEFAULT_KEYSPACE, from));
           if (balance > 0) {
             long amount = 1 + random.nextLong(balance);
@@ -150,7 +164,7 @@ final class Bank {
 
   @Override
   public String toString() {
-    return "%s transfers, all accounts read %s times, %s calls failed"
-        .formatted(transfers, audits, failures);
+    return "%s transfers, all accounts read %s times, %s calls failed, slowest attempt %s ms"
+        .formatted(transfers, audits, failures, slowestAttemptNanos.get() / 1_000_000);
   }
 }
