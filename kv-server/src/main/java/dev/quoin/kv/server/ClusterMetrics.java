@@ -2,11 +2,14 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -97,6 +100,38 @@ public final class ClusterMetrics implements ClusterListener {
                 its -> most(its, r -> r.commitIndex() - r.appliedIndex()))
             .add("log.bytes", "What the log takes on disk", its -> cluster.logBytes());
     cluster.whenClosed(gauges::remove);
+    watchEventualPools(cluster);
+  }
+
+  private void watchEventualPools(Cluster cluster) {
+    Recent<Collection<EventualPoolStatus>> pools =
+        new Recent<>(() -> cluster.eventualStatus().values());
+    Gauges<Recent<Collection<EventualPoolStatus>>> gauges =
+        new Gauges<>(registry, "quoin.eventual.", cluster.node(), pools)
+            .add(
+                "coordinated",
+                "Eventual shards that this node coordinates",
+                its -> its.get().stream().mapToInt(EventualPoolStatus::coordinated).sum())
+            .add(
+                "behind",
+                "Eventual replicas on this node that are catching up",
+                its -> its.get().stream().mapToInt(EventualPoolStatus::behind).sum())
+            .add(
+                "suspects",
+                "Nodes with eventual replicas that this node does not hear",
+                its ->
+                    its.get().stream().flatMap(pool -> pool.suspects().stream()).distinct().count())
+            .add(
+                "comparison.age.seconds",
+                "Time since the last full comparison of the eventual replica that is worst off",
+                its ->
+                    its.get().stream().mapToDouble(ClusterMetrics::comparisonAge).max().orElse(0));
+    cluster.whenClosed(gauges::remove);
+  }
+
+  private static double comparisonAge(EventualPoolStatus pool) {
+    Duration age = pool.sinceComparison();
+    return age == null ? 0 : age.toMillis() / 1e3;
   }
 
   private static double count(

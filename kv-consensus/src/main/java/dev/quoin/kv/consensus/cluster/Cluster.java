@@ -6,12 +6,14 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -42,9 +44,22 @@ public interface Cluster extends AutoCloseable {
   Shard shard(long group);
 
   /**
+   * Says that this node coordinates a transaction until the returned task is run. Groups soon
+   * release what they hold for a transaction that no node coordinates.
+   */
+  Runnable coordinate(TransactionId id);
+
+  /**
    * Returns what there is to say of each pool of mode eventual, for people: how this node sees it.
    */
   default Map<String, String> eventualPools() {
+    Map<String, String> pools = new TreeMap<>();
+    eventualStatus().forEach((pool, status) -> pools.put(pool, status.describe()));
+    return pools;
+  }
+
+  /** Returns how this node sees each pool of mode eventual, by its name. */
+  default Map<String, EventualPoolStatus> eventualStatus() {
     return Map.of();
   }
 

@@ -24,6 +24,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
   private final RetryQueue attempts;
   private final CatalogAccess catalog;
   private final ShardCalls shards;
+  private final Coordinators coordinators;
 
   /**
    * Makes the calls, and serves those of others.
@@ -42,6 +43,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
     Duration patience = options.heartbeat().multipliedBy(PATIENCE_HEARTBEATS);
     this.attempts = new RetryQueue(platform.clock(), patience);
     this.shards = new ShardCalls(calls, platform.clock());
+    this.coordinators = new Coordinators(calls, platform.clock());
     this.catalog =
         new CatalogAccess(
             calls,
@@ -79,6 +81,10 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
 
   CatalogAccess catalog() {
     return catalog;
+  }
+
+  Coordinators coordinators() {
+    return coordinators;
   }
 
   ShardCalls shards() {

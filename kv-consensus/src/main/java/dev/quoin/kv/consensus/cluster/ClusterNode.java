@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -189,8 +190,10 @@ public final class ClusterNode implements Cluster {
       file.save(state);
     }
     Replication own = membership.replication();
-    if (own != null && !leaving) {
-      unresolved.tick(own.groups());
+    ClusterCalls calls = membership.calls();
+    if (own != null && calls != null && !leaving) {
+      unresolved.tick(
+          own.groups(), ids -> calls.coordinators().orphans(ids, neighbours.reachable().keySet()));
     }
     // Who leads what this node has no replica of is told by greetings.
     map.leadersChanged();
@@ -250,6 +253,15 @@ public final class ClusterNode implements Cluster {
     return shard == null ? route(group) : shard;
   }
 
+  @Override
+  public Runnable coordinate(TransactionId id) {
+    ClusterCalls calls = membership.calls();
+    if (calls == null) {
+      throw KvException.notApplied(ErrorCode.UNAVAILABLE, noMember());
+    }
+    return calls.coordinators().claim(id);
+  }
+
   private Shard route(long group) {
     ClusterCalls calls = membership.calls();
     Replication own = membership.replication();
@@ -288,7 +300,7 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
-  public Map<String, String> eventualPools() {
+  public Map<String, EventualPoolStatus> eventualStatus() {
     Replication own = membership.replication();
     return own == null ? Map.of() : own.eventual().describe(view.state(), neighbours.present());
   }

@@ -40,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -192,8 +191,8 @@ final class EventualGroups {
   }
 
   /** Returns what there is to say of each eventual pool, by its name. */
-  Map<String, String> describe(CatalogState state, Map<String, Greeting> present) {
-    Map<String, String> pools = new TreeMap<>();
+  Map<String, EventualPoolStatus> describe(CatalogState state, Map<String, Greeting> present) {
+    Map<String, EventualPoolStatus> pools = new TreeMap<>();
     for (CatalogState.Pool pool : state.pools().values()) {
       if (pool.mode() == PoolMode.EVENTUAL) {
         pools.put(pool.name(), describe(pool, state, present));
@@ -202,9 +201,10 @@ final class EventualGroups {
     return pools;
   }
 
-  private String describe(CatalogState.Pool pool, CatalogState state, Map<String, Greeting> there) {
-    long coordinated = 0;
-    long behind = 0;
+  private EventualPoolStatus describe(
+      CatalogState.Pool pool, CatalogState state, Map<String, Greeting> there) {
+    int coordinated = 0;
+    int behind = 0;
     Set<String> suspects = new TreeSet<>();
     Repair.Totals totals = Repair.Totals.NONE;
     for (long group : pool.groups()) {
@@ -220,19 +220,17 @@ final class EventualGroups {
         }
       }
     }
-    return "coordinates %s of %s shards; %s; %s; compared %s; repaired %s entries, %s bytes sent"
-        .formatted(
-            coordinated,
-            pool.groups().size(),
-            behind == 0 ? "lacks nothing" : "catches up in " + behind,
-            suspects.isEmpty() ? "hears all" : "does not hear " + String.join(", ", suspects),
-            totals.comparedNanos() == 0
-                ? "never"
-                : TimeUnit.NANOSECONDS.toSeconds(
-                        parts.platform().clock().nanos() - totals.comparedNanos())
-                    + " s ago",
-            totals.entries(),
-            totals.bytes());
+    boolean isCompared = totals.comparedNanos() != 0 && !totals.equals(Repair.Totals.NONE);
+    return new EventualPoolStatus(
+        pool.groups().size(),
+        coordinated,
+        behind,
+        List.copyOf(suspects),
+        isCompared
+            ? Duration.ofNanos(parts.platform().clock().nanos() - totals.comparedNanos())
+            : null,
+        totals.entries(),
+        totals.bytes());
   }
 
   /** Closes all replicas. May be called twice. */

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,12 @@ final class RetryQueue implements AutoCloseable {
       boolean isRepeatable,
       Supplier<@Nullable KvException> obstacle) {}
 
+  private record Forwarded(BooleanSupplier isLeaderReplaced, CompletableFuture<?> answer) {}
+
   private final Clock clock;
   private final long patienceNanos;
   private final ConcurrentLinkedQueue<Attempt<?>> waiting = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Forwarded> forwarded = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
   /**
@@ -72,8 +76,26 @@ final class RetryQueue implements AutoCloseable {
     return end - deadlineNanos < 0 ? end : deadlineNanos;
   }
 
+  /** Returns a leader's answer, which fails IN_DOUBT once another node leads: it may never come. */
+  <T> CompletableFuture<T> abandonIf(BooleanSupplier isLeaderReplaced, CompletableFuture<T> call) {
+    CompletableFuture<T> answer = call.copy();
+    forwarded.add(new Forwarded(isLeaderReplaced, answer));
+    return answer;
+  }
+
   /** Lets those who wait try again. Call it every 10 to 50 ms. */
   void tick() {
+    forwarded.removeIf(call -> call.answer().isDone());
+    for (Forwarded call : forwarded) {
+      if (call.isLeaderReplaced().getAsBoolean()) {
+        call.answer()
+            .completeExceptionally(
+                new KvException(
+                    ErrorCode.UNAVAILABLE,
+                    Outcome.IN_DOUBT,
+                    "the leader changed before it answered"));
+      }
+    }
     if (waiting.isEmpty()) {
       return;
     }

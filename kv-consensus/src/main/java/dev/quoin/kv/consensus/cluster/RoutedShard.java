@@ -114,7 +114,7 @@ final class RoutedShard implements Shard {
     if (hereOnly) {
       return leadsHere() ? submitOnce(submission, false, deadlineNanos) : nobody();
     }
-    if (submission.session() != Submission.NO_SESSION || leadsHere()) {
+    if (isRepeatable(submission) || leadsHere()) {
       return insist(submission, deadlineNanos);
     }
     return relay(submission, deadlineNanos);
@@ -154,9 +154,7 @@ final class RoutedShard implements Shard {
   /** Has a command carried out once a node leads; one with a place in a session is asked again. */
   private CompletableFuture<Applied> insist(
       Submission submission, long deadlineNanos, AtomicInteger attempts) {
-    boolean isRepeatable =
-        submission.session() != Submission.NO_SESSION
-            || submission.command() instanceof Command.RegisterSession;
+    boolean isRepeatable = isRepeatable(submission);
     return ways.attempts.run(
         new RetryQueue.Task<>(
             () -> {
@@ -168,6 +166,16 @@ final class RoutedShard implements Shard {
         deadlineNanos);
   }
 
+  /** A prepare needs a session: after its resolve, a late copy would apply its writes again. */
+  private static boolean isRepeatable(Submission submission) {
+    Command command = submission.command();
+    return submission.session() != Submission.NO_SESSION
+        || command instanceof Command.RegisterSession
+        || command instanceof Command.Abort
+        || command instanceof Command.Resolve
+        || command instanceof Command.Forget;
+  }
+
   private CompletableFuture<Applied> submitOnce(
       Submission submission, boolean isRepeatable, long deadlineNanos) {
     GroupReplica own = ways.groups.get(group);
@@ -175,10 +183,22 @@ final class RoutedShard implements Shard {
       return own.submit(submission, deadlineNanos);
     }
     String leader = leader();
-    long end = isRepeatable ? ways.attempts.patience(deadlineNanos) : deadlineNanos;
     if (leader == null) {
       return nobody();
     }
+    return isRepeatable
+        ? ways.attempts.abandonIf(
+            () -> isReplaced(leader),
+            forward(leader, submission, ways.attempts.patience(deadlineNanos)))
+        : forward(leader, submission, deadlineNanos);
+  }
+
+  private boolean isReplaced(String leader) {
+    String now = leader();
+    return now != null && !now.equals(leader);
+  }
+
+  private CompletableFuture<Applied> forward(String leader, Submission submission, long end) {
     return submission.command() instanceof Command.Traced traced
         ? TracedCommands.record(
             ways.tracer.begin(Span.Kind.CLIENT, "forward", traced.trace()),

@@ -10,9 +10,14 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.Decision;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -21,8 +26,11 @@ import java.util.function.Supplier;
  * leads a group does so for what that group holds or has decided. For one thread at a time.
  */
 final class UnresolvedTransactions {
-  /** How old a transaction is before somebody else cares for it. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** How old a lock is before the nodes are asked whether one still coordinates its transaction. */
+  private static final Duration SUSPECT = Duration.ofMillis(200);
+
+  /** How old a lock is before its transaction is ended, whatever its coordinator says. */
+  private static final Duration OVERDUE = Duration.ofSeconds(3);
 
   /** How old a decision is before its group sees to it that all others hear of it. */
   private static final Duration FORGETTING = Duration.ofSeconds(5);
@@ -36,6 +44,9 @@ final class UnresolvedTransactions {
   private final LongFunction<Shard> shards;
   private final Set<Work> underWay = ConcurrentHashMap.newKeySet();
 
+  /** When this node first saw each lock: the clock that stamped it may be wrong. */
+  private Map<Work, Long> seenNanos = Map.of();
+
   private record Work(long group, TransactionId id) {}
 
   UnresolvedTransactions(Clock clock, LongFunction<Shard> shards) {
@@ -43,24 +54,56 @@ final class UnresolvedTransactions {
     this.shards = shards;
   }
 
-  /** Begins what there is to do. */
-  void tick(HostedGroups groups) {
-    long patience = HybridLogicalClock.at(clock.wallMillis() - PATIENCE.toMillis());
+  /**
+   * Begins what there is to do.
+   *
+   * @param orphans finds those of some transactions that no node coordinates
+   */
+  void tick(
+      HostedGroups groups,
+      Function<List<TransactionId>, CompletableFuture<List<TransactionId>>> orphans) {
     long forgetting = HybridLogicalClock.at(clock.wallMillis() - FORGETTING.toMillis());
+    long now = clock.nanos();
+    Map<Work, Long> seen = new HashMap<>();
+    Map<Work, Long> suspects = new LinkedHashMap<>();
     for (GroupReplica replica : groups.all()) {
-      if (!replica.member().leads()) {
-        continue;
-      }
       long group = replica.member().group().id();
-      replica
-          .machine()
-          .preparedBefore(patience)
-          .forEach((id, decider) -> begin(new Work(group, id), () -> resolve(group, id, decider)));
-      replica
-          .machine()
-          .decidedBefore(forgetting)
-          .forEach((id, what) -> begin(new Work(group, id), () -> tell(group, id, what)));
+      boolean leads = replica.member().leads();
+      for (var prepared : replica.machine().preparedBefore(Long.MAX_VALUE).entrySet()) {
+        Work lock = new Work(group, prepared.getKey());
+        long since = seenNanos.getOrDefault(lock, now);
+        seen.put(lock, since);
+        if (leads && now - since >= OVERDUE.toNanos()) {
+          begin(lock, () -> resolve(lock, prepared.getValue()));
+        } else if (leads && now - since >= SUSPECT.toNanos() && !underWay.contains(lock)) {
+          suspects.put(lock, prepared.getValue());
+        }
+      }
+      if (leads) {
+        replica
+            .machine()
+            .decidedBefore(forgetting)
+            .forEach((id, what) -> begin(new Work(group, id), () -> tell(group, id, what)));
+      }
     }
+    seenNanos = seen;
+    if (!suspects.isEmpty()) {
+      resolveOrphans(
+          suspects, orphans.apply(suspects.keySet().stream().map(Work::id).distinct().toList()));
+    }
+  }
+
+  private void resolveOrphans(
+      Map<Work, Long> deciders, CompletableFuture<List<TransactionId>> orphans) {
+    var unused =
+        orphans.thenAccept(
+            ids ->
+                deciders.forEach(
+                    (lock, decider) -> {
+                      if (ids.contains(lock.id())) {
+                        begin(lock, () -> resolve(lock, decider));
+                      }
+                    }));
   }
 
   private void begin(Work work, Supplier<CompletableFuture<?>> task) {
@@ -79,12 +122,12 @@ final class UnresolvedTransactions {
                 });
   }
 
-  private CompletableFuture<?> resolve(long group, TransactionId id, long decider) {
-    return submit(decider, new Command.Abort(id))
+  private CompletableFuture<?> resolve(Work lock, long decider) {
+    return submit(decider, new Command.Abort(lock.id()))
         .thenCompose(
             answer -> {
               long time = answer.result() instanceof Result.Decided decided ? decided.time() : 0;
-              return submit(group, new Command.Resolve(id, time));
+              return submit(lock.group(), new Command.Resolve(lock.id(), time));
             });
   }
 

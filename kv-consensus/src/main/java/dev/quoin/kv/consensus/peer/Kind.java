@@ -68,5 +68,8 @@ public final class Kind {
   /** Read from the replicas of this node for a backup. */
   public static final int EXPORT = 27;
 
+  /** Say which of some transactions this node still coordinates. */
+  public static final int COORDINATED = 28;
+
   private Kind() {}
 }

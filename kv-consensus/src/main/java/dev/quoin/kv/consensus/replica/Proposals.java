@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.CommandCodec;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -24,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * each has a result of its own. While as many entries are under way as may be, what comes waits and
  * is combined, so that entries grow with the load.
  *
- * <p>{@link #submit}, {@link #expire} and {@link #stop} are for any thread; the rest happens on the
- * consensus loop. Futures complete on the loop, on the thread that applies, or on the caller's.
+ * <p>{@link #submit}, {@link #flush}, {@link #tick} and {@link #stop} are for any thread; the rest
+ * happens on the consensus loop. Futures complete on the loop, on the thread that applies, or on
+ * the caller's.
  *
  * <p><b>What a failure means.</b> Turned away, late or given up before it was proposed:
  * NOT_APPLIED. After that nothing takes a command back: it has a result, or is IN_DOUBT.
@@ -36,6 +38,9 @@ final class Proposals {
    */
   private static final long MOST_REWRITTEN_BYTES = 18L << 20;
 
+  /** All groups of a node propose their deferred commands at the same moments, to share a sync. */
+  private static final long BEAT_NANOS = 25_000_000;
+
   private final Proposer proposer;
   private final HybridLogicalClock stamps;
   private final Clock clock;
@@ -44,10 +49,12 @@ final class Proposals {
   private final SerialTask turns;
 
   private final ConcurrentLinkedQueue<PendingCommand> inbox = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<PendingCommand> deferred = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger underWay = new AtomicInteger();
   private volatile boolean expiring;
+  private volatile long beat;
   private volatile @Nullable KvException stopped;
 
   /** Both are of the loop. */
@@ -108,9 +115,39 @@ final class Proposals {
     }
     PendingCommand command =
         new PendingCommand(encoded, submission.command(), deadlineNanos, new CompletableFuture<>());
-    inbox.add(command);
-    turns.run();
+    if (isDeferred(submission.command())) {
+      deferred.add(command);
+      if (stopped != null) {
+        flush();
+      }
+    } else {
+      admitDeferred();
+      inbox.add(command);
+      turns.run();
+    }
     return command.result();
+  }
+
+  /**
+   * No client waits for the cleanup after a transaction, so it joins the next entry: one of its own
+   * would cost a sync that the next write has to wait for.
+   */
+  private static boolean isDeferred(Command command) {
+    return command instanceof Command.Resolve || command instanceof Command.Forget;
+  }
+
+  private void admitDeferred() {
+    for (PendingCommand next = deferred.poll(); next != null; next = deferred.poll()) {
+      inbox.add(next);
+    }
+  }
+
+  /** Proposes deferred commands without waiting for another command. */
+  void flush() {
+    if (!deferred.isEmpty()) {
+      admitDeferred();
+      turns.run();
+    }
   }
 
   /** What cannot be applied must not get into the log: there it would stop every replica. */
@@ -126,8 +163,13 @@ final class Proposals {
     return encoded;
   }
 
-  /** Looks, on the loop, for those whose time is up. To be called now and then. */
-  void expire() {
+  /** Proposes deferred commands and ends those whose time is up. Call it every 10 to 50 ms. */
+  void tick(long now) {
+    long next = Math.floorDiv(now, BEAT_NANOS);
+    if (next != beat) {
+      beat = next;
+      flush();
+    }
     if (count.get() > 0) {
       expiring = true;
       turns.run();
@@ -140,6 +182,7 @@ final class Proposals {
    */
   void stop(KvException why) {
     stopped = why;
+    admitDeferred();
     turns.run();
   }
 

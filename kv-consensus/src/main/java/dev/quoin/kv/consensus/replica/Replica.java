@@ -59,7 +59,7 @@ public final class Replica implements AutoCloseable {
     this.stamps = new HybridLogicalClock(clock, machine.appliedTimestamp());
     this.proposals =
         new Proposals(parts.proposer(), parts.loop(), stamps, clock, options, listener);
-    this.waiting = new WaitingCommands(this::order, clock);
+    this.waiting = new WaitingCommands(this::order, proposals::flush, this::leaderState, clock);
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::hurry);
     this.batcher =
         new ReadBatcher(parts.readIndex(), waiters, parts.loop(), clock, options.reads(), listener);
@@ -254,16 +254,20 @@ public final class Replica implements AutoCloseable {
    */
   public void tick() {
     long now = clock.nanos();
-    proposals.expire();
+    proposals.tick(now);
     waiting.tick();
     waiters.expire(now);
     batcher.expire(now);
     applier.tick(now);
-    KeyspaceStateMachine machine = applier.machine();
-    if (leading && machine != null) {
+    KeyspaceStateMachine machine = leaderState();
+    if (machine != null) {
       sessions.tick(machine);
       expiries.tick(machine);
     }
+  }
+
+  private @Nullable KeyspaceStateMachine leaderState() {
+    return leading ? applier.machine() : null;
   }
 
   /** Returns the last entry that was committed here: up to there a leader's reads must see. */
@@ -283,7 +287,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns why something cannot be read now, and sees to it that it soon can. */
   public KvException held() {
-    waiting.hurry();
+    proposals.flush();
     return Failures.held();
   }
 
@@ -310,8 +314,8 @@ public final class Replica implements AutoCloseable {
   }
 
   private void end(KvException why) {
+    leading = false;
     proposals.stop(why);
-    waiting.hurry();
     waiting.tick();
     batcher.stop(why);
     applier.stop();

@@ -6,6 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.state.Footprint;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,8 @@ final class WaitingCommands {
 
   private final BiFunction<Submission, Long, CompletableFuture<Applied>> order;
   private final Clock clock;
-  private final LazyCommands lazy;
+  private final Runnable flush;
+  private final Supplier<@Nullable KeyspaceStateMachine> leaderState;
 
   /** What fails at once must not submit the next from within itself. */
   private final SerialTask turns = new SerialTask(this::turn);
@@ -67,11 +70,18 @@ final class WaitingCommands {
    * Makes a line in which nobody waits.
    *
    * @param order submits a command until a deadline
+   * @param flush proposes deferred commands, such as those that release keys
+   * @param leaderState the applied state while this replica leads, else null
    */
-  WaitingCommands(BiFunction<Submission, Long, CompletableFuture<Applied>> order, Clock clock) {
+  WaitingCommands(
+      BiFunction<Submission, Long, CompletableFuture<Applied>> order,
+      Runnable flush,
+      Supplier<@Nullable KeyspaceStateMachine> leaderState,
+      Clock clock) {
     this.order = order;
+    this.flush = flush;
+    this.leaderState = leaderState;
     this.clock = clock;
-    this.lazy = new LazyCommands(order);
   }
 
   private static Command untraced(Submission submission) {
@@ -87,11 +97,12 @@ final class WaitingCommands {
       end(
           each ->
               each.command instanceof Command.Prepare prepare && prepare.id().equals(resolve.id()));
-      return submitLazily(submission, deadlineNanos).whenComplete((applied, failure) -> release());
-    } else if (command instanceof Command.Forget) {
-      return submitLazily(submission, deadlineNanos);
+      CompletableFuture<Applied> resolved = order.apply(submission, deadlineNanos);
+      if (!isEmpty) {
+        flush.run();
+      }
+      return resolved.whenComplete((applied, failure) -> release());
     }
-    lazy.submit();
     if (!isEmpty && command instanceof Command.Prepare) {
       Waiting last = new Waiting(submission, deadlineNanos, new CompletableFuture<>());
       synchronized (line) {
@@ -117,26 +128,12 @@ final class WaitingCommands {
     return answer;
   }
 
-  /** Keys that somebody waits for are let go at once. */
-  private CompletableFuture<Applied> submitLazily(Submission submission, long deadlineNanos) {
-    CompletableFuture<Applied> answer = lazy.add(submission, deadlineNanos);
-    if (!isEmpty) {
-      lazy.submit();
-    }
-    return answer;
-  }
-
-  /** Lets go at once of whatever is to be let go. */
-  void hurry() {
-    lazy.submit();
-  }
-
   private void await(Waiting last, long before) {
     synchronized (line) {
       line.add(last);
       isEmpty = false;
     }
-    lazy.submit();
+    flush.run();
     if (released != before) {
       goOn();
     }
@@ -166,7 +163,7 @@ final class WaitingCommands {
 
   /** Only who is to hold keys gives way to those in front: all others are over at once. */
   private boolean isBehindOthers(Waiting one) {
-    if (one.command instanceof Command.Prepare) {
+    if (one.command instanceof Command.Prepare && !isPrepared(one)) {
       for (Waiting other : line) {
         if (other == one) {
           return false;
@@ -176,6 +173,20 @@ final class WaitingCommands {
       }
     }
     return false;
+  }
+
+  /** A repeated prepare must not queue behind those who wait for its own keys. */
+  private boolean isPrepared(Waiting one) {
+    KeyspaceStateMachine state = leaderState.get();
+    return state != null
+        && one.command instanceof Command.Prepare prepare
+        && state.isPrepared(prepare.id());
+  }
+
+  /** Spares the log a command that would only meet the lock again. */
+  private boolean isStillHeld(Waiting one) {
+    KeyspaceStateMachine state = leaderState.get();
+    return state != null && state.isHeld(one.footprint) && !isPrepared(one);
   }
 
   private void release() {
@@ -196,7 +207,7 @@ final class WaitingCommands {
     List<Waiting> next = new ArrayList<>();
     synchronized (line) {
       for (Waiting each : line) {
-        if (!each.isUnderWay && !isBehindOthers(each)) {
+        if (!each.isUnderWay && !isStillHeld(each) && !isBehindOthers(each)) {
           each.isUnderWay = true;
           next.add(each);
         }
@@ -258,7 +269,7 @@ final class WaitingCommands {
    */
   void tick() {
     long now = clock.nanos();
-    lazy.tick(now);
+
     end(each -> each.endNanos - now <= 0);
     goOn();
   }

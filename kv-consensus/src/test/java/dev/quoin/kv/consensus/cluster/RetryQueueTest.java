@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.replica.Worlds.HandClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -139,5 +140,16 @@ class RetryQueueTest {
     attempts.close();
     failed(call, ErrorCode.UNAVAILABLE);
     failed(run(1_000), ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
+  void aLeaderThatWasReplacedIsNotWaitedFor() {
+    AtomicBoolean isReplaced = new AtomicBoolean();
+    CompletableFuture<String> call = attempts.abandonIf(isReplaced::get, new CompletableFuture<>());
+    attempts.tick();
+    assertThat(call).isNotDone();
+    isReplaced.set(true);
+    attempts.tick();
+    failed(call, ErrorCode.UNAVAILABLE);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * What a command reads and writes, by which commands that concern a transaction are told from
- * others. For one thread.
+ * others. Immutable.
  */
 public final class Footprint {
   /** One key of a keyspace. */
@@ -103,7 +103,8 @@ public final class Footprint {
     for (Place place : writes) {
       if (other.reads.contains(place)
           || other.writes.contains(place)
-          || other.readSpans.stream().anyMatch(span -> span.has(place))) {
+          || (!other.readSpans.isEmpty()
+              && other.readSpans.stream().anyMatch(span -> span.has(place)))) {
         return true;
       }
     }

@@ -103,6 +103,24 @@ final class HeldTransactions {
     return its.writes.contains(place) || (expires && its.reads.contains(place));
   }
 
+  boolean holds(Footprint footprint) {
+    for (Held each : held) {
+      if (each.footprint().meets(footprint)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isPrepared(TransactionId id) {
+    for (Held each : held) {
+      if (each.prepared().id().equals(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns those that were prepared before a hybrid time, with the groups that decide them. */
   Map<TransactionId, Long> preparedBefore(long hybridTime) {
     if (held.isEmpty()) {
@@ -207,7 +225,7 @@ final class HeldTransactions {
         || done.failedCheck() != Result.Transacted.ALL_HOLD) {
       return result;
     }
-    if (held.stream().noneMatch(each -> each.prepared().id().equals(id))) {
+    if (!isPrepared(id)) {
       List<Held> more = new ArrayList<>(held);
       more.add(fresh);
       held = List.copyOf(more);

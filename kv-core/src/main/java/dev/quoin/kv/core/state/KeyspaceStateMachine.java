@@ -281,6 +281,16 @@ public final class KeyspaceStateMachine {
     return transactions.holds(query, tables.hasExpiring());
   }
 
+  /** Returns whether a transaction holds something that a command needs. For any thread. */
+  public boolean isHeld(Footprint footprint) {
+    return transactions.holds(footprint);
+  }
+
+  /** Returns whether a transaction is prepared here and not yet resolved. For any thread. */
+  public boolean isPrepared(TransactionId id) {
+    return transactions.isPrepared(id);
+  }
+
   /**
    * Returns transactions that were prepared before a hybrid time and not resolved since, with the
    * groups that decide them. For any thread.

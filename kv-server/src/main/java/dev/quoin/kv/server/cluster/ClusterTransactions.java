@@ -132,6 +132,7 @@ final class ClusterTransactions {
     private final List<Result> results;
     private ReadToken seen = ReadToken.NOTHING;
     private long preparedAt;
+    private final Runnable stopCoordinating;
 
     /**
      * Makes one.
@@ -149,6 +150,7 @@ final class ClusterTransactions {
               HybridLogicalClock.at(clock.wallMillis() + DECIDING.toMillis()),
               numbers.getAndIncrement());
       this.results = new ArrayList<>(Collections.nCopies(steps().size(), new Result.Done()));
+      this.stopCoordinating = shards.coordinate(id);
     }
 
     private List<Request> steps() {
@@ -156,7 +158,9 @@ final class ClusterTransactions {
     }
 
     CompletableFuture<Answer> begin() {
-      return prepareNext(new ArrayList<>(plan.parts().headMap(decider).keySet()))
+      return CompletableFuture.completedFuture(
+              new ArrayList<>(plan.parts().headMap(decider).keySet()))
+          .thenCompose(this::prepareNext)
           .exceptionallyCompose(
               failure -> {
                 giveUp();
@@ -334,6 +338,7 @@ final class ClusterTransactions {
 
     /** Whether this was decided is not known: the group that decides says so, or that it is not. */
     private void giveUp() {
+      stopCoordinating.run();
       if (!prepared.isEmpty()) {
         long deadline = clock.nanos() + TELLING.toNanos();
         var unused =
@@ -349,6 +354,7 @@ final class ClusterTransactions {
 
     /** Tells all who are prepared what was decided; if they do not hear, they will ask. */
     private void release(long time) {
+      stopCoordinating.run();
       long deadline = clock.nanos() + TELLING.toNanos();
       CompletableFuture<?>[] told =
           prepared.stream()

@@ -14,6 +14,7 @@ import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -189,6 +190,11 @@ final class Shards {
   /** Has a part of a transaction carried out by the group that it concerns, whoever leads it. */
   CompletableFuture<Applied> submit(long group, Submission submission, long deadlineNanos) {
     return cluster.shard(group).submit(submission, deadlineNanos);
+  }
+
+  /** As {@link Cluster#coordinate}. */
+  Runnable coordinate(TransactionId id) {
+    return cluster.coordinate(id);
   }
 
   /** Answers what has changed in a shard, as {@link Shard#changes}. */

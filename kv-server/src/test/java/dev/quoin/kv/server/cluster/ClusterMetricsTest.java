@@ -6,6 +6,7 @@ import dev.quoin.kv.server.ClusterMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,5 +43,15 @@ class ClusterMetricsTest {
     assertThat(registry.get("quoin.raft.read.round").timer().count()).isEqualTo(1);
     assertThat(registry.get("quoin.raft.entry.commands").summary().totalAmount()).isEqualTo(20);
     assertThat(registry.get("quoin.raft.leader.changes").counter().count()).isEqualTo(1);
+  }
+
+  @Test
+  void eventualPoolsAreWatched() {
+    try (FakeCluster cluster = new FakeCluster()) {
+      new ClusterMetrics(registry).watch(cluster);
+      assertThat(List.of("coordinated", "behind", "suspects", "comparison.age.seconds"))
+          .map(name -> registry.get("quoin.eventual." + name).gauge().value())
+          .containsExactly(3.0, 4.0, 1.0, 7.0);
+    }
   }
 }

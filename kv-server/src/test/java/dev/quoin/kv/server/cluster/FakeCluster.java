@@ -6,7 +6,9 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Shard;
+import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -16,6 +18,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.tck.reference.ReferenceEngineFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -144,5 +147,19 @@ final class FakeCluster implements Cluster {
   @Override
   public void close() {
     engines.forEach(StorageEngine::close);
+  }
+
+  @Override
+  public Runnable coordinate(TransactionId id) {
+    return () -> {};
+  }
+
+  @Override
+  public Map<String, EventualPoolStatus> eventualStatus() {
+    return Map.of(
+        "carts",
+        new EventualPoolStatus(4, 2, 0, List.of("n3"), Duration.ofSeconds(7), 0, 0),
+        "new",
+        new EventualPoolStatus(4, 1, 4, List.of("n3"), null, 0, 0));
   }
 }

@@ -1,0 +1,63 @@
+package dev.quoin.kv.testkit.simulation;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.core.entry.Condition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** For how long a transaction may hold its keys. */
+class SlowTransactionsTest {
+  private static final TransactionId ID = new TransactionId(Long.MAX_VALUE, 1);
+  private static final Command PUT = new Command.Put(1, utf8("k"), utf8("v"), Condition.ALWAYS, 0);
+
+  @Test
+  void oneThatTakesOverASecondCommits() {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().shards(16), 1)) {
+      cluster.nodes().forEach(node -> cluster.node(node).slowSyncs(90_000_000));
+      TransactionRequest.Builder wide = TransactionRequest.builder();
+      for (int i = 0; i < 100; i++) {
+        wide.then(TransactionRequest.Operation.put(Kv.DEFAULT_KEYSPACE, utf8("k" + i), utf8("v")));
+      }
+      assertThat(cluster.client().transact(wide.build()).succeeded()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 150, 500", "true, 2900, 3300"})
+  void aLockEndsSoonerWithoutACoordinator(boolean isCoordinated, long least, long most) {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
+      cluster.run(Duration.ofSeconds(5));
+      String follower = "n1".equals(node(cluster, "n1").shard(1).leader()) ? "n2" : "n1";
+      if (isCoordinated) {
+        var unused = node(cluster, follower).coordinate(ID);
+      }
+      submit(cluster, new Command.Prepare(ID, 2, List.of(), List.of(PUT), false));
+      long began = cluster.world().time().nanos();
+      submit(cluster, PUT);
+      assertThat((cluster.world().time().nanos() - began) / 1_000_000).isBetween(least, most);
+    }
+  }
+
+  private static Cluster node(VirtualCluster cluster, String name) {
+    return Objects.requireNonNull(cluster.node(name).cluster());
+  }
+
+  private static void submit(VirtualCluster cluster, Command command) {
+    cluster.await(
+        node(cluster, "n1")
+            .shard(1)
+            .submit(Submission.of(command), cluster.node("n1").deadline(Duration.ofSeconds(10))));
+  }
+}
