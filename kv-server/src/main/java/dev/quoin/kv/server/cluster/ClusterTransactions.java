@@ -28,7 +28,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /**
  * Carries transactions out on the shards of a cluster. One that concerns a single group is a single
@@ -72,9 +71,7 @@ final class ClusterTransactions {
 
   CompletableFuture<Answer> transact(Inquiry asked, Request.Transact request) {
     shards.checkFeatures(request);
-    Stream.concat(
-            request.checks().stream().map(Check::keyspace),
-            request.parts().stream().map(part -> String.valueOf(part.keyspace())))
+    TransactionPlan.keyspaces(request)
         .forEach(name -> shards.checkOrdered(asked.keyspace(name), "a transaction"));
     TreeSet<Long> groups = new TreeSet<>();
     request.checks().forEach(check -> groups.addAll(TransactionPlan.groups(asked, check)));

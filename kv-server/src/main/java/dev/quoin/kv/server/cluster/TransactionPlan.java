@@ -9,8 +9,10 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -87,6 +89,14 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
 
   private Part at(long group) {
     return parts.computeIfAbsent(group, number -> new Part());
+  }
+
+  /** Returns the names of all keyspaces in a transaction. */
+  static Set<String> keyspaces(Request.Transact request) {
+    Set<String> names = new LinkedHashSet<>();
+    request.checks().forEach(check -> names.add(check.keyspace()));
+    request.parts().forEach(part -> names.add(String.valueOf(part.keyspace())));
+    return names;
   }
 
   /** Returns the groups that a check concerns. */

@@ -5,13 +5,11 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.spi.message.Arguments;
-import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +49,12 @@ final class UnknownKeyspaces {
    * or null if there is none: what is compared has to be somewhere, though it be absent.
    */
   static @Nullable Request missing(Inquiry asked, Request.Transact request) {
-    return Stream.concat(
-            request.checks().stream().map(Check::keyspace),
-            request.parts().stream().map(part -> String.valueOf(part.keyspace())))
-        .filter(name -> !asked.map().keyspaces().containsKey(name))
-        .findFirst()
-        .map(name -> new Request.Batch(name, Batch.builder().build()))
-        .orElse(null);
+    for (String name : TransactionPlan.keyspaces(request)) {
+      if (!asked.map().keyspaces().containsKey(name)) {
+        return new Request.Batch(name, Batch.builder().build());
+      }
+    }
+    return null;
   }
 
   /**

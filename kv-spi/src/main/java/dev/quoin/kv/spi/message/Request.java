@@ -424,14 +424,16 @@ public sealed interface Request {
       if (checks.isEmpty() && then.isEmpty()) {
         throw new IllegalArgumentException("a transaction of nothing (expected: some part)");
       }
-      Stream.concat(then.stream(), otherwise.stream())
-          .filter(part -> !mayHave(part))
-          .forEach(
-              part -> {
-                throw new IllegalArgumentException(
-                    "request: %s (expected: Get, Put, Update or Delete, without a condition)"
-                        .formatted(part.getClass().getSimpleName()));
-              });
+      then.forEach(Transact::checkPart);
+      otherwise.forEach(Transact::checkPart);
+    }
+
+    private static void checkPart(Request part) {
+      if (!mayHave(part)) {
+        throw new IllegalArgumentException(
+            "request: %s (expected: Get, Put, Update or Delete, without a condition)"
+                .formatted(part.getClass().getSimpleName()));
+      }
     }
 
     private static boolean mayHave(Request part) {
@@ -444,7 +446,7 @@ public sealed interface Request {
 
     /** Returns all that it may do. */
     public List<Request> parts() {
-      return Stream.concat(then.stream(), otherwise.stream()).toList();
+      return otherwise.isEmpty() ? then : Stream.concat(then.stream(), otherwise.stream()).toList();
     }
 
     @Override
