@@ -209,15 +209,16 @@ public final class EventualReplica implements AutoCloseable {
         KvException.notApplied(code, "group " + spec.number() + ": " + why));
   }
 
-  /** On the loop: one entry for all that has come. */
+  /** On the loop: logs all that has come, in as few entries as it fits into. */
   private void log() {
-    if (closing) {
-      return;
+    for (long left = pending.bytes();
+        left >= 0 && pending.hasNext() && !closing;
+        left -= ENTRY_BYTES) {
+      log(pending.next(ENTRY_BYTES));
     }
-    List<PendingWrites.Write> writes = pending.next(ENTRY_BYTES);
-    if (writes.isEmpty()) {
-      return;
-    }
+  }
+
+  private void log(List<PendingWrites.Write> writes) {
     List<Cell> cells = new ArrayList<>();
     writes.forEach(write -> cells.addAll(write.cells()));
     long index = log.lastIndex() + 1;
@@ -229,9 +230,6 @@ public final class EventualReplica implements AutoCloseable {
               durable.add(new Logged(index, writes));
               merging.run();
             });
-    if (pending.hasNext()) {
-      logging.run();
-    }
   }
 
   /** On a thread that applies: what is durable is seen. */

@@ -357,7 +357,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   /** Returns the state that entries are applied to, to be asked what is in memory. */
   public KeyspaceStateMachine machine() {
-    return engine.machine();
+    return replica.machine().orElseGet(engine::machine);
   }
 
   private ReplicaStatus.Role role() {

@@ -14,6 +14,7 @@ import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.BoundedExecutor;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -194,6 +195,11 @@ public final class Replica implements AutoCloseable {
   /** Answers what has changed, as {@link ChangeHistory#read}. */
   public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
     return history.read(query);
+  }
+
+  /** Returns the state in use, unless it is being replaced. A full disk has it opened anew. */
+  public Optional<KeyspaceStateMachine> machine() {
+    return Optional.ofNullable(applier.machine());
   }
 
   /** Returns the last changes. */

@@ -2,7 +2,9 @@ package dev.quoin.kv.testkit.simulation;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -47,6 +49,24 @@ class SlowTransactionsTest {
       long began = cluster.world().time().nanos();
       submit(cluster, PUT);
       assertThat((cluster.world().time().nanos() - began) / 1_000_000).isBetween(least, most);
+    }
+  }
+
+  @Test
+  void aLockEndsOnNodesWhoseDisksWereFull() {
+    try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().nodes(1), 1)) {
+      cluster.node("n1").fillDisk(0);
+      Command large =
+          new Command.Put(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
+      var unused =
+          node(cluster, "n1")
+              .shard(1)
+              .submit(Submission.of(large), cluster.node("n1").deadline(Duration.ofSeconds(1)));
+      cluster.run(Duration.ofSeconds(1));
+      cluster.node("n1").fillDisk(1L << 40);
+      cluster.run(Duration.ofSeconds(3));
+      submit(cluster, new Command.Prepare(ID, 2, List.of(), List.of(PUT), false));
+      assertThatCode(() -> submit(cluster, PUT)).doesNotThrowAnyException();
     }
   }
 
