@@ -164,7 +164,7 @@ final class Comparing {
     long now = tools.platform().clock().nanos();
     standing.entries.addAndGet(entries);
     standing.bytes.addAndGet(bytes);
-    if (entries > 0) {
+    if (entries > 0 || bytes > 0) {
       tools.listener().repaired(replica.group(), name(), entries, bytes);
     }
     pair.vain = entries > 0 || buckets.isEmpty() ? 0 : pair.vain + 1;

@@ -46,6 +46,9 @@ final class ClusterWatches {
     Request.Watch request = whole.within(asked.deadlineNanos() - clock.nanos());
     Arguments.checkKeyspace(request.keyspace());
     KeyspaceRoute keyspace = asked.map().keyspaces().get(request.keyspace());
+    if (keyspace != null) {
+      shards.checkOrdered(keyspace, "a watch");
+    }
     int number = keyspace == null ? WatchToken.NO_KEYSPACE : keyspace.number();
     WatchToken token = WatchToken.decode(request.token());
     boolean begins = token.equals(WatchToken.NOW);
@@ -125,9 +128,11 @@ final class ClusterWatches {
         request.waitMillis());
   }
 
-  private static List<Shard> shards(Inquiry asked) {
-    return asked.map().pools().values().stream()
-        .flatMap(pool -> pool.shards().stream())
+  /** Returns all shards that can be watched. */
+  private List<Shard> shards(Inquiry asked) {
+    return asked.map().pools().entrySet().stream()
+        .filter(pool -> !shards.isEventual(pool.getKey()))
+        .flatMap(pool -> pool.getValue().shards().stream())
         .filter(shard -> shard.group() != CatalogState.CATALOG_GROUP)
         .toList();
   }

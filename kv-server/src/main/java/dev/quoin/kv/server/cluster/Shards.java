@@ -205,7 +205,11 @@ final class Shards {
 
   /** Returns whether a keyspace is in a pool of mode eventual. */
   boolean isEventual(KeyspaceRoute keyspace) {
-    CatalogState.Pool pool = cluster.catalog().pools().get(keyspace.pool());
+    return isEventual(keyspace.pool());
+  }
+
+  boolean isEventual(String poolName) {
+    CatalogState.Pool pool = cluster.catalog().pools().get(poolName);
     return pool != null && pool.mode() == PoolMode.EVENTUAL;
   }
 

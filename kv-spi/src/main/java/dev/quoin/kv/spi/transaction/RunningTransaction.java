@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.transaction;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Expiry;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class RunningTransaction implements Transaction {
   /** What is written and not committed has no version yet. */
   private static final Version UNWRITTEN = new Version(0, 0);
+
+  /** A single read is not checked again, so a pool that cannot order it has to reject it. */
+  private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE);
 
   private record Place(String keyspace, Bytes key) {}
 
@@ -98,7 +102,7 @@ final class RunningTransaction implements Transaction {
     if (change == null || change instanceof Added) {
       Optional<Entry> entry = found.get(place);
       if (entry == null) {
-        entry = store.keyspace(keyspace).get(key, ReadOptions.DEFAULT);
+        entry = store.keyspace(keyspace).get(key, LINEARIZABLE);
         found.put(place, entry);
       }
       return change == null ? entry : Optional.ofNullable(changed(key, change, entry.orElse(null)));
@@ -137,7 +141,7 @@ final class RunningTransaction implements Transaction {
       }
     }
     if (!unknown.isEmpty()) {
-      Map<Bytes, Entry> read = store.keyspace(keyspace).getAll(unknown, ReadOptions.DEFAULT);
+      Map<Bytes, Entry> read = store.keyspace(keyspace).getAll(unknown, LINEARIZABLE);
       unknown.forEach(
           key -> found.put(new Place(keyspace, key), Optional.ofNullable(read.get(key))));
     }

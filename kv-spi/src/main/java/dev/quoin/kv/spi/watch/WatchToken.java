@@ -86,9 +86,9 @@ public record WatchToken(int keyspace, ReadToken positions) {
   public static WatchToken parse(String text) {
     try {
       return decode(Bytes.copyOf(Base64.getUrlDecoder().decode(text.strip())));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | KvException e) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+          e instanceof KvException known ? known.code() : ErrorCode.INVALID_ARGUMENT,
           "token: '%s' (expected: one that a watch has told)".formatted(text),
           e);
     }

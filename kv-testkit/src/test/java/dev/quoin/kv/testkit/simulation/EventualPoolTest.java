@@ -16,6 +16,8 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Submission;
@@ -79,6 +81,8 @@ class EventualPoolTest {
     Keyspace keyspace = kv.keyspace(EventualPool.FAST);
     Bytes key = utf8("a");
     assertThatThrownBy(() -> keyspace.putIfAbsent(key, key)).hasMessageContaining("eventual");
+    assertThatThrownBy(() -> kv.transact(tx -> tx.get(EventualPool.FAST, key)))
+        .hasMessageContaining("eventual");
     assertThatThrownBy(() -> keyspace.increment(key, 1)).hasMessageContaining("eventual");
     assertThatThrownBy(() -> keyspace.get(key, ReadOptions.of(Consistency.LINEARIZABLE)))
         .hasMessageContaining("expected: LOCAL or QUORUM");
@@ -187,5 +191,15 @@ class EventualPoolTest {
     cluster.run(Duration.ofSeconds(8));
     assertThat(cluster.timeline()).contains("DrainNode");
     assertThat(cluster.isSettled()).isTrue();
+  }
+
+  @Test
+  void aKeyspaceThatIsYetToBeMadeCanBeWatchedBesideIt() {
+    Keyspace orders = start().client().keyspace("orders");
+    try (Watch watch = orders.watch(KeyRange.all(), WatchOptions.DEFAULT)) {
+      assertThat(watch.next(Duration.ofSeconds(1))).isEmpty();
+      orders.put(utf8("17"), utf8("an apple"));
+      assertThat(watch.next(Duration.ofSeconds(10)).orElseThrow().key()).isEqualTo(utf8("17"));
+    }
   }
 }
