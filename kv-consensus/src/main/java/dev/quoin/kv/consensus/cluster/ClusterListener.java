@@ -28,7 +28,8 @@ public interface ClusterListener {
   default void applied(int entries, long nanos) {}
 
   /**
-   * This node lacked writes of an eventual shard, and had them from another one.
+   * This node compared an eventual shard with another one, and fetched the writes it lacked, if
+   * any.
    *
    * @param node the name of the other one
    * @param bytes what was sent for it, in both directions

@@ -2,25 +2,24 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.eventual.Neighbourhood;
 import dev.quoin.kv.consensus.group.DiskRoom;
-import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.log.SharedLog;
-import dev.quoin.kv.consensus.raft.loop.RaftGroup;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import java.time.Duration;
+import java.util.List;
 
 /** Keeps the shared log of a node to its size. For one thread at a time. */
-record LogUpkeep(SharedLog log, DiskRoom room, HostedGroups groups, Neighbourhood nodes) {
+record LogUpkeep(
+    SharedLog log, long targetBytes, DiskRoom room, HostedGroups groups, Neighbourhood nodes) {
   private static final Duration IDLE = Duration.ofMillis(500);
+
+  /** To how many times its target the log may grow for the sake of an absent member. */
+  private static final int GROWTH_FOR_ABSENT = 4;
 
   /** Does a step, and returns when the next one is due. Blocks. */
   Duration step() {
     room.look();
-    for (GroupReplica replica : groups.all()) {
-      RaftGroup group = replica.member().group();
-      long surplus = log.surplus(group.id());
-      if (surplus > 0 && areAllThere(replica)) {
-        group.cutUpTo(surplus);
-      }
-    }
+    groups.all().forEach(replica -> cut(replica.member()));
     if (room.mayCarry()) {
       return log.carryForward() ? Duration.ZERO : IDLE;
     }
@@ -29,7 +28,12 @@ record LogUpkeep(SharedLog log, DiskRoom room, HostedGroups groups, Neighbourhoo
   }
 
   /** A follower keeps entries for an absent member too, as it may lead when that returns. */
-  private boolean areAllThere(GroupReplica replica) {
-    return replica.member().members().stream().allMatch(id -> nodes.isThere(id.node().text()));
+  private void cut(GroupMember member) {
+    long surplus = log.surplus(member.group().id());
+    List<NodeId> absent =
+        member.members().stream().filter(id -> !nodes.isThere(id.node().text())).toList();
+    if (surplus > 0 && (absent.isEmpty() || log.bytes() > GROWTH_FOR_ABSENT * targetBytes)) {
+      member.group().cutUpTo(surplus, absent);
+    }
   }
 }

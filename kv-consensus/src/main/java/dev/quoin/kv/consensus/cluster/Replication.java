@@ -129,7 +129,7 @@ final class Replication implements AutoCloseable {
       PeriodicTask carrier =
           PeriodicTask.start(
               given.platform().scheduler(),
-              new LogUpkeep(log, room, groups, around.ring())::step,
+              new LogUpkeep(log, options.logBytes(), room, groups, around.ring())::step,
               around.failed());
       opened.add(carrier::close);
       complete = true;

@@ -16,7 +16,7 @@ class LogSizeTest {
   @Test
   void aFewLargeWritesDoNotStayInTheLog() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
-      Keyspace keyspace = write(cluster);
+      Keyspace keyspace = write(cluster, 60);
       assertThat(cluster.nodes()).allMatch(node -> logBytes(cluster, node) < 100_000);
       cluster.nodes().forEach(cluster::losePower);
       cluster.nodes().forEach(cluster::restart);
@@ -25,18 +25,25 @@ class LogSizeTest {
   }
 
   @Test
-  void entriesAreKeptForAnAbsentNode() {
+  void entriesAreKeptForAnAbsentNodeUpToALimit() {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1)) {
       cluster.kill("n3");
       cluster.run(Duration.ofSeconds(2));
-      write(cluster);
-      assertThat(List.of("n1", "n2")).allMatch(node -> logBytes(cluster, node) > 600_000);
+      write(cluster, 18);
+      assertThat(List.of("n1", "n2")).allMatch(node -> logBytes(cluster, node) > 180_000);
+      Keyspace keyspace = write(cluster, 60);
+      assertThat(List.of("n1", "n2")).allMatch(node -> logBytes(cluster, node) < 270_000);
+
+      cluster.restart("n3");
+      cluster.kill("n1");
+      keyspace.put(utf8("needs n3"), utf8("v"));
+      assertThat(keyspace.count(KeyRange.all())).isEqualTo(61);
     }
   }
 
-  private static Keyspace write(VirtualCluster cluster) {
+  private static Keyspace write(VirtualCluster cluster, int count) {
     Keyspace keyspace = cluster.client().keyspace(Kv.DEFAULT_KEYSPACE);
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < count; i++) {
       keyspace.put(utf8("k" + i), Bytes.copyOf(new byte[10_000]));
     }
     cluster.run(Duration.ofSeconds(3));

@@ -206,10 +206,11 @@ final class NodeState {
    * Returns whether this node leads a member that lacks an entry, or a learner, for which MicroRaft
    * keeps nothing when it takes a snapshot.
    */
-  boolean leadsMemberBehind(long index) {
+  boolean leadsMemberBehind(long index, Collection<? extends RaftEndpoint> except) {
     LeaderState leader = state().leaderState();
     return leader != null
         && state().remoteMembers().stream()
+            .filter(member -> !except.contains(member))
             .anyMatch(
                 member ->
                     !state().isVotingMember(member)

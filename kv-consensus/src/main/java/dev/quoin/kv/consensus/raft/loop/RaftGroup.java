@@ -131,8 +131,10 @@ public final class RaftGroup {
   /**
    * Lets go of the committed entries up to an index, however few they are. A leader keeps them
    * while another member is behind. Does not block.
+   *
+   * @param absent members that are not waited for, and will have to take the state over
    */
-  public void cutUpTo(long index) {
+  public void cutUpTo(long index, Collection<? extends RaftEndpoint> absent) {
     loop.execute(
         () -> {
           long last = Math.min(index, state.commitIndex());
@@ -141,7 +143,9 @@ public final class RaftGroup {
               Math.max(
                   Math.min(last + 1, state.commitIndex()),
                   state.commitIndex() - options.mostPerRequest());
-          if (!state.isTerminal() && !state.leadsMemberBehind(needed)) {
+          if (!state.isTerminal()
+              && !lane.isHelping()
+              && !state.leadsMemberBehind(needed, absent)) {
             if (state.snapshotIndex() < last && options.mayCutAt(state.commitIndex())) {
               lane.cut(node);
             }
