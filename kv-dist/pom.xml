@@ -104,6 +104,8 @@
                 <exclude>META-INF/maven/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/proguard/**</exclude>
+                <!-- In both copies of Netty; nothing refers to it. -->
+                <exclude>**/netty/handler/codec/spdy/**</exclude>
               </excludes>
             </filter>
             <!-- The details of a failure; the rest are services of Google. -->
