@@ -51,5 +51,16 @@ public final class ToldChanges {
       }
       return token;
     }
+
+    /** Changes are equal by their tokens, among the rest. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof PartStart that && get().equals(that.get());
+    }
+
+    @Override
+    public int hashCode() {
+      return get().hashCode();
+    }
   }
 }
