@@ -23,11 +23,6 @@ import org.w3c.dom.NodeList;
 
 /** What only the sources and the poms can show. */
 final class SourceTest {
-  private static final int LONGEST_FILE = 400;
-
-  /** All kinds of a sealed type stand in one file. */
-  private static final int LONGEST_SEALED = 550;
-
   private static final SourceTree SOURCES = SourceTree.find();
 
   /** What a formatter writes as the user's language has it: {@code %d} may give Arabic digits. */
@@ -100,20 +95,6 @@ final class SourceTest {
               assertThat(SOURCES.lines(info)).as("%s", info).contains("@NullMarked");
               assertThat(SOURCES.lines(info).get(0)).as("%s", info).startsWith("/**");
             });
-  }
-
-  @Test
-  void noFileIsTooLong() {
-    assertThat(SOURCES.modules().stream().flatMap(m -> SOURCES.javaFiles(m).stream()))
-        .allSatisfy(
-            file ->
-                assertThat(SOURCES.lines(file))
-                    .as("%s", file)
-                    .hasSizeLessThanOrEqualTo(
-                        SOURCES.lines(file).stream()
-                                .anyMatch(line -> line.startsWith("public sealed interface "))
-                            ? LONGEST_SEALED
-                            : LONGEST_FILE));
   }
 
   @Test

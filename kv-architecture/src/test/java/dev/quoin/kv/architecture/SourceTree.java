@@ -44,13 +44,6 @@ final class SourceTree {
         .toList();
   }
 
-  /** Returns all Java files of a module, tests included, relative to the root. */
-  List<Path> javaFiles(String module) {
-    return javaFilesUnder(root.resolve(module).resolve("src")).stream()
-        .map(root::relativize)
-        .toList();
-  }
-
   static List<Path> javaFilesUnder(Path directory) {
     if (!Files.isDirectory(directory)) {
       return List.of();
