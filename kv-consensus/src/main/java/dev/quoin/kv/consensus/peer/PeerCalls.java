@@ -136,9 +136,10 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
    *
    * @param kind one of {@link Kind}
    * @param deadlineNanos when its time is up, on the platform's clock; the other node is not told
-   * @return the answer, or a KvException: that of the service; NOT_APPLIED if the request certainly
-   *     did not leave (UNAVAILABLE, OVERLOADED, TOO_LARGE, DEADLINE_EXCEEDED, CLOSED); IN_DOUBT if
-   *     it left and no answer came, in time or from a node that has fallen silent
+   * @return the answer, or a KvException: that of the service, with UNAVAILABLE for its CLOSED;
+   *     NOT_APPLIED if the request certainly did not leave (UNAVAILABLE, OVERLOADED, TOO_LARGE,
+   *     DEADLINE_EXCEEDED, CLOSED); IN_DOUBT if it left and no answer came, in time or from a node
+   *     that has fallen silent
    */
   public CompletableFuture<Bytes> call(String node, int kind, Bytes request, long deadlineNanos) {
     Peer peer = peers.get(node);
@@ -254,8 +255,21 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     if (message.what() == CallMessage.ANSWER) {
       call.answer().complete(message.payload());
     } else {
-      call.answer().completeExceptionally(message.toException());
+      call.answer().completeExceptionally(remoteFailure(node, message.toException()));
     }
+  }
+
+  /**
+   * CLOSED would tell the caller to give up, but another node can serve what a stopping one cannot.
+   */
+  private static KvException remoteFailure(String node, KvException failure) {
+    return failure.code() == ErrorCode.CLOSED
+        ? new KvException(
+            ErrorCode.UNAVAILABLE,
+            failure.outcome(),
+            "node " + node + " is unavailable: " + failure.getMessage(),
+            failure)
+        : failure;
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // What is done then has nobody to tell.

@@ -68,6 +68,22 @@ class PeerCallsTest {
   }
 
   @Test
+  void aPeerThatIsClosingIsUnavailable() {
+    pair.b.serve(
+        ECHO,
+        (from, request) ->
+            failedFuture(KvException.inDoubt(ErrorCode.CLOSED, "the replica is closed", null)));
+    CompletableFuture<Bytes> toClosedReplica = pair.a.call("b", ECHO, HELLO, soon);
+    pair.time.run();
+    assertFailed(toClosedReplica, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
+
+    pair.b.close();
+    CompletableFuture<Bytes> toClosedNode = pair.a.call("b", ECHO, HELLO, soon);
+    pair.time.run();
+    assertFailed(toClosedNode, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
+  }
+
+  @Test
   void whatDidNotLeaveIsNotApplied() {
     Bytes tooLarge = Bytes.copyOf(new byte[PeerCalls.MAX_BYTES + 1]);
     assertFailed(pair.a.call("c", ECHO, HELLO, soon), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
