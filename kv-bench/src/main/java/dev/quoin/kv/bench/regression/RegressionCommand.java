@@ -40,7 +40,7 @@ final class RegressionCommand extends BenchCommand {
       List.of("deployment", "load", "verdict", "released/s", "current/s", "ratio", "from", "to");
 
   /** The first compiler is done within a moment; the second needs minutes on a small machine. */
-  private static final List<String> QUICK_FLAGS =
+  static final List<String> QUICK_FLAGS =
       List.of(
           "-Xms192m",
           "-Xmx192m",
@@ -74,8 +74,8 @@ final class RegressionCommand extends BenchCommand {
   @Option(
       names = "--tolerance",
       paramLabel = "PERCENT",
-      description = "The loss that is accepted beyond the noise (default: 0; quick: 35).")
-  @Nullable Integer tolerance;
+      description = "The loss that is accepted beyond the noise (default: 0).")
+  int tolerance;
 
   @Option(
       names = "--data",
@@ -98,13 +98,9 @@ final class RegressionCommand extends BenchCommand {
             ? new Turns(QUICK_FLAGS, requireNonNullElse(forks, 1), 6, 0.1, 0.25)
             : new Turns(ChildProcess.flags("512m"), requireNonNullElse(forks, 5), 4, 0.5, 3);
     within("--forks", turns.forks(), 1, 100);
-    within("--tolerance", percent(), 0, 99);
+    within("--tolerance", tolerance, 0, 99);
     int code = measure(out -> run(chosen, turns, out));
     return code == OK && !slower.isEmpty() ? SLOWER : code;
-  }
-
-  private int percent() {
-    return requireNonNullElse(tolerance, quick ? 35 : 0);
   }
 
   private boolean run(List<String> chosen, Turns turns, PrintWriter out) throws IOException {
@@ -117,7 +113,7 @@ final class RegressionCommand extends BenchCommand {
     }
     out.println(
         slower.isEmpty()
-            ? "no load is slower beyond noise and tolerance"
+            ? "no load is slower beyond noise" + (tolerance > 0 ? " and tolerance" : "")
             : "slower: " + String.join(", ", slower));
     out.flush();
     return true;
@@ -153,7 +149,7 @@ final class RegressionCommand extends BenchCommand {
   }
 
   private boolean isSlower(Rates rates) {
-    return rates.isSlower(percent() / 100.0);
+    return rates.isSlower(tolerance / 100.0);
   }
 
   private String verdict(Rates rates) {
@@ -182,7 +178,7 @@ final class RegressionCommand extends BenchCommand {
                 turns.turns(),
                 turns.seconds(),
                 turns.forks() == 1 ? "turns of one start" : "forks",
-                percent()));
+                tolerance));
     return header;
   }
 

@@ -14,13 +14,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** Verdicts and mistakes. The build runs the command itself, against the first release. */
 class RegressionCommandTest {
+  private static final Path RELEASE =
+      Path.of("../kv-architecture/src/test/resources/released/3dce908/lib");
+
   @TempDir Path directory;
+  private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
   private static Rates rates(double... current) {
@@ -31,6 +37,7 @@ class RegressionCommandTest {
 
   private int execute(String... arguments) {
     return new CommandLine(new RegressionContribution().command())
+        .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);
   }
@@ -49,9 +56,8 @@ class RegressionCommandTest {
 
   @Test
   void theReleasedBuildNeverFallsBackOnCurrentClasses() throws IOException {
-    Path release = Path.of("../kv-architecture/src/test/resources/released/3dce908/lib");
     List<URL> path = new ArrayList<>();
-    for (String part : Build.released(release).classPath().split(File.pathSeparator, -1)) {
+    for (String part : Build.released(RELEASE).classPath().split(File.pathSeparator, -1)) {
       path.add(Path.of(part).toUri().toURL());
     }
     try (URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), null)) {
@@ -60,6 +66,30 @@ class RegressionCommandTest {
           .asString()
           .contains("3dce908");
     }
+  }
+
+  /** Timing decides the verdicts, so this checks only that the exit code agrees with them. */
+  @Test
+  @Tag("campaign")
+  void aQuickRunToleratesNoLoss() {
+    int code =
+        execute(
+            "--released=" + RELEASE, "--quick", "--deployments=embedded", "--data=" + directory);
+    assertThat(out.toString()).as("%s", err).contains("tolerance 0 %").doesNotContain("tolerated");
+    assertThat(out.toString().lines().map(String::strip))
+        .filteredOn(line -> line.startsWith("embedded"))
+        .hasSize(Probe.Load.values().length);
+    assertThat(code).isEqualTo(out.toString().contains("SLOWER") ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @Tag("campaign")
+  @EnumSource(names = {"NODE", "CLUSTER"})
+  void nodesOfBothBuildsServeEveryLoad(Deployment.Kind kind) throws IOException {
+    Turns turns = new Turns(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
+    assertThat(turns.run(Build.released(RELEASE), kind, directory, fork -> {}))
+        .containsOnlyKeys(Probe.Load.values())
+        .allSatisfy((load, rates) -> assertThat(rates.ratio()).isPositive().isFinite());
   }
 
   @Test

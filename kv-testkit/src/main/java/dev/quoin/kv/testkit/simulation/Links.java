@@ -19,6 +19,7 @@ final class Links {
 
   private final Map<String, Way> ways = new HashMap<>();
   private final SplittableRandom random;
+  private long messages;
 
   Links(SplittableRandom random) {
     this.random = random;
@@ -32,8 +33,14 @@ final class Links {
     ways.clear();
   }
 
-  /** Returns whether the next message gets lost. */
+  /** Returns how many messages were sent, including those that got lost. */
+  long messages() {
+    return messages;
+  }
+
+  /** Counts the next message, and returns whether it gets lost. */
   boolean loses(String from, String to) {
+    messages++;
     int percent = way(from, to).lossPercent;
     return percent > 0 && random.nextInt(PERCENT) < percent;
   }

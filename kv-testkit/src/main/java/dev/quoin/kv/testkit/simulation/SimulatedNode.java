@@ -7,7 +7,6 @@ import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.ClusterNode;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
-import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.server.cluster.ClusterRequests;
 import dev.quoin.kv.server.dispatch.DispatchListener;
@@ -37,12 +36,6 @@ final class SimulatedNode {
   private static final int KEYSPACE_LIMIT = 100;
   private static final int VALUE_LIMIT_BYTES = 1 << 20;
 
-  /** So few that followers that were away for a moment are sent the state. */
-  private static final int SNAPSHOT_EVERY = 100;
-
-  /** So little that logs are cut for their size, too. */
-  private static final long LOG_BYTES = 64 << 10;
-
   private static final int MOST_REQUESTS = 10_000;
   private static final long MOST_REQUEST_BYTES = 64 << 20;
 
@@ -57,6 +50,7 @@ final class SimulatedNode {
   final Endpoint peer;
   final Endpoint endpoint;
   private final SimulationOptions options;
+  private final LogLimits logLimits;
   private final World world;
   private final Map<String, Endpoint> founders;
   private final SplittableRandom random;
@@ -73,12 +67,14 @@ final class SimulatedNode {
       Endpoint peer,
       Endpoint endpoint,
       SimulationOptions options,
+      LogLimits logLimits,
       World world,
       Map<String, Endpoint> founders) {
     this.name = name;
     this.peer = peer;
     this.endpoint = endpoint;
     this.options = options;
+    this.logLimits = logLimits;
     this.world = world;
     this.founders = founders;
     this.random = world.random().split();
@@ -147,9 +143,9 @@ final class SimulatedNode {
         "simulation",
         new ClusterOptions.First(options.shards(), VALUE_LIMIT_BYTES),
         options.heartbeat(),
-        LOG_BYTES,
+        logLimits.bytes(),
         ReplicaOptions.defaults(),
-        GroupOptions.usual().snapshotEvery(SNAPSHOT_EVERY));
+        logLimits.groups());
   }
 
   private static DispatchOptions dispatch() {

@@ -55,7 +55,7 @@ public final class VirtualCluster implements AutoCloseable {
 
   private boolean settled;
 
-  private VirtualCluster(SimulationOptions options, int founding, long seed) {
+  private VirtualCluster(SimulationOptions options, LogLimits logLimits, int founding, long seed) {
     this.world = new World(seed);
     Map<String, Endpoint> peers = new TreeMap<>();
     Map<String, Endpoint> founders = new TreeMap<>();
@@ -71,7 +71,8 @@ public final class VirtualCluster implements AutoCloseable {
         (name, peer) -> {
           Endpoint endpoint = new Endpoint(World.HOST, peer.port() + 1);
           world.name(endpoint, name);
-          nodes.put(name, new SimulatedNode(name, peer, endpoint, options, world, founders));
+          nodes.put(
+              name, new SimulatedNode(name, peer, endpoint, options, logLimits, world, founders));
         });
   }
 
@@ -82,7 +83,12 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Starts a cluster with its first {@code founding} nodes; the others are yet to be started. */
   static VirtualCluster start(SimulationOptions options, int founding, long seed) {
-    VirtualCluster cluster = new VirtualCluster(options, founding, seed);
+    return start(options, LogLimits.TIGHT, founding, seed);
+  }
+
+  static VirtualCluster start(
+      SimulationOptions options, LogLimits logLimits, int founding, long seed) {
+    VirtualCluster cluster = new VirtualCluster(options, logLimits, founding, seed);
     cluster.nodes.values().stream().limit(founding).forEach(SimulatedNode::start);
     cluster.look();
     cluster.until("every shard to have a leader", cluster::isServing);

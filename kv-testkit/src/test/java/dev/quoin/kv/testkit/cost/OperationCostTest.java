@@ -1,0 +1,195 @@
+package dev.quoin.kv.testkit.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.log.PhysicalLogFactory;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.spi.transport.PeerLink;
+import dev.quoin.kv.spi.transport.PeerTransport;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.testkit.simulation.SteadyCluster;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the cost of single operations with their {@link Budgets}.
+ *
+ * <p>One operation runs at a time, so nothing is batched. The JVM must run without the optimizing
+ * compiler, whose escape analysis removes different allocations in each run.
+ */
+final class OperationCostTest {
+  /** The small size shows the fixed cost of an operation, the large one the copies of its value. */
+  private static final int[] VALUE_BYTES = {256, Budgets.LARGE_VALUE_BYTES};
+
+  private static final int KEYS = 10;
+  private static final int CALLS = 120;
+
+  /** The mmap engine records where its first 1,024 cursors were opened. */
+  private static final int WARMUP_CALLS = 1_100;
+
+  /** Simulated time after each operation, in which the followers apply it. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private final Meter meter = new Meter();
+  private final StorageEngineFactory engines =
+      meter.wrap(StorageEngineFactory.class, new MmapEngineFactory());
+
+  @Test
+  void embedded(@TempDir Path directory) throws IOException {
+    StorageEngine engine = MmapEngine.open(MmapOptions.at(directory));
+    try (Kv kv = EmbeddedKv.open(meter.wrap(StorageEngine.class, engine))) {
+      check("embedded", kv, operation -> median(operation, () -> 0));
+    }
+  }
+
+  @Test
+  void standalone(@TempDir Path directory) throws IOException {
+    String config =
+        """
+        quoin.store { engine = mmap, data = \"""%s\""" }
+        quoin.listeners.main.endpoint = "127.0.0.1:0"
+        """
+            .formatted(directory);
+    NodeParts parts =
+        NodeParts.discovered(
+            Platform.system(), List.of(engines), List.of(), List.of(), StorageListener.NONE);
+    try (Node node = Node.start(NodeConfig.parse(config, "test", Map.of()), parts);
+        Kv kv =
+            KvClient.builder()
+                .transport(NettyTransport.client())
+                .endpoints(String.valueOf(node.endpoints().get("main")))
+                .build()) {
+      check("standalone", kv, operation -> median(operation, () -> 0));
+    }
+  }
+
+  /** Simulated, because on real threads timing decides which messages and writes are combined. */
+  @Test
+  void replicated(@TempDir Path directory) throws IOException {
+    PhysicalLogFactory logs = meter.wrap(PhysicalLogFactory.class, new MmapLogFactory());
+    try (SteadyCluster steady = new SteadyCluster(engines, logs, directory);
+        Kv kv = steady.client()) {
+      Cost idle = mean(() -> {}, steady);
+      check("replicated", kv, operation -> mean(operation, steady).minus(idle));
+    }
+  }
+
+  /** The part of a real cluster that the simulation replaces. */
+  @Test
+  void peerLink() throws Exception {
+    AtomicLong received = new AtomicLong();
+    ListenOptions options = ListenOptions.at(new Endpoint("127.0.0.1", 0)).clusterId("test");
+    try (PeerTransport transport = NettyTransport.peer();
+        Listener listener =
+            transport.listen(options, (node, group, payload) -> received.incrementAndGet());
+        PeerLink link = transport.link(listener.endpoint(), "test", "n1")) {
+      Awaits.until("the link to connect", () -> link.send(1, Bytes.EMPTY) && received.get() > 0);
+      Map<String, Cost> costs = new LinkedHashMap<>();
+      for (int size : VALUE_BYTES) {
+        Bytes payload = Bytes.copyOf(new byte[size]);
+        costs.put(
+            "peer-link send " + size, median(() -> send(link, payload, received), received::get));
+      }
+      Budgets.read().check(costs);
+    }
+  }
+
+  /** Waits for the message without allocating. The test's timeout interrupts the wait. */
+  private static void send(PeerLink link, Bytes payload, AtomicLong received) {
+    long before = received.get();
+    boolean sent = link.send(1, payload);
+    while (received.get() == before) {
+      if (!sent || Thread.currentThread().isInterrupted()) {
+        throw new AssertionError("the message did not arrive");
+      }
+      LockSupport.parkNanos(50_000);
+    }
+  }
+
+  private static void check(String deployment, Kv kv, Function<Runnable, Cost> costOf)
+      throws IOException {
+    Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+    List<Bytes> keys =
+        IntStream.range(0, KEYS).mapToObj(i -> Bytes.utf8("key:00000000000" + i)).toList();
+    Bytes key = keys.get(0);
+    Scan scan = Scan.prefix(Bytes.utf8("key:")).limit(KEYS);
+    Map<String, Cost> costs = new LinkedHashMap<>();
+    for (int size : VALUE_BYTES) {
+      Bytes value = Bytes.copyOf(new byte[size]);
+      keys.forEach(each -> keyspace.put(each, value));
+      assertThat(keyspace.get(key).orElseThrow().value()).isEqualTo(value);
+      assertThat(keyspace.scan(scan).entries()).hasSize(KEYS);
+
+      costs.put(deployment + " put " + size, onNewThread(costOf, () -> keyspace.put(key, value)));
+      costs.put(deployment + " get " + size, onNewThread(costOf, () -> keyspace.get(key)));
+      costs.put(deployment + " scan " + size, onNewThread(costOf, () -> keyspace.scan(scan)));
+    }
+    Budgets.read().check(costs);
+  }
+
+  /**
+   * What a stack trace allocates depends on the stack's depth, so the test runner's is left out.
+   */
+  private static Cost onNewThread(Function<Runnable, Cost> costOf, Runnable operation) {
+    return CompletableFuture.supplyAsync(
+            () -> costOf.apply(operation), task -> new Thread(task).start())
+        .join();
+  }
+
+  /** For real threads: the median ignores calls during which a timer ran. */
+  private Cost median(Runnable operation, LongSupplier peerMessages) {
+    for (int i = 0; i < WARMUP_CALLS; i++) {
+      operation.run();
+    }
+    return Cost.median(
+        Stream.generate(() -> meter.onAllThreads(operation, peerMessages)).limit(CALLS).toList());
+  }
+
+  /** For the simulation: the mean includes work that only some calls do, and the heartbeats. */
+  private Cost mean(Runnable operation, SteadyCluster steady) {
+    repeat(operation, CALLS / 4, steady);
+    return meter
+        .onThisThread(() -> repeat(operation, CALLS, steady), steady::peerMessages)
+        .per(CALLS);
+  }
+
+  private static void repeat(Runnable operation, int calls, SteadyCluster steady) {
+    for (int i = 0; i < calls; i++) {
+      operation.run();
+      steady.run(PAUSE);
+    }
+  }
+}
