@@ -19,12 +19,14 @@ import org.jacoco.report.DirectorySourceFileLocator;
 import org.jacoco.report.FileMultiReportOutput;
 import org.jacoco.report.IReportVisitor;
 import org.jacoco.report.html.HTMLFormatter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The tests of all modules together run nearly every line of what is published. They are run before
  * those of this module; the lines that none of them ran are shown in {@code target/coverage}.
  */
+@Tag("campaign")
 final class CoverageTest {
   private static final double LEAST_OF_EACH = 0.90;
   private static final double LEAST_OF_ALL = 0.95;
@@ -44,7 +46,8 @@ final class CoverageTest {
       }
     }
     assumeTrue(
-        silent.isEmpty(), () -> "coverage is judged by 'mvn verify': no figures of " + silent);
+        silent.isEmpty(),
+        () -> "coverage is checked by 'mvn verify -Pfull': no data for " + silent);
 
     assumeTrue(mayMount(), "the tests on full disks were skipped: this user may mount none");
 

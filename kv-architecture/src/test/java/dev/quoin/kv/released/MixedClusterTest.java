@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes of an earlier build and of this one are one cluster, for clients of both, while one node
  * after another is brought to this build.
  */
+@Tag("campaign")
 final class MixedClusterTest {
   private static final Release RELEASE = new Release("3dce908");
   private static final int NODES = 3;

@@ -27,12 +27,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates are exchanged and a role is taken away while everybody works. */
 @Timeout(180)
+@Tag("campaign")
 class AccessUnderLoadTest {
   private static final CommandLineFixture KV = new CommandLineFixture();
 

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ final class ClusterBackupTest {
   }
 
   @Test
+  @Tag("campaign")
   void aHundredMomentsAreExactThoughClocksDifferAndTheArchivingNodeStops() throws Exception {
     List<Change> history = new ArrayList<>();
     try (LocalNodes nodes = new LocalNodes(directory.resolve("old"), 3, 200, scheduled());

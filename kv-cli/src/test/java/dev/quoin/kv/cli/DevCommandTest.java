@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class DevCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void aNodeThatIsKilledIsMissedByNobody() throws Exception {
     Path err = directory.resolve("err");
     Process dev =

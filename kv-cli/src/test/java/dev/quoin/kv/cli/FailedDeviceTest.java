@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,7 @@ class FailedDeviceTest {
   /** In a process of its own, where the operating system says that a sync failed. */
   @ParameterizedTest
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
+  @Tag("campaign")
   void aProcessEnds(String engine) throws Exception {
     Path library = library();
     Path failing = directory.resolve("failing");

@@ -14,11 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A load in a process of its own, killed with SIGKILL after it has acknowledged something. */
+@Tag("campaign")
 class LoadKillTest {
   /** Enough that a load outlives its first acknowledgement, printed after a second, by far. */
   private static final int RECORDS = 2_000_000;

@@ -11,6 +11,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,9 +37,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  * by itself. {@code -Dquoin.crash.rounds=100} makes a campaign of it.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("campaign")
 class NodeKillTest {
   private static final int WORKERS = 8;
-  private static final int KILLS = Integer.getInteger("quoin.crash.rounds", 2);
+  private static final int KILLS = Seeds.rounds("quoin.crash.rounds", 2);
   private static final Duration HEALING = Duration.ofSeconds(2);
 
   @TempDir Path directory;

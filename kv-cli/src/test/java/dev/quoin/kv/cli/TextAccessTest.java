@@ -14,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -107,13 +108,17 @@ class TextAccessTest {
       }
     }
     for (Credentials stranger : node.strangers()) {
-      for (String command : COMMANDS.keySet()) {
-        assertThat(node.talk(auth(stranger), command))
-            .as("%s by %s", command, stranger)
-            .containsExactly(
-                "-WRONGPASS invalid username-password pair or user is disabled.",
-                "-NOAUTH Authentication required.");
-      }
+      // On one connection, because the node hashes a wrong password at every attempt.
+      List<String> commands = new ArrayList<>(List.of(auth(stranger)));
+      commands.addAll(COMMANDS.keySet());
+      List<String> answers = node.talk(commands.toArray(String[]::new));
+      assertThat(answers.get(0))
+          .as("AUTH by %s", stranger)
+          .isEqualTo("-WRONGPASS invalid username-password pair or user is disabled.");
+      assertThat(answers.subList(1, answers.size()))
+          .as("%s by %s", commands, stranger)
+          .hasSameSizeAs(COMMANDS.keySet())
+          .containsOnly("-NOAUTH Authentication required.");
     }
     assertThat(node.talk("GET k")).containsExactly("-NOAUTH Authentication required.");
   }

@@ -14,6 +14,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * back behind what the client has seen.
  */
 class ClusterChaosTest {
-  private static final int ROUNDS = 100;
+  private static final int ROUNDS = Seeds.rounds(100);
   private static final int COUNTERS = 12;
   private static final int INCREMENTS = 25;
   private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);

@@ -10,6 +10,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * none happens twice; without them every one of unknown fate is told as such.
  */
 class ExactlyOnceTest {
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = Seeds.rounds(5);
   private static final int WORKERS = 30;
   private static final int INCREMENTS = 25;
 

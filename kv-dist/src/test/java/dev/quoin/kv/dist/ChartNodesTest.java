@@ -44,10 +44,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes, started with the configuration, variables and secrets of the chart's pods. */
+@Tag("campaign")
 class ChartNodesTest {
   private static final String SERVICE = "db.shop.svc.cluster.local";
   private static final String DOMAIN = ".db-nodes.shop.svc.cluster.local";

@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The compose file, with real nodes in place of its containers. */
+@Tag("campaign")
 class ComposeTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 

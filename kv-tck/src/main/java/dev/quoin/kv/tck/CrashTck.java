@@ -87,7 +87,7 @@ public abstract class CrashTck {
   }
 
   private static int rounds(int usual) {
-    return Integer.getInteger("quoin.crash.rounds", usual);
+    return Seeds.rounds("quoin.crash.rounds", usual);
   }
 
   /** Returns what was found; {@code round} counts the crashes of this directory. */

@@ -128,7 +128,7 @@ abstract class LogCrashTck extends LogSuite {
   @Test
   void whatWasSyncedSurvivesPowerLossAtAnyMoment() {
     long seed = seed("whatWasSyncedSurvivesPowerLossAtAnyMoment");
-    for (int round = 0; round < rounds(40); round++) {
+    for (int round = 0; round < Seeds.rounds(40); round++) {
       crashAgainAndAgain(true, seed + round, 8);
     }
   }
@@ -136,7 +136,7 @@ abstract class LogCrashTck extends LogSuite {
   @Test
   void whatWasAppendedSurvivesAKillAtAnyMoment() {
     long seed = seed("whatWasAppendedSurvivesAKillAtAnyMoment");
-    for (int round = 0; round < rounds(10); round++) {
+    for (int round = 0; round < Seeds.rounds(10); round++) {
       crashAgainAndAgain(false, seed + round, 8);
     }
   }
@@ -174,7 +174,7 @@ abstract class LogCrashTck extends LogSuite {
       append(current, record(i));
     }
     List<Placed> everything = all(current, 0);
-    for (int world = 0; world < rounds(100); world++) {
+    for (int world = 0; world < Seeds.rounds(100); world++) {
       try (PhysicalLog found = openOn(disk.afterPowerLoss(seed + world))) {
         List<Placed> there = all(found, 0);
         assertThat(there.size()).as("seed %s", seed + world).isGreaterThanOrEqualTo(synced.size());

@@ -144,7 +144,7 @@ abstract class LogHistoryTck extends LogSuite {
     List<Placed> model = new ArrayList<>();
     long dropped = 0;
     int number = 0;
-    for (int step = 0; step < rounds(3000); step++) {
+    for (int step = 0; step < Seeds.rounds(3000); step++) {
       int dice = random.nextInt(100);
       if (dice < 70) {
         Bytes record = record(number++);

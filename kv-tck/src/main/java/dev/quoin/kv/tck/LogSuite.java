@@ -117,8 +117,4 @@ abstract class LogSuite {
     System.out.println(test + ": -Dquoin.tck.seed=" + seed);
     return seed;
   }
-
-  static int rounds(int usual) {
-    return Integer.getInteger("quoin.tck.rounds", usual);
-  }
 }

@@ -207,7 +207,7 @@ abstract class LogThreadTck extends LogSuite {
 
   @Test
   void closingUnderCallsOfAllKindsRefusesThemAndNothingElse() {
-    for (int round = 0; round < rounds(10); round++) {
+    for (int round = 0; round < Seeds.rounds(10); round++) {
       List<Placed> records = appendAll(0, 50);
       long position = records.get(records.size() - 1).position();
       LogCursor cursor = log.cursor(0);

@@ -51,7 +51,7 @@ public abstract class PowerLossTck {
     UnsyncedWrites writes =
         UnsyncedWrites.of(home, Files.createDirectory(scratch.resolve("workshop")));
     int[] synced = new int[PowerLossChild.THREADS];
-    int rounds = Integer.getInteger("quoin.power.rounds", FEW);
+    int rounds = Seeds.rounds("quoin.power.rounds", FEW);
     for (int round = 0; round < rounds; round++) {
       try {
         live(subject, home, writes, synced, random);

@@ -2,7 +2,7 @@ package dev.quoin.kv.tck;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Seeds of random tests, printed so that a run can be repeated. */
+/** Seeds and rounds of random tests. Seeds are printed so that a run can be repeated. */
 public final class Seeds {
   private Seeds() {}
 
@@ -13,8 +13,21 @@ public final class Seeds {
     return seed;
   }
 
-  /** Returns how often a random test is run: {@code -Dquoin.tck.rounds}, else {@code usual}. */
+  /**
+   * Returns how many rounds a random test runs: {@code -Dquoin.tck.rounds} if it is given, else
+   * {@code usual} times {@code -Dquoin.tck.scale} (default 1), rounded down but at least one.
+   */
   public static int rounds(int usual) {
-    return Integer.getInteger("quoin.tck.rounds", usual);
+    return rounds("quoin.tck.rounds", usual);
+  }
+
+  /** Like {@link #rounds(int)}, for a test whose rounds have a system property of their own. */
+  public static int rounds(String property, int usual) {
+    String scale = System.getProperty("quoin.tck.scale", "1");
+    if (!scale.matches("\\d*\\.?\\d+")) {
+      throw new IllegalArgumentException(
+          "quoin.tck.scale: " + scale + " (expected: a factor such as 0.2 or 10)");
+    }
+    return Integer.getInteger(property, Math.max(1, (int) (usual * Double.parseDouble(scale))));
   }
 }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * The kit is run against engines that are broken on purpose. A mutant that survives is a rule that
  * nobody checks.
  */
+@Tag("campaign")
 class MutantsTest {
   /** Some defects show only when two threads meet in the right moment. */
   private static final int ATTEMPTS = 10;

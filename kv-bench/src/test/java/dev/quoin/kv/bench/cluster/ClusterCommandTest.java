@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -43,6 +44,7 @@ class ClusterCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void measuresNodesItStartsAndLeavesNothingBehind() throws Exception {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
@@ -64,6 +66,7 @@ class ClusterCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void etcdGetsTheSameLoad() throws Exception {
     assumeTrue(Files.isExecutable(ETCD), "there is no etcd here");
     int port = FreePorts.next(2);

@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -26,6 +27,7 @@ class FailuresCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void tellsWhatCameOfEachEventAndLeavesNothingBehind() throws Exception {
     int code =
         execute(

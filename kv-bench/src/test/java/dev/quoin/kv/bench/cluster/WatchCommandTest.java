@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The command with real nodes. */
+@Tag("campaign")
 class WatchCommandTest {
   @Test
   void reportsTheLagOfBothKindsOfWatchers(@TempDir Path data) {

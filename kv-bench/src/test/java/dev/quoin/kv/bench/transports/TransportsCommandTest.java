@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -26,6 +27,7 @@ class TransportsCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void comparesAllWiresAndJudgesTheBars() throws Exception {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
@@ -60,6 +62,7 @@ class TransportsCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void overloadsServersAndTellsWhatBecameOfIt() throws Exception {
     Path json = directory.resolve("out.json");
     int code =

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -23,6 +24,7 @@ class YcsbCommandTest {
   }
 
   @Test
+  @Tag("campaign")
   void reportsTheStoreThatWorksAndNamesTheOneThatDoesNot() {
     int code =
         execute(

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * as Lincheck transforms every class that was loaded before, which takes a minute after all other
  * tests.
  */
+@Tag("campaign")
 class LinearizabilityTest {
   @TempDir Path dir;
 

@@ -7,6 +7,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.Table;
+import dev.quoin.kv.tck.Seeds;
 import dev.quoin.kv.tck.Workers;
 import dev.quoin.kv.tck.fault.CrashableFiles;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ class PowerLossUnderSyncTest {
   void whatWasAcknowledgedIsThere() {
     long seed = TestWorld.seed("power loss under sync");
     Random random = new Random(seed);
-    for (int round = 0; round < Integer.getInteger("quoin.tck.rounds", 10); round++) {
+    for (int round = 0; round < Seeds.rounds(10); round++) {
       CrashableFiles disk = new CrashableFiles();
       disk.losePowerAt(random.nextInt(MOST_OPERATIONS));
       AtomicIntegerArray begun = new AtomicIntegerArray(THREADS * KEYS);

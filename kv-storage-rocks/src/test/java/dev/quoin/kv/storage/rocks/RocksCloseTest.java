@@ -13,6 +13,7 @@ import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
+import dev.quoin.kv.tck.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Closes and drops under threads that use everything: they are told CLOSED or NOT_FOUND. */
 class RocksCloseTest {
   private static final Bytes VALUE = UnsafeBytes.wrap(new byte[1000]);
-  private static final int CLOSINGS = 50;
+  private static final int CLOSINGS = Seeds.rounds(50);
   private static final int DROPS = 20;
 
   @TempDir Path dir;

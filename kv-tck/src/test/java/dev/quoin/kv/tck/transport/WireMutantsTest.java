@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * The kit is run against wires that are broken on purpose. A mutant that survives is a rule that
  * nobody checks.
  */
+@Tag("campaign")
 class WireMutantsTest {
   private static final String PATIENCE = "quoin.tck.patience";
 

@@ -86,7 +86,7 @@ class PlainCallersTest {
   @Test
   void nobodyFailsWhenAnotherNodeDies() {
     long seed = Seeds.next("plain callers");
-    for (int run = 0; run < 3; run++) {
+    for (int run = 0; run < Seeds.rounds(3); run++) {
       over = false;
       under = CALLERS;
       done = 0;

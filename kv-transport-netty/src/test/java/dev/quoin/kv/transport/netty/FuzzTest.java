@@ -11,9 +11,7 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.Seeds;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,9 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,16 +31,13 @@ import org.junit.jupiter.api.Test;
 final class FuzzTest {
   private static final List<byte[]> FRAMES = goldenFrames();
 
-  private final ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
-  private final Queue<String> leaks = new ConcurrentLinkedQueue<>();
+  private final BufferLeaks leaks = new BufferLeaks();
   private final ClientTransport client = NettyTransport.client();
   private Listener listener;
   private Connection bystander;
 
   @BeforeEach
   void open() throws Exception {
-    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    ByteBufUtil.setLeakListener((type, records) -> leaks.add(type + " " + records));
     ListenOptions options =
         ListenOptions.at(new Endpoint("127.0.0.1", 0))
             .maxFrameBytes(1 << 20)
@@ -57,20 +50,13 @@ final class FuzzTest {
   void close() {
     client.close();
     listener.close();
-    ByteBufUtil.setLeakListener(null);
-    ResourceLeakDetector.setLevel(levelBefore);
+    leaks.close();
   }
 
   private void assertUnharmed() throws Exception {
     assertThat(Told.of(bystander, new Request.Ping()).answer()).isEqualTo(new Response.Done());
     Awaits.until("only the bystander is left", () -> listener.connections() == 1);
-    for (int i = 0; i < 20; i++) {
-      System.gc();
-      // Lost buffers are found when the next one is made.
-      ByteBufAllocator.DEFAULT.directBuffer(16).release();
-      ByteBufAllocator.DEFAULT.heapBuffer(16).release();
-    }
-    assertThat(leaks).isEmpty();
+    leaks.assertNone();
   }
 
   private static byte[] noise(Random random, int most) {

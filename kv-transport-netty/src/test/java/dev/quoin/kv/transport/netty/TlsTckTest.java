@@ -11,9 +11,11 @@ import dev.quoin.kv.tck.transport.TransportTck;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The native protocol keeps the contract of transports with TLS as well. */
+@Tag("campaign")
 final class TlsTckTest extends TransportTck {
   @TempDir private static Path directory;
   private static Tls tls;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.spi.log.LogCursor;
 import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.tck.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Another process appends and is killed; everything it had acknowledged is there. */
 class LogKillTest {
-  private static final int KILLS = Integer.getInteger("quoin.log.kills", 12);
+  private static final int KILLS = Seeds.rounds("quoin.log.kills", 12);
 
   @TempDir Path scratch;
 

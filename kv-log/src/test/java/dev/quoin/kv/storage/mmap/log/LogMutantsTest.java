@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectNestedMethod;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -14,6 +15,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 /**
  * The kit catches every log that is broken on purpose, and the same test passes one that is not.
  */
+@Tag("campaign")
 class LogMutantsTest {
   @ParameterizedTest
   @EnumSource(LogMutation.class)

@@ -7,15 +7,13 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.transport.netty.BufferLeaks;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import dev.quoin.kv.transport.netty.loop.EventLoops;
 import dev.quoin.kv.transport.netty.resp.RespProtocol;
 import dev.quoin.kv.transport.netty.server.Memory;
 import dev.quoin.kv.transport.netty.server.NettyServer;
 import dev.quoin.kv.transport.netty.server.Service;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.util.ResourceLeakDetector;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,15 +23,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,28 +38,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class TextSocketsTest {
   private final ExecutorService pool = Executors.newFixedThreadPool(4);
-  private final ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
-  private final Queue<String> leaks = new ConcurrentLinkedQueue<>();
+  private final BufferLeaks leaks = new BufferLeaks();
   private Listener listener;
 
-  @BeforeEach
-  void watchForLeaks() {
-    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    ByteBufUtil.setLeakListener((type, records) -> leaks.add(type + " " + records));
-  }
-
   @AfterEach
-  void close() {
+  void close() throws Exception {
     listener.close();
     pool.shutdownNow();
-    for (int i = 0; i < 20; i++) {
-      System.gc();
-      // Lost buffers are found when the next one is made.
-      ByteBufAllocator.DEFAULT.directBuffer(16).release();
+    try (leaks) {
+      leaks.assertNone();
     }
-    ByteBufUtil.setLeakListener(null);
-    ResourceLeakDetector.setLevel(levelBefore);
-    assertThat(leaks).isEmpty();
   }
 
   private void listen(RequestHandler handler) {
