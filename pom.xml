@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.quoin</groupId>
@@ -11,6 +12,7 @@
 
   <name>Quoin</name>
   <description>A layered key-value SDK: engines, transports and replication behind small contracts.</description>
+  <url>https://quoin.dev</url>
 
   <licenses>
     <license>
@@ -18,6 +20,18 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+
+  <developers>
+    <developer>
+      <name>The Quoin maintainers</name>
+      <url>https://quoin.dev</url>
+    </developer>
+  </developers>
+
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://quoin.dev/quoin.git</connection>
+    <url>https://quoin.dev/quoin</url>
+  </scm>
 
   <modules>
     <module>kv-bom</module>
@@ -56,15 +70,27 @@
     <!-- What a module may set for itself. -->
     <!-- Module name; in the manifest, for modules without a module-info. -->
     <quoin.module.name/>
+    <!-- True for a module that is not published. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
     <!-- JVM flags that the module's code needs to run. -->
     <quoin.jvm.opens/>
     <!-- JVM flags that only newer JDKs know; see the profiles. -->
     <quoin.jvm.native/>
     <quoin.test.heap>1g</quoin.test.heap>
+    <!-- JVMs that share a module's test classes. Each costs start-up and JIT time, so only the
+         modules that the rest of the build waits for have more than one. -->
+    <quoin.test.forks>1</quoin.test.forks>
     <!-- Tests end before the second compiler has paid for itself: half of the processor time. -->
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
-    <!-- Filled by JaCoCo; empty when it is skipped. -->
+    <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
+
+    <!-- The everyday selection of tests; the profile "full" overrides it. -->
+    <excludedGroups>campaign</excludedGroups>
+    <quoin.tck.scale>0.2</quoin.tck.scale>
+
+    <!-- When jars are made; the profile "launcher" overrides it. -->
+    <quoin.jar.phase>package</quoin.jar.phase>
 
     <!-- Dependencies of published modules. -->
     <jspecify.version>1.0.1</jspecify.version>
@@ -599,40 +625,13 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
-            <compilerArgs>
-              <arg>-Xlint:${javac.lint}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args} ${nullaway.jspecify}</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
-              <!-- Tests hand null to see it refused, so NullAway judges main sources only. -->
               <id>default-testCompile</id>
               <configuration>
                 <!-- As they run; see the configuration of Surefire. -->
                 <useModulePath>false</useModulePath>
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:${javac.lint}</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -649,6 +648,10 @@
               <include>**/*Test.java</include>
               <include>**/*Tck.java</include>
             </includes>
+            <forkCount>${quoin.test.forks}</forkCount>
+            <systemPropertyVariables>
+              <quoin.tck.scale>${quoin.tck.scale}</quoin.tck.scale>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- A test that hangs says where, and ends the build. -->
             <properties>
@@ -671,6 +674,28 @@
               </manifestEntries>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <phase>${quoin.jar.phase}</phase>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.4.0</version>
+          <executions>
+            <execution>
+              <id>sources</id>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+              <configuration>
+                <skipSource>${maven.deploy.skip}</skipSource>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -746,8 +771,6 @@
                   <requireMavenVersion>
                     <version>[3.8,)</version>
                   </requireMavenVersion>
-                  <dependencyConvergence/>
-                  <banDuplicatePomDependencyVersions/>
                 </rules>
               </configuration>
             </execution>
@@ -768,15 +791,6 @@
               <removeUnusedImports/>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <id>format</id>
-              <phase>validate</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <!-- Measures; CoverageTest in kv-architecture judges what all tests reach together. -->
@@ -805,23 +819,217 @@
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
+      <!-- The format, javac's lint and the dependency rules. On unless -DskipTests is given. -->
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <failOnWarning>true</failOnWarning>
+              <compilerArgs>
+                <arg>-Xlint:${javac.lint}</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>dependencies</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <dependencyConvergence/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- With -DskipTests, tests are not compiled either. -->
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds Error Prone, NullAway, the tests tagged "campaign", all rounds of random tests and
+           the coverage floors. -->
+      <id>full</id>
+      <properties>
+        <excludedGroups/>
+        <quoin.tck.scale>1</quoin.tck.scale>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Error Prone runs only while compiling, so no class may be up to date. Coverage of
+                 earlier runs is removed too. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>jacoco.exec</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs>
+                <arg>-Xlint:${javac.lint}</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args} ${nullaway.jspecify}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Tests pass null to see it rejected, so NullAway checks main sources only. -->
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-Xlint:${javac.lint}</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Tests that are named by -Dtest run in full. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+        <quoin.tck.scale>1</quoin.tck.scale>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds the Javadoc jars that Maven Central requires. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For ./kv. Jars are made before the test phases, which would need the kits and download
+           the tests' libraries. A separate directory keeps it apart from other builds. -->
+      <id>launcher</id>
+      <properties>
+        <quoin.jar.phase>process-classes</quoin.jar.phase>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/launcher</directory>
+      </build>
+    </profile>
+    <profile>
       <!-- While working on one module: -Pquick leaves out what does not concern its tests. -->
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
-        <jacoco.skip>true</jacoco.skip>
         <enforcer.skip>true</enforcer.skip>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

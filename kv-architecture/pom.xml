@@ -17,6 +17,7 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.architecture</quoin.module.name>
+    <quoin.test.forks>2</quoin.test.forks>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>

@@ -176,7 +176,7 @@
         <executions>
           <execution>
             <id>quoin</id>
-            <phase>package</phase>
+            <phase>${quoin.jar.phase}</phase>
             <goals>
               <goal>shade</goal>
             </goals>
@@ -197,7 +197,7 @@
           </execution>
           <execution>
             <id>quoin-rocks</id>
-            <phase>package</phase>
+            <phase>${quoin.jar.phase}</phase>
             <goals>
               <goal>shade</goal>
             </goals>

@@ -52,11 +52,6 @@
       <artifactId>guice</artifactId>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>kv-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -83,4 +78,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The protobuf plugin resolves test dependencies too, and ./kv does not build the kits. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quoin</groupId>
+          <artifactId>kv-tck</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
