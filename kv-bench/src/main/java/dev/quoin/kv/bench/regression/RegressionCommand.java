@@ -57,7 +57,7 @@ final class RegressionCommand extends BenchCommand {
 
   @Option(
       names = "--quick",
-      description = "Under a minute, without the optimizing compiler: finds large losses only.")
+      description = "About a minute, without the optimizing compiler: finds large losses only.")
   boolean quick;
 
   @Option(
@@ -95,7 +95,7 @@ final class RegressionCommand extends BenchCommand {
             Arrays.stream(Deployment.Kind.values()).map(RegressionCommand::text).toList());
     Turns turns =
         quick
-            ? new Turns(QUICK_FLAGS, requireNonNullElse(forks, 1), 6, 0.1, 0.25)
+            ? new Turns(QUICK_FLAGS, requireNonNullElse(forks, 1), 8, 0.1, 0.25)
             : new Turns(ChildProcess.flags("512m"), requireNonNullElse(forks, 5), 4, 0.5, 3);
     within("--forks", turns.forks(), 1, 100);
     within("--tolerance", tolerance, 0, 99);

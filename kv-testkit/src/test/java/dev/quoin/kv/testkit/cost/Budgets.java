@@ -24,7 +24,7 @@ record Budgets(Map<String, Cost> rows) {
   private static final boolean REFERENCE_PLATFORM =
       Runtime.version().feature() == 17 && OS.LINUX.isCurrentOs();
 
-  /** Less than one write or message, but more than the share of a heartbeat. */
+  /** Less than one write, sync or message, but more than the share of a heartbeat. */
   private static final double COUNT_MARGIN = 0.5;
 
   static Budgets read() throws IOException {
@@ -34,8 +34,8 @@ record Budgets(Map<String, Cost> rows) {
         continue;
       }
       String[] words = line.strip().split("\\s+", -1);
-      if (words.length != 7) {
-        throw new IOException("budgets.txt: expected 7 columns in this line: " + line);
+      if (words.length != 8) {
+        throw new IOException("budgets.txt: expected 8 columns in this line: " + line);
       }
       rows.put(
           String.join(" ", words[0], words[1], words[2]),
@@ -43,7 +43,8 @@ record Budgets(Map<String, Cost> rows) {
               Double.parseDouble(words[3]),
               Double.parseDouble(words[4]),
               Double.parseDouble(words[5]),
-              Double.parseDouble(words[6])));
+              Double.parseDouble(words[6]),
+              Double.parseDouble(words[7])));
     }
     return new Budgets(rows);
   }
@@ -78,17 +79,19 @@ record Budgets(Map<String, Cost> rows) {
     return Math.abs(excess.allocatedBytes()) <= margin
         && Math.abs(excess.engineWrites()) <= COUNT_MARGIN
         && Math.abs(excess.logWrites()) <= COUNT_MARGIN
+        && Math.abs(excess.syncs()) <= COUNT_MARGIN
         && Math.abs(excess.peerMessages()) <= COUNT_MARGIN;
   }
 
   private static String line(String row, Cost cost) {
     return String.format(
         Locale.ROOT,
-        "%-22s %10.0f %7.1f %7.1f %9.1f",
+        "%-22s %10.0f %7.1f %7.1f %6.1f %9.1f",
         row,
         cost.allocatedBytes(),
         cost.engineWrites(),
         cost.logWrites(),
+        cost.syncs(),
         cost.peerMessages());
   }
 }

@@ -9,15 +9,26 @@ import java.util.function.ToDoubleFunction;
  * @param allocatedBytes bytes allocated on the heap
  * @param engineWrites batches, puts and deletes passed to storage engines
  * @param logWrites records appended to the nodes' logs
+ * @param syncs syncs of an engine or a log, and engine writes with durability SYNC
  * @param peerMessages messages sent from one node to another
  */
-record Cost(double allocatedBytes, double engineWrites, double logWrites, double peerMessages) {
+record Cost(
+    double allocatedBytes,
+    double engineWrites,
+    double logWrites,
+    double syncs,
+    double peerMessages) {
   Cost minus(Cost other) {
     return new Cost(
         allocatedBytes - other.allocatedBytes,
         engineWrites - other.engineWrites,
         logWrites - other.logWrites,
+        syncs - other.syncs,
         peerMessages - other.peerMessages);
+  }
+
+  Cost plusBytes(long bytes) {
+    return new Cost(allocatedBytes + bytes, engineWrites, logWrites, syncs, peerMessages);
   }
 
   Cost per(int operations) {
@@ -25,6 +36,7 @@ record Cost(double allocatedBytes, double engineWrites, double logWrites, double
         allocatedBytes / operations,
         engineWrites / operations,
         logWrites / operations,
+        syncs / operations,
         peerMessages / operations);
   }
 
@@ -34,6 +46,7 @@ record Cost(double allocatedBytes, double engineWrites, double logWrites, double
         median(samples, Cost::allocatedBytes),
         median(samples, Cost::engineWrites),
         median(samples, Cost::logWrites),
+        median(samples, Cost::syncs),
         median(samples, Cost::peerMessages));
   }
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.testkit.cost;
 
 import com.sun.management.ThreadMXBean;
 import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationHandler;
@@ -19,6 +20,7 @@ final class Meter {
 
   private final AtomicLong engineWrites = new AtomicLong();
   private final AtomicLong logWrites = new AtomicLong();
+  private final AtomicLong syncs = new AtomicLong();
 
   /**
    * Returns a counting view of an engine, a log, or a factory of either. Each call to the view
@@ -29,8 +31,13 @@ final class Meter {
         (proxy, method, arguments) -> {
           if (type == StorageEngine.class && ENGINE_WRITES.contains(method.getName())) {
             engineWrites.incrementAndGet();
+            if (arguments[arguments.length - 1] == Durability.SYNC) {
+              syncs.incrementAndGet();
+            }
           } else if (type == PhysicalLog.class && method.getName().equals("append")) {
             logWrites.incrementAndGet();
+          } else if (method.getName().equals("sync")) {
+            syncs.incrementAndGet();
           }
           try {
             Object result = method.invoke(target, arguments);
@@ -50,13 +57,14 @@ final class Meter {
     long[] others = Arrays.stream(THREADS.getAllThreadIds()).filter(id -> id != self).toArray();
     long before = allocatedBytes(others);
     Cost own = onThisThread(work, peerMessages);
-    return own.minus(new Cost(before - allocatedBytes(others), 0, 0, 0));
+    return own.plusBytes(allocatedBytes(others) - before);
   }
 
   /** Returns the cost of {@code work} that uses no other thread. */
   Cost onThisThread(Runnable work, LongSupplier peerMessages) {
     long engine = engineWrites.get();
     long log = logWrites.get();
+    long synced = syncs.get();
     long messages = peerMessages.getAsLong();
     long bytes = THREADS.getCurrentThreadAllocatedBytes();
     work.run();
@@ -65,6 +73,7 @@ final class Meter {
         bytes,
         engineWrites.get() - engine,
         logWrites.get() - log,
+        syncs.get() - synced,
         peerMessages.getAsLong() - messages);
   }
 
