@@ -34,7 +34,7 @@ final class CatchUp {
     String node = cluster.nodes().get(cluster.nodes().size() - 1);
     try (Runner.Running writes =
         runner.start(new StoreSubject(store), Operation.SET, plan.clients(), 1)) {
-      writes.warmUp(WARMUP_SECONDS);
+      writes.runFor(WARMUP_SECONDS);
       progress.accept("counting writes");
       double before = rate(writes, () -> false, plan.seconds());
       progress.accept("holding " + node + " still for " + plan.missed() + " writes");

@@ -26,7 +26,7 @@ final class Restarts {
 
   Failures.Outcome run(int clients) throws IOException, InterruptedException {
     try (Runner.Running writes = runner.start(new StoreSubject(store), Operation.SET, clients, 1)) {
-      writes.warmUp(WARMUP_SECONDS);
+      writes.runFor(WARMUP_SECONDS);
       var unused = writes.cut();
       for (String node : cluster.nodes()) {
         progress.accept("restarting " + node);

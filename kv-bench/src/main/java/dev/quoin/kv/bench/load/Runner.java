@@ -109,12 +109,12 @@ public final class Runner {
       double seconds)
       throws InterruptedException {
     try (Running running = start(subject, operation, connections, pipeline)) {
-      running.warmUp(warmupSeconds);
+      running.runFor(warmupSeconds);
       double serverCpu = subject.cpuNanos();
       double clientCpu = SYSTEM.getProcessCpuTime();
       var unused = running.cut();
       long start = System.nanoTime();
-      sleep(seconds);
+      running.runFor(seconds);
       Histogram latencies = running.cut();
       double took = (System.nanoTime() - start) / 1e9;
       clientCpu = SYSTEM.getProcessCpuTime() - clientCpu;
@@ -162,8 +162,8 @@ public final class Runner {
       return load.firstProblem();
     }
 
-    /** Lasts until the first answer at least: a connection may still be in the making. */
-    public void warmUp(double seconds) throws InterruptedException {
+    /** Waits for this time, and longer if a slow connection has not answered since the last cut. */
+    public void runFor(double seconds) throws InterruptedException {
       sleep(seconds);
       long start = System.nanoTime();
       while (!load.isAnswered()
