@@ -17,6 +17,7 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.server</quoin.module.name>
+    <quoin.test.forks>2</quoin.test.forks>
   </properties>
 
   <dependencies>

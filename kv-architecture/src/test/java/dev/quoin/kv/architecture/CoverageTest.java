@@ -45,10 +45,7 @@ final class CoverageTest {
         silent.add(module.name());
       }
     }
-    assumeTrue(
-        silent.isEmpty(),
-        () -> "coverage is checked by 'mvn verify -Pfull': no data for " + silent);
-
+    assertThat(silent).as("modules without coverage data; run 'mvn verify -Pfull'").isEmpty();
     assumeTrue(mayMount(), "the tests on full disks were skipped: this user may mount none");
 
     List<IBundleCoverage> bundles = new ArrayList<>();

@@ -165,7 +165,8 @@ record DevNode(String name, Path config, int port) {
   private static int freePorts(int count) {
     Random random = new Random();
     for (int attempt = 0; attempt < 1000; attempt++) {
-      int first = 10_000 + random.nextInt(20_000);
+      // Below the ephemeral ports, and above those that FreePorts of kv-tck gives to tests.
+      int first = 20_000 + random.nextInt(10_000);
       boolean free = true;
       for (int i = 0; free && i < count * PORTS_EACH; i++) {
         free = isFree(first + STEP * (i / PORTS_EACH) + i % PORTS_EACH);

@@ -72,6 +72,7 @@ class LoadKillTest {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.startsWith("--") || argument.startsWith("-X"))
         .forEach(command::add);
+    command.add("-XX:TieredStopAtLevel=1");
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(List.of("load", file.toString(), "--data", data.toString()));
     command.addAll(List.of("--engine", engine));

@@ -22,10 +22,12 @@ final class NodeProcess implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts {@code kv dev}. */
+  /** Starts {@code kv dev}, for a test that kills it. */
   static NodeProcess start(Path data, int port, String engine) throws IOException {
     List<String> command = command("dev", "--nodes", "1", "--engine", engine);
     command.addAll(List.of("--data", data.toString(), "--port", Integer.toString(port)));
+    // A killed process writes no coverage data, so the agent would only slow its start.
+    command.removeIf(argument -> argument.startsWith("-javaagent:"));
     return listening(new ProcessBuilder(command).redirectError(Redirect.INHERIT), 2);
   }
 

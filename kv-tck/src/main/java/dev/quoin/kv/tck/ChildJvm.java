@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,27 +40,41 @@ final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Starts a process.
+   * Starts a process that the test will kill. It runs without a coverage agent, which would slow
+   * its start and could never write its data.
    *
-   * @param errors the file that takes what it says on stderr
+   * @param before a command and its arguments that execute the JVM; empty to start it directly
+   * @param errors the file for its standard error
    */
-  static ChildJvm start(Class<?> main, List<String> arguments, Path errors) {
-    return start(List.of(), main, arguments, errors);
+  static ChildJvm startToKill(
+      List<String> before, Class<?> main, List<String> arguments, Path errors) {
+    return start(
+        before,
+        flags().filter(flag -> !flag.matches("-javaagent:.*jacoco.*")),
+        main,
+        arguments,
+        errors);
   }
 
-  /**
-   * Starts a process by way of another command, which becomes it.
-   *
-   * @param before that command and its first arguments
-   */
+  /** Starts a process that ends by itself; the parameters are those of {@link #startToKill}. */
   static ChildJvm start(List<String> before, Class<?> main, List<String> arguments, Path errors) {
+    return start(before, flags(), main, arguments, errors);
+  }
+
+  private static Stream<String> flags() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(flag -> !flag.startsWith("-agentlib:"));
+  }
+
+  private static ChildJvm start(
+      List<String> before,
+      Stream<String> flags,
+      Class<?> main,
+      List<String> arguments,
+      Path errors) {
     List<String> command = new ArrayList<>(before);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-      if (!flag.startsWith("-agentlib:")) {
-        command.add(flag);
-      }
-    }
+    flags.forEach(command::add);
     command.add("-XX:TieredStopAtLevel=1");
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));

@@ -114,7 +114,8 @@ public abstract class CrashTck {
 
   /** Lets a process live until it is killed, and takes down what it acknowledged. */
   private void live(CrashOrder order, CrashLedger ledger, Path errors) {
-    try (ChildJvm child = ChildJvm.start(CrashChild.class, order.asArguments(subject()), errors)) {
+    try (ChildJvm child =
+        ChildJvm.startToKill(List.of(), CrashChild.class, order.asArguments(subject()), errors)) {
       String line = child.receiveOrEnd();
       while (line != null) {
         if (line.equals(CrashChild.END)) {

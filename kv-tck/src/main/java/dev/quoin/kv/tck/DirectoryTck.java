@@ -50,7 +50,8 @@ abstract class DirectoryTck extends StorageSuite {
     List<String> arguments = new ArrayList<>(List.of(home().toString()));
     arguments.addAll(subject.asArguments());
     try (ChildJvm child =
-        ChildJvm.start(OpeningChild.class, arguments, scratch.resolve("child-errors"))) {
+        ChildJvm.startToKill(
+            List.of(), OpeningChild.class, arguments, scratch.resolve("child-errors"))) {
       child.send("open");
       assertThat(child.receive()).as("while we hold it").isEqualTo(ErrorCode.IN_USE.name());
       put(2);

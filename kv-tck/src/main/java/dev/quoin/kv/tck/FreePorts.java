@@ -21,7 +21,10 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
   private static final int FIRST = 10_000;
-  private static final int COUNT = 20_000;
+
+  /** The ports above these are for {@code kv dev --port 0}, which takes no locks. */
+  private static final int COUNT = 10_000;
+
   private static final int BLOCK_SIZE = 100;
 
   /** The lock sockets of this JVM's blocks, by block. Their ports lie just below {@link #FIRST}. */

@@ -79,7 +79,7 @@ public abstract class PowerLossTck {
     arguments.addAll(subject.asArguments());
     int enough = random.nextInt(random.nextBoolean() ? 50 : 1500);
     try (ChildJvm child =
-        ChildJvm.start(
+        ChildJvm.startToKill(
             writes.command(), PowerLossChild.class, arguments, scratch.resolve("errors"))) {
       int heard = 0;
       for (String line = child.receiveOrEnd(); line != null; line = child.receiveOrEnd()) {

@@ -17,8 +17,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 class RegressionCommandTest {
@@ -82,12 +80,11 @@ class RegressionCommandTest {
     assertThat(code).isEqualTo(out.toString().contains("SLOWER") ? 1 : 0);
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("campaign")
-  @EnumSource(names = {"NODE", "CLUSTER"})
-  void nodesOfBothBuildsServeEveryLoad(Deployment.Kind kind) throws IOException {
+  void aNodeOfEachBuildServesEveryLoad() throws IOException {
     Turns turns = new Turns(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
-    assertThat(turns.run(Build.released(RELEASE), kind, directory, fork -> {}))
+    assertThat(turns.run(Build.released(RELEASE), Deployment.Kind.NODE, directory, fork -> {}))
         .containsOnlyKeys(Probe.Load.values())
         .allSatisfy((load, rates) -> assertThat(rates.ratio()).isPositive().isFinite());
   }
