@@ -82,6 +82,8 @@
     <quoin.test.forks>1</quoin.test.forks>
     <!-- Tests end before the second compiler has paid for itself: half of the processor time. -->
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
+    <!-- Further flags for the JVMs of tests, from the command line. -->
+    <quoin.test.flags/>
     <!-- Filled by JaCoCo in the profile "full". -->
     <argLine/>
 
@@ -643,7 +645,7 @@
           <configuration>
             <!-- Tests run on the class path, also where the module has a module-info. -->
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} -ea -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.jvm.opens} ${quoin.jvm.native}</argLine>
+            <argLine>@{argLine} -ea -Xmx${quoin.test.heap} -XX:+UseSerialGC ${quoin.test.jit} ${quoin.test.flags} ${quoin.jvm.opens} ${quoin.jvm.native}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Tck.java</include>
