@@ -148,6 +148,7 @@ class PlainCallersTest {
   void oneFullDiskHindersNobody() {
     try (VirtualCluster cluster =
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("one full disk"))) {
+      awaitReplicas(cluster);
       cluster.node("n2").fillDisk(32 << 20);
       cluster.run(Duration.ofSeconds(8));
       AtomicInteger written = new AtomicInteger();
@@ -174,6 +175,7 @@ class PlainCallersTest {
         VirtualCluster.start(SimulationOptions.usual(), Seeds.next("full disks"))) {
       Connection n1 = connect(cluster, "n1");
       assertThat(cluster.await(ask(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
+      awaitReplicas(cluster);
       cluster.nodes().forEach(name -> cluster.node(name).fillDisk(0));
       cluster.run(Duration.ofSeconds(1));
       assertThat(cluster.await(ask(cluster, n1, true, "k")))
@@ -186,6 +188,16 @@ class PlainCallersTest {
       cluster.run(Duration.ofSeconds(2));
       assertThat(cluster.await(ask(cluster, n1, true, "k"))).isInstanceOf(Response.Written.class);
       assertThat(cluster.nodes()).allMatch(name -> cluster.node(name).isRunning());
+    }
+  }
+
+  /** A majority serves before the last node has created its replicas, which needs disk space. */
+  private static void awaitReplicas(VirtualCluster cluster) {
+    int groups = 1 + SimulationOptions.usual().shards();
+    for (String name : cluster.nodes()) {
+      cluster.until(
+          "the replicas of " + name,
+          () -> cluster.node(name).cluster().replicas().size() == groups);
     }
   }
 }
