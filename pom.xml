@@ -898,43 +898,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds Error Prone, NullAway, the tests tagged "campaign", all rounds of random tests and
-           the coverage floors. -->
-      <id>full</id>
-      <properties>
-        <excludedGroups/>
-        <quoin.tck.scale>1</quoin.tck.scale>
-      </properties>
+      <!-- Error Prone and NullAway. They run only while compiling, so they get a directory in
+           which no other build leaves up-to-date classes. -->
+      <id>analysis</id>
       <build>
+        <directory>${project.basedir}/target/analysis</directory>
         <plugins>
-          <plugin>
-            <!-- Error Prone runs only while compiling, so no class may be up to date. Coverage of
-                 earlier runs is removed too. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>recompile</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}</directory>
-                      <includes>
-                        <include>classes/**</include>
-                        <include>test-classes/**</include>
-                        <include>jacoco.exec</include>
-                      </includes>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -973,6 +942,18 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the tests tagged "campaign", all rounds of random tests and the coverage floors. -->
+      <id>full</id>
+      <properties>
+        <excludedGroups/>
+        <quoin.tck.scale>1</quoin.tck.scale>
+      </properties>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>

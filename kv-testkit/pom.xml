@@ -17,7 +17,7 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.testkit</quoin.module.name>
-    <quoin.test.forks>2</quoin.test.forks>
+    <quoin.test.forks>3</quoin.test.forks>
   </properties>
 
   <dependencies>
