@@ -165,7 +165,7 @@
     <!-- Lint: everything, but what is noise for us. A guard in try-with-resources is not referenced
          in its body (try), exceptions are not meant to be serialised (serial). -->
     <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports</javac.lint>
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</errorprone.args>
+    <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
     <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</nullaway.args>
     <!-- Judging type arguments too needs a newer javac; see the profiles. -->
     <nullaway.jspecify/>

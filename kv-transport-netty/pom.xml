@@ -21,7 +21,7 @@
     <quoin.test.jit/>
     <!-- Futures of Netty are of writes and closes: what fails them closes the channel, and that is
          what is listened to. -->
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
+    <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.* -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
   </properties>
 
   <dependencies>
