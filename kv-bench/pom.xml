@@ -17,7 +17,9 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.bench</quoin.module.name>
-    <quoin.test.forks>2</quoin.test.forks>
+    <!-- The benchmarks that offer a fixed rate fail on a starved machine. So this module has one
+         JVM, and runs its cluster benchmarks last, when the tests of kv-dist have ended. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <!-- Chronicle Map and LMDB need the opens; an assertion of MVStore does not hold while it compacts. -->
     <quoin.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=jdk.unsupported/sun.misc=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-opens=jdk.compiler/com.sun.tools.javac=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED -da:org.h2.mvstore...</quoin.jvm.opens>
     <maven.deploy.skip>true</maven.deploy.skip>
