@@ -38,6 +38,9 @@ public final class Simulation {
   private static final String LISTS = "list-";
   private static final int LOCKING = 2;
 
+  /** A run lasts until each transaction client has made more successful calls than this. */
+  private static final int MIN_CALLS = 26;
+
   private final SimulationOptions options;
   private final Duration length;
   private final int clients;
@@ -130,6 +133,10 @@ public final class Simulation {
     cluster.until("every shard to have a leader again", cluster::isServing);
     cluster.until("replicas to be where they should be", cluster::isSettled);
     cluster.run(Duration.ofSeconds(1));
+    // Faults can deny a majority for nearly the whole run, which would leave little to check.
+    cluster.until(
+        "transactions to succeed",
+        () -> others.stream().allMatch(client -> client.calls() - client.failures() > MIN_CALLS));
     plain.forEach(RandomCalls::end);
     others.forEach(RandomTransactions::end);
     if (eventual != null) {
