@@ -9,7 +9,10 @@ import dev.quoin.kv.spi.runtime.Clock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
-/** Writes that are due at a rate a second, whatever became of those before. */
+/**
+ * Writes at a fixed rate per second, without waiting for earlier answers. If this process is
+ * paused, it sends the overdue writes afterwards, and their latencies include the delay.
+ */
 record OfferedWrites(Clock clock, int keys, double rate, double warmupSeconds) {
   /** How many writes of an open loop may be under way. */
   static final int MOST_UNDER_WAY = 4_096;
@@ -22,11 +25,12 @@ record OfferedWrites(Clock clock, int keys, double rate, double warmupSeconds) {
     long from = start + (long) (warmupSeconds * 1e9);
     long end = from + (long) (seconds * 1e9);
     OpenLoad load = new OpenLoad(store, keys, clock, MOST_UNDER_WAY, from, seed);
-    Pacer pacer = Pacer.of(clock);
+    Pacer pacer = Pacer.neverSkipping(clock);
     pacer.run(new Arrivals(rate, seed), start, from, load);
     double serverCpu = store.cpuNanos();
     double clientCpu = SYSTEM.getProcessCpuTime();
     pacer.run(new Arrivals(rate, ~seed), from, end, load);
+    double elapsed = Math.max(seconds, (clock.nanos() - from) / 1e9);
     clientCpu = SYSTEM.getProcessCpuTime() - clientCpu;
     serverCpu = store.cpuNanos() - serverCpu;
     try {
@@ -35,12 +39,12 @@ record OfferedWrites(Clock clock, int keys, double rate, double warmupSeconds) {
       return Figures.failed(String.valueOf(e.getMessage()));
     }
     long refused = load.refused().getTotalCount();
-    long unsent = load.dropped() + load.missed();
+    long unsent = load.dropped();
     String problem =
         load.firstProblem() != null || refused + unsent == 0
             ? load.firstProblem()
-            : "%s refused, %s not made in time".formatted(refused, unsent);
+            : "%s refused, %s not sent because too many were in flight".formatted(refused, unsent);
     return Figures.of(
-        load.accepted(), seconds, serverCpu, clientCpu, load.failed() + refused + unsent, problem);
+        load.accepted(), elapsed, serverCpu, clientCpu, load.failed() + refused + unsent, problem);
   }
 }

@@ -23,6 +23,7 @@ public final class Load {
   private final AtomicLong taken = new AtomicLong();
   private final AtomicLong ordinal = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
+  private volatile long errorsAtCut;
   private final AtomicReference<@Nullable String> firstProblem = new AtomicReference<>();
   private volatile ConcurrentHistogram latencies = histogram();
   private volatile boolean stopped;
@@ -112,12 +113,13 @@ public final class Load {
   Histogram cut() {
     Histogram before = latencies;
     latencies = histogram();
+    errorsAtCut = errors();
     return before;
   }
 
   /** Returns whether there was an answer since the last time the latencies were asked for. */
   boolean isAnswered() {
-    return latencies.getTotalCount() > 0 || errors() > 0;
+    return latencies.getTotalCount() > 0 || errors() > errorsAtCut;
   }
 
   /** Returns how many requests have failed, those of the warm-up included. */

@@ -28,15 +28,22 @@ public final class Pacer {
 
   private final Clock clock;
   private final Pause pause;
+  private final long latestNanos;
 
-  Pacer(Clock clock, Pause pause) {
+  Pacer(Clock clock, Pause pause, long latestNanos) {
+    this.latestNanos = latestNanos;
     this.clock = clock;
     this.pause = pause;
   }
 
   /** Returns one in real time. */
   public static Pacer of(Clock clock) {
-    return new Pacer(clock, LockSupport::parkNanos);
+    return new Pacer(clock, LockSupport::parkNanos, LATEST_NANOS);
+  }
+
+  /** Returns a real-time pacer that makes every request, however late. */
+  public static Pacer neverSkipping(Clock clock) {
+    return new Pacer(clock, LockSupport::parkNanos, Long.MAX_VALUE);
   }
 
   /** Goes through all arrivals before {@code endNanos}. Blocks until then. */
@@ -47,7 +54,7 @@ public final class Pacer {
       if (due - now > 0) {
         pause.nanos(due - now);
       } else {
-        if (now - due > LATEST_NANOS) {
+        if (now - due > latestNanos) {
           target.missed(due);
         } else {
           target.due(due, now);

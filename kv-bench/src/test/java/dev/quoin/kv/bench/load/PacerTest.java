@@ -42,7 +42,8 @@ class PacerTest {
   }
 
   private void run(double perSecond, long nanos, Pacer.Target target) {
-    new Pacer(clock, clock::pass).run(new Arrivals(perSecond, 3), start, start + nanos, target);
+    new Pacer(clock, clock::pass, Pacer.LATEST_NANOS)
+        .run(new Arrivals(perSecond, 3), start, start + nanos, target);
   }
 
   private static List<Long> schedule(double perSecond, long nanos) {
@@ -78,6 +79,14 @@ class PacerTest {
     assertThat(late).allMatch(nanos -> nanos <= Pacer.LATEST_NANOS);
     due.addAll(missed);
     assertThat(due).containsExactlyInAnyOrderElementsOf(schedule(1_000, SECOND));
+  }
+
+  @Test
+  void aPacerWithoutALimitSendsEveryOverdueRequest() {
+    new Pacer(clock, clock::pass, Long.MAX_VALUE)
+        .run(new Arrivals(1_000, 3), start, start + SECOND, new Slow(0, 300 * MILLI));
+    assertThat(due).isEqualTo(schedule(1_000, SECOND));
+    assertThat(late.get(10)).isGreaterThan(Pacer.LATEST_NANOS);
   }
 
   @Test
