@@ -1,7 +1,6 @@
 package dev.quoin.kv.opentelemetry;
 
 import dev.quoin.kv.spi.trace.Tracer;
-import dev.quoin.kv.tck.Awaits;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
@@ -37,14 +36,6 @@ final class Spans implements AutoCloseable {
 
   List<SpanData> all() {
     return exporter.getFinishedSpanItems();
-  }
-
-  /** Returns a trace, once it has so many spans of this name. */
-  List<SpanData> trace(String id, int count, String name) throws Exception {
-    Predicate<SpanData> its = span -> span.getTraceId().equals(id);
-    Predicate<SpanData> counted = its.and(span -> span.getName().equals(name));
-    Awaits.until(name + " × " + count, () -> all().stream().filter(counted).count() >= count);
-    return all().stream().filter(its).toList();
   }
 
   /**

@@ -14,10 +14,12 @@ import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,31 +47,47 @@ final class TracedClusterTest {
     spans.close();
   }
 
-  /** Puts something within a span of the application, and returns the trace. */
-  private List<SpanData> put(Kv kv) throws Exception {
+  /** Puts something within a span of the application, and returns the trace's ID. */
+  private String put(Kv kv) {
     Span order = spans.openTelemetry.getTracer("shop").spanBuilder("order").startSpan();
     try (Scope unused = order.makeCurrent()) {
       kv.keyspace("default").put(utf8("secret key"), utf8("secret value"));
     } finally {
       order.end();
     }
-    return spans.trace(order.getSpanContext().getTraceId(), 3, "apply");
+    return order.getSpanContext().getTraceId();
   }
 
   /**
-   * Puts by one client after the other until a trace has so many spans, as a client is yet to learn
-   * who leads, and who does may change after the start.
+   * Puts with each client in turn until one trace is complete with {@code size} spans. Early puts
+   * can take another path while the client learns the leader, and a follower that is still starting
+   * records no span for them.
    */
   private List<SpanData> putUntil(int size, Kv... clients) throws Exception {
-    AtomicReference<List<SpanData>> trace = new AtomicReference<>(List.of());
-    AtomicInteger turn = new AtomicInteger();
+    Set<String> ids = new HashSet<>();
+    List<SpanData> found = new ArrayList<>();
     Awaits.until(
-        size + " spans",
+        "a complete trace of " + size + " spans",
         () -> {
-          trace.set(put(clients[turn.getAndIncrement() % clients.length]));
-          return trace.get().size() == size;
+          ids.add(put(clients[ids.size() % clients.length]));
+          spans.all().stream()
+              .filter(span -> ids.contains(span.getTraceId()))
+              .collect(Collectors.groupingBy(SpanData::getTraceId))
+              .values()
+              .stream()
+              .filter(trace -> trace.size() == size && isComplete(trace))
+              .findAny()
+              .ifPresent(found::addAll);
+          return !found.isEmpty();
         });
-    return trace.get();
+    return found;
+  }
+
+  /** Returns whether every replica has applied the put and every parent span has ended. */
+  private static boolean isComplete(List<SpanData> trace) {
+    Set<String> ended = trace.stream().map(SpanData::getSpanId).collect(Collectors.toSet());
+    return trace.stream().filter(span -> span.getName().equals("apply")).count() == 3
+        && trace.stream().filter(span -> !ended.contains(span.getParentSpanId())).count() == 1;
   }
 
   /** Returns the node at which a span of this name was recorded. */
