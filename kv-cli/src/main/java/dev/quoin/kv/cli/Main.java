@@ -3,9 +3,8 @@ package dev.quoin.kv.cli;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.IDefaultValueProvider;
 
 /** The entry of the {@code kv} command. */
 public final class Main {
@@ -32,17 +31,13 @@ public final class Main {
    * data.
    */
   static int run(Terminal terminal, String... arguments) {
-    return run(terminal, Map.of(), arguments);
+    return run(terminal, argument -> null, arguments);
   }
 
   /** Runs one command; its options have the given values unless it says otherwise. */
-  static int run(Terminal terminal, Map<String, String> defaults, String... arguments) {
+  static int run(Terminal terminal, IDefaultValueProvider defaults, String... arguments) {
     CommandLine line = prepared(CommandTree.forCommand(terminal, arguments), terminal);
-    if (!defaults.isEmpty()) {
-      line.setDefaultValueProvider(
-          argument ->
-              argument instanceof OptionSpec option ? defaults.get(option.longestName()) : null);
-    }
+    line.setDefaultValueProvider(defaults);
     line.setParameterExceptionHandler(Failures::usage);
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> Failures.report(failure, terminal));

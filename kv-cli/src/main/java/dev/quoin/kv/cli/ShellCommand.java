@@ -2,11 +2,15 @@ package dev.quoin.kv.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code kv shell}: commands one after the other, on one store that stays open. */
 @Command(
@@ -22,10 +26,14 @@ final class ShellCommand extends KeyspaceOptionsCommand {
   private static final Set<String> ALONE =
       Set.of("shell", "watch", "dev", "server", "lock", "bench", "torture");
 
+  private static final Set<String> INHERITED = Set.of("--keyspace", "--timeout", "-w");
+
   @Option(
       names = "--keep-going",
       description = "Goes on after a command that fails; the exit code is that of the first.")
   boolean keepGoing;
+
+  @Spec @Nullable CommandSpec spec;
 
   ShellCommand(Terminal terminal) {
     super(terminal);
@@ -43,11 +51,6 @@ final class ShellCommand extends KeyspaceOptionsCommand {
 
   private int run(ShellStore shared) throws IOException {
     Terminal inside = terminal().with(shared);
-    Map<String, String> defaults =
-        Map.of(
-            "--keyspace", keyspace,
-            "--timeout", Double.toString(timeoutSeconds),
-            "-w", form.name().toLowerCase(Locale.ROOT));
     boolean typed = Terminal.isTyped();
     int failure = 0;
     try (ShellInput input =
@@ -64,7 +67,7 @@ final class ShellCommand extends KeyspaceOptionsCommand {
         int code =
             ALONE.contains(words.get(0))
                 ? refuse(words.get(0))
-                : Main.run(inside, defaults, words.toArray(String[]::new));
+                : Main.run(inside, this::inherited, words.toArray(String[]::new));
         failure = failure == 0 ? code : failure;
         if (code != 0 && !input.place().isEmpty()) {
           terminal().err().println("kv: " + input.place() + " ended with exit code " + code);
@@ -76,6 +79,27 @@ final class ShellCommand extends KeyspaceOptionsCommand {
     }
     // Whoever typed has seen what failed.
     return typed ? 0 : failure;
+  }
+
+  /**
+   * Returns the value that an option of a command inherits from the shell, or null for the
+   * command's own default. Only options that the user gave to the shell are inherited.
+   */
+  private @Nullable String inherited(ArgSpec argument) {
+    if (!(argument instanceof OptionSpec option) || !INHERITED.contains(option.longestName())) {
+      return null;
+    }
+    // In restore, --keyspace narrows what is restored instead of naming the current keyspace.
+    if (option.longestName().equals("--keyspace")
+        && !(option.command().userObject() instanceof KeyspaceOptionsCommand)) {
+      return null;
+    }
+    OptionSpec given =
+        Objects.requireNonNull(spec)
+            .commandLine()
+            .getParseResult()
+            .matchedOption(option.longestName());
+    return given == null ? null : given.stringValues().get(0);
   }
 
   private int refuse(String verb) {

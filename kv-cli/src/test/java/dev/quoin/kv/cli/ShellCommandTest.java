@@ -153,6 +153,24 @@ class ShellCommandTest {
     return EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.resolve("typed"))));
   }
 
+  @Test
+  void aRestoreIsWholeWhateverTheKeyspaceOfTheShell() {
+    Path backups = directory.resolve("backups");
+    shell("put a 1\nput b 2 --keyspace users\n");
+    kv.run("backup", "create", "--data", directory.resolve("store"), "--to", backups);
+    String restore = "restore --from '%s' --data '%s'\n";
+
+    assertThat(shell(restore.formatted(backups, directory.resolve("one"))).code()).isZero();
+    assertThat(
+            shell(restore.formatted(backups, directory.resolve("two")), "--keyspace", "users")
+                .code())
+        .isZero();
+    for (String name : List.of("one", "two")) {
+      assertThat(kv.run("keyspace", "list", "--data", directory.resolve(name)).out())
+          .contains("default", "users");
+    }
+  }
+
   private Answer shell(String commands, Object... options) {
     List<Object> words = new ArrayList<>(List.of("shell", "--data", directory.resolve("store")));
     words.addAll(List.of(options));
