@@ -34,8 +34,11 @@ public final class EngineDirectory implements AutoCloseable {
 
   private static final String MAKING = "QUOIN.making";
 
+  /** The root directory of an empty ext4 volume contains this. */
+  private static final String LOST_AND_FOUND = "lost+found";
+
   private static final Pattern MARK_FORM =
-      Pattern.compile("(engine: ([a-z0-9]+)\nformat: (\\d{1,9})\n)crc32c: ([0-9a-f]{8})\n");
+      Pattern.compile("(engine: ([^\n]+)\nformat: (\\d{1,9})\n)crc32c: ([0-9a-f]{8})\n");
 
   private final Path path;
   private final boolean fresh;
@@ -86,7 +89,7 @@ public final class EngineDirectory implements AutoCloseable {
       throws IOException {
     String body = "engine: " + engine + "\nformat: " + format + "\n";
     String mark = body + "crc32c: " + checksum(body) + "\n";
-    files.replace(path.resolve(MARK), mark.getBytes(StandardCharsets.US_ASCII));
+    files.replace(path.resolve(MARK), mark.getBytes(StandardCharsets.UTF_8));
     files.delete(path.resolve(MAKING));
   }
 
@@ -157,7 +160,7 @@ public final class EngineDirectory implements AutoCloseable {
     if (!files.exists(file)) {
       return null;
     }
-    Matcher mark = MARK_FORM.matcher(new String(files.readAll(file), StandardCharsets.ISO_8859_1));
+    Matcher mark = MARK_FORM.matcher(new String(files.readAll(file), StandardCharsets.UTF_8));
     if (!mark.matches() || !checksum(mark.group(1)).equals(mark.group(4))) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED, file + " is not whole: its checksum does not hold");
@@ -167,7 +170,7 @@ public final class EngineDirectory implements AutoCloseable {
 
   private static void removeUnfinished(FileStore files, Path path) throws IOException {
     for (Path file : files.list(path)) {
-      if (!file.endsWith(LOCK) && !file.endsWith(MAKING)) {
+      if (!file.endsWith(LOCK) && !file.endsWith(MAKING) && !file.endsWith(LOST_AND_FOUND)) {
         files.delete(file);
       }
     }
@@ -177,6 +180,7 @@ public final class EngineDirectory implements AutoCloseable {
     List<Path> others =
         files.list(path).stream()
             .filter(file -> !file.endsWith(LOCK) && !file.endsWith(MAKING + ".new"))
+            .filter(file -> !file.endsWith(LOST_AND_FOUND))
             .toList();
     if (!others.isEmpty()) {
       throw KvException.notApplied(
@@ -189,7 +193,7 @@ public final class EngineDirectory implements AutoCloseable {
 
   private static String checksum(String body) {
     CRC32C crc = new CRC32C();
-    crc.update(body.getBytes(StandardCharsets.US_ASCII));
+    crc.update(body.getBytes(StandardCharsets.UTF_8));
     return "%08x".formatted((int) crc.getValue());
   }
 

@@ -180,4 +180,24 @@ class EngineDirectoryTest {
     assertThat(List.of(Durability.values()))
         .containsExactly(Durability.NONE, Durability.BUFFERED, Durability.SYNC);
   }
+
+  @Test
+  void everyNameThatAnEngineMayHaveIsReadBack() throws IOException {
+    for (String engine : List.of("my-journal", "acme.kv_2", "größe")) {
+      Path store = Files.createTempDirectory(parent, "store");
+      EngineDirectory.mark(files, store, engine, 1);
+      try (EngineDirectory directory = EngineDirectory.open(files, store, engine, 1)) {
+        assertThat(directory.isFresh()).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void theRootOfAnEmptyVolumeIsEmptyAndKeepsItsRecoveredFiles() throws IOException {
+    Path recovered = Files.createDirectories(path.resolve("lost+found")).resolve("#12");
+    Files.writeString(recovered, "x");
+    open().close();
+    make();
+    assertThat(recovered).hasContent("x");
+  }
 }
