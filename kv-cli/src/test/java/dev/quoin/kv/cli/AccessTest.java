@@ -184,4 +184,12 @@ class AccessTest {
       assertThat(new Accounts(admin).users()).containsKeys("admin", "chief");
     }
   }
+
+  @ParameterizedTest
+  @EnumSource(Wire.class)
+  void aTokenWith200GroupsIsAccepted(Wire wire) {
+    try (KvClient client = node.client(wire, Credentials.ofToken(node.tokenWithManyGroups()))) {
+      assertThat(failure(client, "r get")).isNull();
+    }
+  }
 }

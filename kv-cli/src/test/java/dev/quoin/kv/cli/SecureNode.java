@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 
 /** A node that asks who calls, with a user for each right. */
 final class SecureNode implements AutoCloseable {
@@ -96,6 +97,15 @@ final class SecureNode implements AutoCloseable {
   /** Returns a token that names a user, with the roles that he has. */
   String token(String user, Duration validity) {
     return signer.sign(user, List.of(), validity, "quoin", "quoin");
+  }
+
+  /** Returns a token that grants reading, and lists 200 groups as an identity provider does. */
+  String tokenWithManyGroups() {
+    List<String> groups = new ArrayList<>(List.of("r"));
+    for (int i = 0; i < 200; i++) {
+      groups.add(new UUID(i, i).toString());
+    }
+    return signer.sign("ann", groups, Duration.ofHours(1), "quoin", "quoin");
   }
 
   /** Returns what is said by those who are not let in, whatever they could do otherwise. */

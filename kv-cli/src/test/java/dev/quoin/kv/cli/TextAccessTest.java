@@ -223,4 +223,12 @@ class TextAccessTest {
         .contains("\"key\":\"noted\",\"end\":\"FORBIDDEN\"}")
         .doesNotContain("hidden", SecureNode.PASSWORD, token);
   }
+
+  @Test
+  void aTokenWith200GroupsIsAccepted() throws Exception {
+    Credentials caller = Credentials.ofToken(node.tokenWithManyGroups());
+    assertThat(node.talk("AUTH " + caller.password())).containsExactly("+OK");
+    assertThat(node.talk(login(caller)).get(0)).doesNotContain("Err");
+    assertThat(status(HttpClient.newHttpClient(), "GET /v1/keyspaces", caller)).isEqualTo(200);
+  }
 }

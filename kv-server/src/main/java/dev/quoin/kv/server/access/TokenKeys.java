@@ -6,6 +6,7 @@ import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The keys by which tokens are checked, out of a JWKS file or one in PEM. Immutable.
  *
  * @param content the text that says them
- * @param keys at least one
+ * @param keys the usable ones
  */
 record TokenKeys(String content, List<JsonWebKey> keys) {
   private static final Pattern BLOCK =
@@ -52,20 +53,30 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
 
   /** Throws INVALID_ARGUMENT with the name of a file that has no key, and what was expected. */
   static TokenKeys read(Path file, FileStore files) {
+    TokenKeys found = readAllowingNone(file, files);
+    if (found.keys.isEmpty()) {
+      throw refused(file, files.exists(file) ? "no usable key" : "no such file", null);
+    }
+    return found;
+  }
+
+  /**
+   * Like {@link #read}, but a missing file, a blank file and a key set without a usable key yield
+   * no keys: each is a way to revoke the last one. A malformed file is still an error.
+   */
+  static TokenKeys readAllowingNone(Path file, FileStore files) {
     String content;
     try {
       content = new String(files.readAll(file), StandardCharsets.UTF_8).replace("\uFEFF", "");
+    } catch (NoSuchFileException e) {
+      content = "";
     } catch (IOException e) {
       throw refused(file, "it cannot be read: " + e, e);
     }
     try {
       List<JsonWebKey> found =
           content.stripLeading().startsWith("{") ? ofJson(content) : ofPem(file, content);
-      List<JsonWebKey> usable = found.stream().filter(TokenKeys::isUsable).toList();
-      if (usable.isEmpty()) {
-        throw refused(file, "none of " + found.size() + " keys can be used", null);
-      }
-      return new TokenKeys(content, usable);
+      return new TokenKeys(content, found.stream().filter(TokenKeys::isUsable).toList());
     } catch (KvException e) {
       throw e;
     } catch (JoseException | GeneralSecurityException | RuntimeException e) {
@@ -96,6 +107,9 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
             default -> throw refused(file, block.group(1), null);
           };
       found.add(PublicJsonWebKey.Factory.newPublicJwk(key));
+    }
+    if (found.isEmpty() && !content.isBlank()) {
+      throw refused(file, "neither JSON nor PEM", null);
     }
     return found;
   }

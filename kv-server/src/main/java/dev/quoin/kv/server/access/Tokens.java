@@ -6,8 +6,8 @@ import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 import java.security.Key;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.AlgorithmIdentifiers;
@@ -31,7 +31,9 @@ final class Tokens {
   /** How far the clocks of an issuer and a node may be apart. */
   private static final int SKEW_SECONDS = 30;
 
-  private static final int LONGEST = 8 << 10;
+  /** Leaves 1 KiB for other fields in the 16 KiB that a handshake or request header may take. */
+  private static final int LONGEST = 15 << 10;
+
   private static final int LONGEST_SUBJECT = 255;
   private static final Pattern FORM = Pattern.compile("eyJ[\\w-]*\\.[\\w-]+\\.[\\w-]*");
   private static final Pattern BETWEEN_ROLES = Pattern.compile("[\\s,]+");
@@ -67,13 +69,20 @@ final class Tokens {
   /** Reads the file again; returns whether there are other keys. What makes no sense is logged. */
   boolean refresh() {
     try {
-      TokenKeys found = TokenKeys.read(file, platform.files());
+      TokenKeys found = TokenKeys.readAllowingNone(file, platform.files());
       complaint = null;
       if (found.content().equals(keys.content())) {
         return false;
       }
       keys = found;
-      LOG.log(System.Logger.Level.INFO, "tokens go by the changed keys of {0}", file);
+      if (found.keys().isEmpty()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "{0} has no usable key; all tokens are rejected until one is added",
+            file);
+      } else {
+        LOG.log(System.Logger.Level.INFO, "loaded the changed token keys from {0}", file);
+      }
       return true;
     } catch (KvException e) {
       String why = String.valueOf(e.getMessage());
@@ -153,12 +162,28 @@ final class Tokens {
 
   /** Returns the roles that a token names; null if it leaves that to the user's own. */
   private @Nullable List<String> roles(JwtClaims claims) {
-    List<Object> said = claims.flattenClaims().get(config.roles());
-    return said == null
-        ? null
-        : said.stream()
-            .flatMap(each -> Arrays.stream(BETWEEN_ROLES.split(String.valueOf(each))))
-            .toList();
+    List<Object> values = claims.flattenClaims().get(config.roles());
+    if (values == null) {
+      return null;
+    }
+    // A list element is one name: the group "billing admin" must not grant the role "admin".
+    String text = textAt(claims.getClaimsMap(), config.roles());
+    return text != null
+        ? BETWEEN_ROLES.splitAsStream(text).toList()
+        : values.stream().map(String::valueOf).toList();
+  }
+
+  /** Returns the claim at a dotted path if it is a string. Names may contain dots themselves. */
+  private static @Nullable String textAt(Map<?, ?> claims, String path) {
+    if (claims.get(path) instanceof String text) {
+      return text;
+    }
+    for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+      if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+        return textAt(nested, path.substring(dot + 1));
+      }
+    }
+    return null;
   }
 
   private KvException refusal(InvalidJwtException e) {

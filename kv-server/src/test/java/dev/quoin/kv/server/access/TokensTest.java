@@ -13,8 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Key;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jose4j.jwk.EcJwkGenerator;
@@ -205,6 +207,45 @@ class TokensTest {
     assertThat(ann.rights(new AccountTable(List.of()), platform.clock())).isNull();
     assertThat(refusal(tokens, signed(first, c -> {}))).contains("is not signed");
     assertThat(refusal(tokens, signed(second, c -> {}))).isEqualTo("taken as ann");
+  }
+
+  @Test
+  void removingTheLastKeyRevokesItsTokens() throws Exception {
+    JsonWebKey key = OctJwkGenerator.generateJwk(256);
+    String token = signed(key, c -> {});
+    String weak = publicKeys(OctJwkGenerator.generateJwk(128));
+    for (String content : Arrays.asList("{\"keys\":[]}", "\n", weak, null)) {
+      Tokens tokens = tokens(publicKeys(key));
+      KnownUser connected = tokens.check(token);
+      if (content == null) {
+        Files.delete(file());
+      } else {
+        Files.writeString(file(), content);
+      }
+      assertThat(tokens.refresh()).as(content).isTrue();
+      assertThat(refusal(tokens, token)).contains("is not signed");
+      assertThat(connected.rights(new AccountTable(List.of()), Platform.system().clock())).isNull();
+
+      Files.writeString(file(), publicKeys(key));
+      assertThat(tokens.refresh()).isTrue();
+      assertThat(refusal(tokens, token)).isEqualTo("taken as ann");
+    }
+  }
+
+  @Test
+  void aListElementIsOneRole() throws Exception {
+    assertThat(isAdministrator(List.of("billing admin"))).isFalse();
+    assertThat(isAdministrator(List.of("sales,admin"))).isFalse();
+    assertThat(isAdministrator(List.of("billing", "admin"))).isTrue();
+    assertThat(isAdministrator("billing admin")).isTrue();
+  }
+
+  private boolean isAdministrator(Object roles) throws Exception {
+    JsonWebKey key = OctJwkGenerator.generateJwk(256);
+    return tokens(publicKeys(key))
+        .check(signed(key, c -> c.setClaim("realm", Map.of("roles", roles))))
+        .rights(new AccountTable(List.of()), Platform.system().clock())
+        .isAdministrator();
   }
 
   @Test
