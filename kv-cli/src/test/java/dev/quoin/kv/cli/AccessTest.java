@@ -1,6 +1,7 @@
 package dev.quoin.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
@@ -10,11 +11,13 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.Watch;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.server.access.Accounts;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.tck.Awaits;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -191,5 +194,32 @@ class AccessTest {
     try (KvClient client = node.client(wire, Credentials.ofToken(node.tokenWithManyGroups()))) {
       assertThat(failure(client, "r get")).isNull();
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Wire.class)
+  void aWatchEndsWithTheRightToRead(Wire wire) throws Exception {
+    String name = "watcher" + wire.ordinal();
+    try (KvClient admin = node.client(Wire.NETTY, user("admin"));
+        KvClient watcher = node.client(wire, user(name))) {
+      Accounts accounts = new Accounts(admin);
+      accounts.putUser(name, SecureNode.PASSWORD, List.of("r"));
+      Awaits.until("the user is known", () -> failure(watcher, "r get") == null);
+      try (Watch watch = of(watcher).watch(KeyRange.single(KEY))) {
+        of(admin).put(KEY, Bytes.utf8("public"));
+        assertThat(watch.next(Duration.ofSeconds(20))).isPresent();
+        assertThat(watch.next(Duration.ofMillis(1))).isEmpty();
+
+        accounts.changeRoles(name, List.of("w"));
+        Awaits.until("no reads", () -> failure(watcher, "r get") == ErrorCode.FORBIDDEN);
+        of(admin).put(KEY, Bytes.utf8("secret"));
+        assertThatThrownBy(() -> watch.next(Duration.ofSeconds(20)))
+            .isInstanceOfSatisfying(
+                KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORBIDDEN));
+      }
+      accounts.removeUser(name);
+    }
+    assertThat(Files.readAllLines(directory.resolve("audit.log")))
+        .anyMatch(line -> line.matches(".*\"" + name + "\".*\"watch\".*FORBIDDEN.*"));
   }
 }

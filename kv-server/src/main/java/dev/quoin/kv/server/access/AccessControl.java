@@ -272,10 +272,12 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         return null;
       }
     }
-    if (request instanceof Request.Scan) {
-      told = new LastingRights(this::missing, request, told);
-    }
     Responder audited = audit.watch(request, told);
+    if (request instanceof Request.Scan || request instanceof Request.Watch) {
+      audited =
+          new LastingRights(
+              () -> missing(responder.identity(), request), why -> refuse(arrival, why), audited);
+    }
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);
   }
 

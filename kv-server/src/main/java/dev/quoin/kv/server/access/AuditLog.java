@@ -7,6 +7,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.server.dispatch.RequestKind;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -152,11 +153,20 @@ final class AuditLog implements AutoCloseable {
       boolean isAlternative = answer.failedCheck() != Response.Transacted.SUCCEEDED;
       parts = isAlternative ? transact.otherwise() : transact.then();
     }
+    boolean isRejected = isRefusal(response);
     Map<String, List<Bytes>> keys = new LinkedHashMap<>();
     for (Request part : parts) {
       Bytes key = part.key();
-      if (isNoted(part) && key != null) {
+      if ((isRejected || isNoted(part)) && key != null) {
         keys.computeIfAbsent(String.valueOf(part.keyspace()), name -> new ArrayList<>()).add(key);
+      }
+    }
+    if (isRejected) {
+      for (Check check : transact.checks()) {
+        List<Bytes> checked = keys.computeIfAbsent(check.keyspace(), name -> new ArrayList<>());
+        if (check instanceof Check.Unchanged one) {
+          checked.add(one.key());
+        }
       }
     }
     return keys;

@@ -1,31 +1,29 @@
 package dev.quoin.kv.server.access;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks before each answer of a stream whether its caller still may have it. */
+/** Authorizes a scan or a watch again before each answer, because rights can change meanwhile. */
 final class LastingRights extends ForwardingResponder {
-  private final BiFunction<Identity, Request, @Nullable KvException> missing;
-  private final Request request;
+  private final Supplier<@Nullable KvException> missing;
+  private final Consumer<KvException> reject;
   private volatile boolean isOver;
 
   /**
-   * Makes one.
+   * Wraps a responder.
    *
-   * @param missing returns why somebody may not do something, or null
+   * @param missing returns why the request is no longer allowed, or null
+   * @param reject records the rejection and fails the request
    */
   LastingRights(
-      BiFunction<Identity, Request, @Nullable KvException> missing,
-      Request request,
-      Responder caller) {
+      Supplier<@Nullable KvException> missing, Consumer<KvException> reject, Responder caller) {
     super(caller);
     this.missing = missing;
-    this.request = request;
+    this.reject = reject;
   }
 
   @Override
@@ -33,12 +31,12 @@ final class LastingRights extends ForwardingResponder {
     if (isOver) {
       return;
     }
-    KvException why = missing.apply(identity(), request);
+    KvException why = missing.get();
     if (why == null) {
       super.answer(response, last);
     } else {
       isOver = true;
-      super.fail(why);
+      reject.accept(why);
     }
   }
 

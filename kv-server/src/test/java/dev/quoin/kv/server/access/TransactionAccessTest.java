@@ -118,7 +118,10 @@ final class TransactionAccessTest {
     assertThat(noted(directory, ALL, Response.Failed.of(refusal)))
         .containsExactly(
             "\"transact\",\"keyspace\":\"a\",\"keys\":[\"x\"],\"count\":1,\"end\":\"FORBIDDEN\"",
-            "\"transact\",\"keyspace\":\"b\",\"keys\":[\"y\"],\"count\":1,\"end\":\"FORBIDDEN\"");
+            "\"transact\",\"keyspace\":\"b\",\"keys\":[\"y\"],\"count\":1,\"end\":\"FORBIDDEN\"",
+            "\"transact\",\"keyspace\":\"c\",\"keys\":[\"z\"],\"count\":1,\"end\":\"FORBIDDEN\"",
+            "\"transact\",\"keyspace\":\"d\",\"keys\":[\"v\"],\"count\":1,\"end\":\"FORBIDDEN\"",
+            "\"transact\",\"keyspace\":\"e\",\"keys\":[],\"count\":0,\"end\":\"FORBIDDEN\"");
   }
 
   @Test
