@@ -27,6 +27,13 @@ final class Exposure {
               ? "passwords and data can be read on their way"
               : "whoever reaches it reads and changes all data");
     }
+    if (hasUsersButOpenPeers(config)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} authenticates users but not other nodes: any program that reaches its peer port can"
+              + " read and change all data. Set quoin.cluster.peer.tls; see docs/security.md",
+          config.name());
+    }
     if (!config.security().enabled() && !config.security().isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -34,6 +41,11 @@ final class Exposure {
               + " enabled; see docs/security.md",
           config.name());
     }
+  }
+
+  static boolean hasUsersButOpenPeers(NodeConfig config) {
+    ClusterConfig cluster = config.cluster();
+    return config.security().enabled() && cluster != null && cluster.tls() == null;
   }
 
   /** Returns where, with the name of each listener. */

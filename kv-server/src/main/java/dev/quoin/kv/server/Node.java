@@ -186,6 +186,12 @@ public final class Node implements AutoCloseable {
       closers.add(control::close);
       entrance = control;
     }
+    ClusterConfig membership = config.cluster();
+    Cluster cluster = backing.cluster();
+    if (membership != null && cluster != null) {
+      entrance =
+          new MembershipGate(entrance, cluster, membership.founders().containsKey(config.name()));
+    }
     Probe probe = new Probe(backing, telemetry);
     Descriptors descriptors = Descriptors.now(config.listeners().size());
     for (Wire wire : wires) {

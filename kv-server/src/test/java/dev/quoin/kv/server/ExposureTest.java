@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.server.config.NodeConfig;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -29,5 +30,14 @@ class ExposureTest {
     assertThat(open(FOUNDERS)).containsExactly("0.0.0.0:7500 (other nodes)");
     assertThat(open(FOUNDERS + "quoin.cluster.peer.tls { certificate = a, key = b, ca = c }"))
         .isEmpty();
+  }
+
+  @Test
+  void usersWithoutAuthenticatedPeersAreWarnedOf() {
+    String users = "quoin.security.enabled = true\n";
+    String tls = "quoin.cluster.peer.tls { certificate = a, key = b, ca = c }";
+    assertThat(List.of(FOUNDERS + users, FOUNDERS + users + tls, FOUNDERS, users))
+        .map(text -> Exposure.hasUsersButOpenPeers(NodeConfig.parse(text, "test", Map.of())))
+        .containsExactly(true, false, false, false);
   }
 }

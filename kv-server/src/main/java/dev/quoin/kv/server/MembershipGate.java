@@ -1,0 +1,82 @@
+package dev.quoin.kv.server;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.transport.Arrival;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Identity;
+import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.spi.transport.Responder;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Rejects client requests until an administrator has admitted this node to its cluster. Each node
+ * enforces its own security settings, so an unadmitted node would be a way around those of the
+ * others. Requests that only describe this node pass.
+ */
+final class MembershipGate implements RequestHandler {
+  private final RequestHandler next;
+  private final Cluster cluster;
+  private final boolean isFounder;
+
+  MembershipGate(RequestHandler next, Cluster cluster, boolean isFounder) {
+    this.next = next;
+    this.cluster = cluster;
+    this.isFounder = isFounder;
+  }
+
+  @Override
+  public void handle(RequestContext context, Request request, Responder responder) {
+    if (isAdmitted()
+        || request instanceof Request.Ping
+        || request instanceof Request.Describe
+        || request instanceof Request.ListReplicas) {
+      next.handle(context, request, responder);
+    } else {
+      responder.fail(
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE,
+              "node %1$s has not been admitted to its cluster; use another node, or run 'kv node add %1$s' against one"
+                  .formatted(cluster.node())));
+    }
+  }
+
+  @Override
+  public void handleAll(List<Arrival> arrivals) {
+    if (isAdmitted()) {
+      next.handleAll(arrivals);
+    } else {
+      RequestHandler.super.handleAll(arrivals);
+    }
+  }
+
+  private boolean isAdmitted() {
+    CatalogState catalog = cluster.catalog();
+    CatalogState.Node self = catalog.nodes().get(cluster.node());
+    return self == null
+        ? isFounder && !catalog.isBootstrapped()
+        : self.state() == NodeState.UP || self.state() == NodeState.DRAINING;
+  }
+
+  @Override
+  public boolean asksForIdentity() {
+    return next.asksForIdentity();
+  }
+
+  @Override
+  public CompletableFuture<Identity> identify(Credentials credentials, String client) {
+    return next.identify(credentials, client);
+  }
+
+  @Override
+  public Identity identifyCertificate(X509Certificate certificate, String client) {
+    return next.identifyCertificate(certificate, client);
+  }
+}

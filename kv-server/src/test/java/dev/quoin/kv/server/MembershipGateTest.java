@@ -1,0 +1,68 @@
+package dev.quoin.kv.server;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.tck.Awaits;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MembershipGateTest {
+  private static final String CLUSTER =
+      """
+      quoin.node.name = n%1$s
+      quoin.cluster {
+        founders.n1 = "localhost:7501"
+        peer { transport = loopback, endpoint = "localhost:750%1$s" }
+        shards = 1
+        heartbeat = 50 ms
+      }
+      """;
+
+  @TempDir Path directory;
+  private final Nodes nodes = new Nodes();
+
+  private Node start(int number) {
+    return Node.start(
+        Nodes.config(directory.resolve("n" + number), CLUSTER.formatted(number)), nodes.parts());
+  }
+
+  @Test
+  void aNodeServesNothingUntilAnotherNodeAdmitsIt() throws Exception {
+    try (Node founder = start(1);
+        Node joining = start(2);
+        ClientTransport client = nodes.network.client()) {
+      Connection member = nodes.connect(client, founder);
+      Connection stranger = nodes.connect(client, joining);
+      Awaits.until(() -> ClusterNodesTest.isReady(member));
+      Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
+
+      Request admit = new Request.ChangeNode("n2", Request.NodeChange.ADD, false);
+      for (Request request :
+          List.of(
+              new Request.Get("default", utf8("ready"), ReadOptions.DEFAULT),
+              new Request.Put("default", utf8("ready"), utf8("2"), PutOptions.ALWAYS),
+              new Request.Scan("default", Scan.all(), 1),
+              new Request.ListKeyspaces(),
+              admit)) {
+        assertThatThrownBy(() -> Nodes.call(stranger, request))
+            .isInstanceOf(KvException.class)
+            .hasMessageContaining("kv node add n2");
+      }
+      assertThat(Nodes.call(stranger, new Request.Describe())).hasSize(1);
+
+      Nodes.call(member, admit);
+      Awaits.until(() -> ClusterNodesTest.isReady(stranger));
+    }
+  }
+}
