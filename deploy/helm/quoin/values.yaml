@@ -36,7 +36,7 @@ resources:
 javaOptions: -XX:MaxRAMPercentage=50 -XX:+UseG1GC
 
 tls:
-  # A secret with tls.crt, tls.key (PKCS#8) and ca.crt. Turns on TLS for clients and between nodes.
+  # A secret with tls.crt, tls.key and ca.crt. Turns on TLS for clients and between nodes.
   secret: ""
 
 security:

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.tls;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,6 +15,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,17 +26,32 @@ final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----");
 
-  private static final String CONVERT =
-      "a private key as PKCS#8 without a password, as 'openssl pkcs8 -topk8 -nocrypt' makes it";
+  /** A key or its parameters, which may share a file with certificates. */
+  private static final Pattern KEY_BLOCK =
+      Pattern.compile("(?s)-----BEGIN ([A-Z0-9 ]*(?:KEY|PARAMETERS))-----.*?-----END \\1-----");
+
+  private static final String EXPECTED_KEY =
+      "a private key as PKCS#8, PKCS#1 or SEC1 without a password; 'openssl pkey' removes one";
+
+  private static final int DER_SEQUENCE = 0x30;
+  private static final int DER_OCTET_STRING = 0x04;
+
+  /** The first field of PKCS#8: the integer 0. */
+  private static final byte[] PKCS8_VERSION = {0x02, 0x01, 0x00};
 
   private Pem() {}
 
   /** Returns the certificates of a file, at least one. */
   static X509Certificate[] certificates(Path file, byte[] content) {
+    byte[] withoutKeys =
+        KEY_BLOCK
+            .matcher(new String(content, StandardCharsets.ISO_8859_1))
+            .replaceAll("")
+            .getBytes(StandardCharsets.ISO_8859_1);
     try {
       X509Certificate[] found =
           CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(content))
+              .generateCertificates(new ByteArrayInputStream(withoutKeys))
               .toArray(X509Certificate[]::new);
       if (found.length > 0) {
         return found;
@@ -51,21 +68,23 @@ final class Pem {
     String kind = "no key";
     while (block.find()) {
       kind = block.group(1);
-      if (kind.equals("PRIVATE KEY")) {
-        return fitting(file, block.group(2), ofCertificate, certificate);
+      boolean isBare = kind.equals("RSA PRIVATE KEY") || kind.equals("EC PRIVATE KEY");
+      if (isBare || kind.equals("PRIVATE KEY")) {
+        return fitting(file, block.group(2), isBare, ofCertificate, certificate);
       }
     }
-    throw refused(file, kind, CONVERT, null);
+    throw refused(file, kind, EXPECTED_KEY, null);
   }
 
   private static PrivateKey fitting(
-      Path file, String base64, PublicKey ofCertificate, Path certificate) {
+      Path file, String base64, boolean isBare, PublicKey ofCertificate, Path certificate) {
     String expected = "the key of the certificate in " + certificate;
     try {
       byte[] encoded = Base64.getMimeDecoder().decode(base64);
       PrivateKey key =
           KeyFactory.getInstance(ofCertificate.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+              .generatePrivate(
+                  new PKCS8EncodedKeySpec(isBare ? pkcs8(encoded, ofCertificate) : encoded));
       if (fits(key, ofCertificate)) {
         return key;
       }
@@ -73,6 +92,39 @@ final class Pem {
       throw refused(file, "another kind of key, or a damaged one", expected, e);
     }
     throw refused(file, "the key of another certificate", expected, null);
+  }
+
+  /**
+   * Wraps a PKCS#1 or SEC1 key in PKCS#8 (RFC 5208), the only form that the JDK reads. The
+   * algorithm identifier, which names the curve, is the first field of the public key.
+   */
+  private static byte[] pkcs8(byte[] key, PublicKey publicKey) {
+    byte[] info = publicKey.getEncoded();
+    int start = contentOffset(info, 0);
+    // The identifiers of RSA and of named curves are shorter than 128 bytes.
+    byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + (info[start + 1] & 0x7f));
+    return der(DER_SEQUENCE, PKCS8_VERSION, algorithm, der(DER_OCTET_STRING, key));
+  }
+
+  /** Returns where the content of the DER value at {@code offset} begins. */
+  private static int contentOffset(byte[] der, int offset) {
+    int length = der[offset + 1];
+    return offset + 2 + (length < 0 ? length & 0x7f : 0);
+  }
+
+  private static byte[] der(int tag, byte[]... fields) {
+    int length = Arrays.stream(fields).mapToInt(field -> field.length).sum();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.write(tag);
+    if (length > 0xff) {
+      out.write(0x82);
+      out.write(length >> 8);
+    } else if (length > 0x7f) {
+      out.write(0x81);
+    }
+    out.write(length);
+    Arrays.stream(fields).forEach(out::writeBytes);
+    return out.toByteArray();
   }
 
   private static boolean fits(PrivateKey key, PublicKey ofCertificate)

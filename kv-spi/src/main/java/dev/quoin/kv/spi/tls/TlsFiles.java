@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate its certificate, followed by those between it and its authority; null for a
  *     client that shows none
- * @param key the private key of the certificate: PKCS#8, without a password
+ * @param key the private key of the certificate: PKCS#8, PKCS#1 or SEC1, without a password
  * @param authority the certificates of those who vouch for the other end. A listener that has some
  *     takes only clients with a certificate of theirs
  */

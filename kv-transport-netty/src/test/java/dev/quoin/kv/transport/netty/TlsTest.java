@@ -285,6 +285,19 @@ final class TlsTest {
         .hasMessageContaining("has no key (expected: both files)");
   }
 
+  @Test
+  void aCertificateAndItsKeyMayShareAFile() throws Exception {
+    TlsFiles separate = authority.files("node");
+    String certificate = Files.readString(separate.certificate());
+    String key = Files.readString(separate.key());
+    for (String content : new String[] {certificate + key, key + certificate}) {
+      Path both = Files.writeString(Files.createTempFile(directory, "both", ".pem"), content);
+      Listener listener =
+          listen(Authority.forAnybody(new TlsFiles(both, both, separate.authority())));
+      ping(client(authority.trust()).connect(listener.endpoint(), LONG).get());
+    }
+  }
+
   private static void refused(TlsFiles files, String why) {
     assertThatThrownBy(() -> Tls.open(files))
         .isInstanceOf(KvException.class)
