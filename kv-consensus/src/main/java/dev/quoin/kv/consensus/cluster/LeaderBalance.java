@@ -10,6 +10,7 @@ import dev.quoin.kv.consensus.placement.Leaders.Handover;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -80,7 +81,7 @@ final class LeaderBalance {
         leaders.equals(lastSeen)
             && state.move() == null
             && able.containsAll(state.usable())
-            && leaders.keySet().containsAll(state.groups().keySet());
+            && haveLeaders(state, leaders);
     if (!settled) {
       lastSeen = leaders;
       changedNanos = clock.nanos();
@@ -91,6 +92,13 @@ final class LeaderBalance {
         underWay = ask(new NodeId(leader), next);
       }
     }
+  }
+
+  /** Returns whether every Raft group has a leader. Eventual groups never have one. */
+  private static boolean haveLeaders(CatalogState state, Map<Long, String> leaders) {
+    return state.pools().values().stream()
+        .filter(pool -> pool.mode() != PoolMode.EVENTUAL)
+        .allMatch(pool -> leaders.keySet().containsAll(pool.groups()));
   }
 
   private Map<Long, String> leaders(Map<String, Greeting> present) {

@@ -37,7 +37,11 @@ class EventualPoolTest {
   private static final PutOptions STRONG = PutOptions.ALWAYS.acknowledged(Acknowledgement.STRONG);
 
   private static VirtualCluster start() {
-    VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), 1);
+    return start(SimulationOptions.usual());
+  }
+
+  private static VirtualCluster start(SimulationOptions options) {
+    VirtualCluster cluster = VirtualCluster.start(options, 1);
     World world = cluster.world();
     new EventualPool(
         cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
@@ -201,5 +205,23 @@ class EventualPoolTest {
       orders.put(utf8("17"), utf8("an apple"));
       assertThat(watch.next(Duration.ofSeconds(10)).orElseThrow().key()).isEqualTo(utf8("17"));
     }
+  }
+
+  @Test
+  void aRestartedNodeLeadsRaftShardsAgain() {
+    try (VirtualCluster cluster = start(SimulationOptions.usual().shards(6))) {
+      cluster.kill("n1");
+      cluster.run(Duration.ofSeconds(5));
+      assertThat(raftLeaders(cluster)).doesNotContain("n1");
+      cluster.restart("n1");
+      cluster.until("n1 to lead a shard", () -> raftLeaders(cluster).contains("n1"));
+    }
+  }
+
+  private static List<String> raftLeaders(VirtualCluster cluster) {
+    ShardMap map = Objects.requireNonNull(cluster.node("n2").cluster()).shardMap();
+    return map.pools().get(map.keyspace(Kv.DEFAULT_KEYSPACE).pool()).shards().stream()
+        .map(shard -> String.valueOf(shard.leader()))
+        .toList();
   }
 }
