@@ -2,6 +2,7 @@ package dev.quoin.kv.http;
 
 import dev.quoin.kv.ErrorCode;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -59,11 +60,17 @@ record Browsers(boolean isSameMachine, String endpoint, Set<String> hosts) {
     }
   }
 
-  /** No page can keep its browser from saying which languages are spoken there. */
+  /**
+   * Returns whether a request may come from a browser. A page can change Accept-Language but not
+   * remove it, and cannot set Sec-Fetch headers at all. Browsers send Sec-Fetch-Mode only together
+   * with Sec-Fetch-Site, so the former alone identifies another client, such as Node's fetch.
+   */
   private static boolean isOfBrowser(HttpRequest head) {
-    return head.headers().contains(HttpHeaderNames.ORIGIN)
-        || head.headers().contains(HttpHeaderNames.ACCEPT_LANGUAGE)
-        || head.headers().contains("Sec-Fetch-Site");
+    HttpHeaders headers = head.headers();
+    return headers.contains(HttpHeaderNames.ORIGIN)
+        || headers.contains("Sec-Fetch-Site")
+        || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE)
+            && !headers.contains("Sec-Fetch-Mode"));
   }
 
   private boolean isOurs(String hostAndPort) {

@@ -1,10 +1,18 @@
 package dev.quoin.kv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,5 +66,19 @@ final class BrowsersTest {
             node.ask("PUT", "/v1/keyspaces/default/entries/a", "x", "Sec-Fetch-Site", site)
                 .statusCode())
         .isEqualTo(status);
+  }
+
+  @Test
+  void aProgramOnAnotherMachineMayUseAnyNameButAPageMayNot() {
+    Browsers remote = new Browsers(false, "0.0.0.0", Set.of());
+    HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
+    request.headers().set("Host", "db.example").set("Accept-Language", "*");
+    assertThatThrownBy(() -> remote.check(request)).isInstanceOf(Refusal.class);
+
+    request.headers().set("Sec-Fetch-Mode", "cors");
+    assertThatCode(() -> remote.check(request)).doesNotThrowAnyException();
+
+    request.headers().set("Sec-Fetch-Site", "same-origin");
+    assertThatThrownBy(() -> remote.check(request)).isInstanceOf(Refusal.class);
   }
 }
