@@ -1,19 +1,18 @@
 package dev.quoin.kv.http;
 
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
-import io.netty.handler.codec.http.HttpHeaderNames;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Versions as entity tags, and the conditions that are made of them. */
 final class EntityTags {
   static final String ANY = "*";
 
   private static final String TAG = "(?:W/)?\"[^\"]*\"";
-  private static final Pattern LIST = Pattern.compile(TAG + "(?:\\s*,\\s*" + TAG + ")*");
+  private static final Pattern ONE = Pattern.compile(TAG);
+  private static final Pattern LIST = Pattern.compile(TAG + "(?:\\s*,\\s*" + TAG + ")*+");
   private static final Pattern VERSION = Pattern.compile("\"([0-9]{1,20})\\.([0-9]{1,10})\"");
 
   private EntityTags() {}
@@ -32,30 +31,28 @@ final class EntityTags {
   }
 
   /**
-   * Returns the version that an entry must have to be written, or null if that is not asked for.
-   *
-   * @throws KvException CONDITION_FAILED if it is one that no entry has
+   * Returns the versions that a list of tags names. Weak tags and tags of other servers name none,
+   * because If-Match compares strongly (RFC 9110, section 13.1.1).
    */
-  static @Nullable Version ifMatch(HttpCall call) {
-    String tag = call.header(HttpHeaderNames.IF_MATCH);
-    if (tag == null) {
-      return null;
-    }
-    if (!tag.matches(TAG)) {
+  static List<Version> versions(String tags) {
+    if (!LIST.matcher(tags).matches()) {
       throw Refusal.badRequest(
-          "If-Match: " + Target.shown(tag) + " (expected: one ETag with its quotes)");
+          "If-Match: " + Target.shown(tags) + " (expected: ETags with their quotes, or *)");
     }
-    Matcher version = VERSION.matcher(tag);
-    try {
-      if (version.matches()) {
-        return new Version(
-            Long.parseUnsignedLong(version.group(1)), Integer.parseUnsignedInt(version.group(2)));
+    List<Version> versions = new ArrayList<>();
+    for (Matcher tag = ONE.matcher(tags); tag.find(); ) {
+      Matcher version = VERSION.matcher(tag.group());
+      try {
+        if (version.matches()) {
+          versions.add(
+              new Version(
+                  Long.parseUnsignedLong(version.group(1)),
+                  Integer.parseUnsignedInt(version.group(2))));
+        }
+      } catch (NumberFormatException e) {
+        // Larger than any version.
       }
-    } catch (NumberFormatException e) {
-      // Larger than any that there is.
     }
-    throw KvException.notApplied(
-        ErrorCode.CONDITION_FAILED,
-        "If-Match: " + Target.shown(tag) + " (expected: the ETag that the entry has)");
+    return versions;
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
@@ -14,7 +15,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** One entry: its value is the body, and its version the entity tag. */
 final class EntryCalls {
@@ -34,9 +35,9 @@ final class EntryCalls {
 
   private static Next found(HttpCall call, Response.Found found) {
     Entry entry = found.entry();
-    Version expected = EntityTags.ifMatch(call);
-    if (expected != null && (entry == null || !expected.equals(entry.version()))) {
-      return conditionFailed(call, entry == null ? null : entry.version(), expected);
+    IfMatch ifMatch = IfMatch.of(call);
+    if (ifMatch != null) {
+      ifMatch.require(entry == null ? null : entry.version());
     }
     if (entry == null) {
       throw absent(call);
@@ -78,29 +79,35 @@ final class EntryCalls {
   static Next put(HttpCall call) {
     refuse(call, HttpHeaderNames.CONTENT_RANGE, HttpResponseStatus.BAD_REQUEST);
     refuse(call, HttpHeaderNames.CONTENT_ENCODING, HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE);
-    Version expected = EntityTags.ifMatch(call);
+    IfMatch ifMatch = IfMatch.of(call);
     boolean mustBeAbsent = mustBeAbsent(call);
-    PutOptions options = mustBeAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
-    if (expected != null) {
-      if (mustBeAbsent) {
-        throw Refusal.badRequest("both If-Match and If-None-Match (expected: one of them)");
-      }
-      options = PutOptions.ifVersion(expected);
+    if (ifMatch != null && mustBeAbsent) {
+      throw Refusal.badRequest("both If-Match and If-None-Match (expected: one of them)");
     }
     Acknowledgement by = call.acknowledgement();
-    options = by == null ? options : options.acknowledged(by);
-    Request put =
-        new Request.Put(call.keyspace(), call.key(), call.body(), options.expires(expiry(call)));
-    return new Next.Ask(
-        put,
-        response -> {
-          if (response instanceof Response.Written written) {
-            return Answer.of(
-                    mustBeAbsent ? HttpResponseStatus.CREATED : HttpResponseStatus.NO_CONTENT)
-                .with("ETag", EntityTags.of(written.version()));
-          }
-          return failed(call, response, expected);
-        });
+    Expiry expiry = expiry(call);
+    Bytes value = call.body();
+    Function<PutOptions, Request> put =
+        options ->
+            new Request.Put(
+                call.keyspace(),
+                call.key(),
+                value,
+                (by == null ? options : options.acknowledged(by)).expires(expiry));
+    Function<Response, Next> then = response -> written(call, response, mustBeAbsent);
+    return ifMatch == null
+        ? new Next.Ask(put.apply(mustBeAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS), then)
+        : ifMatch.write(put.compose(PutOptions::ifVersion), then);
+  }
+
+  private static Answer written(HttpCall call, Response response, boolean isNew) {
+    if (response instanceof Response.Written written) {
+      return Answer.of(isNew ? HttpResponseStatus.CREATED : HttpResponseStatus.NO_CONTENT)
+          .with("ETag", EntityTags.of(written.version()));
+    }
+    return response instanceof Response.ConditionFailed failed
+        ? Problem.of(failed.toException(call.keyspace(), call.key(), null))
+        : Problem.of(response);
   }
 
   private static Expiry expiry(HttpCall call) {
@@ -137,34 +144,26 @@ final class EntryCalls {
     if (mustBeAbsent(call)) {
       throw Refusal.badRequest("If-None-Match (expected: If-Match, or no condition)");
     }
-    Version expected = EntityTags.ifMatch(call);
-    DeleteOptions options =
-        expected == null ? DeleteOptions.ALWAYS : DeleteOptions.ifVersion(expected);
+    IfMatch ifMatch = IfMatch.of(call);
     Acknowledgement by = call.acknowledgement();
-    return new Next.Ask(
-        new Request.Delete(
-            call.keyspace(), call.key(), by == null ? options : options.acknowledged(by)),
-        response -> {
-          if (!(response instanceof Response.Counted counted)) {
-            return failed(call, response, expected);
-          }
-          if (counted.count() == 0) {
-            throw absent(call);
-          }
-          return Answer.of(HttpResponseStatus.NO_CONTENT);
-        });
+    Function<DeleteOptions, Request> delete =
+        options ->
+            new Request.Delete(
+                call.keyspace(), call.key(), by == null ? options : options.acknowledged(by));
+    Function<Response, Next> then = response -> deleted(call, response);
+    return ifMatch == null
+        ? new Next.Ask(delete.apply(DeleteOptions.ALWAYS), then)
+        : ifMatch.write(delete.compose(DeleteOptions::ifVersion), then);
   }
 
-  private static Answer failed(HttpCall call, Response response, @Nullable Version expected) {
-    return response instanceof Response.ConditionFailed failed
-        ? conditionFailed(call, failed.found(), expected)
-        : Problem.of(response);
-  }
-
-  private static Answer conditionFailed(
-      HttpCall call, @Nullable Version found, @Nullable Version expected) {
-    return Problem.of(
-        new Response.ConditionFailed(found).toException(call.keyspace(), call.key(), expected));
+  private static Answer deleted(HttpCall call, Response response) {
+    if (!(response instanceof Response.Counted counted)) {
+      return Problem.of(response);
+    }
+    if (counted.count() == 0) {
+      throw absent(call);
+    }
+    return Answer.of(HttpResponseStatus.NO_CONTENT);
   }
 
   private static KvException absent(HttpCall call) {

@@ -108,7 +108,7 @@ final class EntriesTest {
       delimiter = '|',
       value = {
         "If-Match|5.0|400",
-        "If-Match|*|400",
+        "If-Match|*|412",
         "If-Match|\"of somebody else\"|412",
         "If-Match|\"99999999999999999999.0\"|412",
         "If-None-Match|\"5.0\"|400",
@@ -263,5 +263,22 @@ final class EntriesTest {
     HttpResponse<byte[]> refused = node.ask("PUT", ENTRIES + "/long", new byte[2 << 20]);
     assertThat(refused.statusCode()).isEqualTo(413);
     assertThat(WebNode.json(refused).get("code").asText()).isEqualTo("TOO_LARGE");
+  }
+
+  @Test
+  void ifMatchTakesAStarOrAList() throws Exception {
+    String entry = ENTRIES + "/listed";
+    node.ask("PUT", entry, "1");
+    HttpResponse<byte[]> second = node.ask("PUT", entry, "2", "If-Match", "*");
+    assertThat(second.statusCode()).isEqualTo(204);
+    String weak = "\"0.1\", W/" + tag(second);
+    assertThat(node.ask("PUT", entry, "3", "If-Match", weak).statusCode()).isEqualTo(412);
+    String list = "\"0.1\", \"a,b\", " + tag(second);
+    assertThat(node.get(entry, "If-Match", list).body()).asString().isEqualTo("2");
+    assertThat(node.ask("PUT", entry, "3", "If-Match", list).statusCode()).isEqualTo(204);
+    assertThat(node.ask("DELETE", entry, "", "If-Match", list).statusCode()).isEqualTo(412);
+    assertThat(node.ask("DELETE", entry, "", "If-Match", "*").statusCode()).isEqualTo(204);
+    assertThat(node.ask("DELETE", entry, "", "If-Match", "*").statusCode()).isEqualTo(412);
+    assertThat(node.get(entry, "If-Match", "*").statusCode()).isEqualTo(412);
   }
 }
