@@ -12,6 +12,7 @@ import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,5 +112,21 @@ final class BackupCommandsTest {
             () -> NodeConfig.parse("quoin {}", "test", Map.of("QUOIN_BACKUP_SCHEDULE", cron)))
         .isInstanceOf(KvException.class)
         .hasMessageContaining("quoin.backup.schedule");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "@hourly, 2026-01-01T13:00:00Z",
+    "@daily, 2026-01-02T00:00:00Z",
+    "@weekly, 2026-01-04T00:00:00Z",
+    "@monthly, 2026-02-01T00:00:00Z",
+    "0 3 * * SUN-THU, 2026-01-04T03:00:00Z",
+    "0 3 * * sun-fri, 2026-01-02T03:00:00Z"
+  })
+  void schedulesAreReadAsCronReadsThem(String cron, Instant next) {
+    String text = "quoin.backup { to = backups, trial-restore = \"%s\" }".formatted(cron);
+    Instant thursdayNoon = Instant.parse("2026-01-01T12:00:00Z");
+    assertThat(NodeConfig.parse(text, "test", Map.of()).backup().nextTrial().apply(thursdayNoon))
+        .isEqualTo(next);
   }
 }

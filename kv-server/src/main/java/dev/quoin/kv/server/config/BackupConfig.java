@@ -38,6 +38,16 @@ public record BackupConfig(
     Path trialDirectory) {
   private static final int MOST_KEPT = 100_000;
 
+  private static final Map<String, String> CRON_SHORTCUTS =
+      Map.of(
+          "@hourly", "0 * * * *",
+          "@daily", "0 0 * * *",
+          "@midnight", "0 0 * * *",
+          "@weekly", "0 0 * * 0",
+          "@monthly", "0 0 1 * *",
+          "@yearly", "0 0 1 1 *",
+          "@annually", "0 0 1 1 *");
+
   /** Returns null if the node makes none. */
   static @Nullable BackupConfig read(
       Settings settings, Path data, Map<String, String> environment) {
@@ -83,7 +93,7 @@ public record BackupConfig(
       times =
           ExecutionTime.forCron(
               new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
-                  .parse(settings.text(name)));
+                  .parse(normalized(settings.text(name))));
     } catch (IllegalArgumentException e) {
       throw settings.unexpected(name, expected);
     }
@@ -97,5 +107,10 @@ public record BackupConfig(
       throw settings.unexpected(name, "a day that exists");
     }
     return next;
+  }
+
+  /** The parser knows no shortcuts, and reads SUN as 7, which cannot begin a range. */
+  private static String normalized(String cron) {
+    return CRON_SHORTCUTS.getOrDefault(cron.strip(), cron).replaceAll("(?i)SUN-(?!SUN)", "0-");
   }
 }
