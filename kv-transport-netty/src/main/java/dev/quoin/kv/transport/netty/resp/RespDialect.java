@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty.resp;
 import dev.quoin.kv.transport.netty.text.Dialect;
 import dev.quoin.kv.transport.netty.text.Step;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class RespDialect implements Dialect {
   /** How much of an unknown command is said back, as in Redis. */
   private static final int SHOWN_BYTES = 128;
+
+  private static final List<String> SCRIPT_COMMANDS =
+      List.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO");
 
   private final RespDecoder decoder;
   private final RespSession session;
@@ -82,6 +86,10 @@ final class RespDialect implements Dialect {
   }
 
   private static String unknown(RespArguments arguments) {
+    // Redisson resends a script forever if the error begins with "ERR unknown command".
+    if (SCRIPT_COMMANDS.stream().anyMatch(name -> arguments.is(0, name))) {
+      return "ERR scripts are not supported; use MULTI and EXEC with WATCH instead";
+    }
     StringBuilder shown = new StringBuilder();
     for (int i = 1; i < arguments.count() && shown.length() < SHOWN_BYTES; i++) {
       String argument = arguments.text(i, SHOWN_BYTES - shown.length());

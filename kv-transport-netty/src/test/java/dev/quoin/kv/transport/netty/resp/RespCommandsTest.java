@@ -263,6 +263,12 @@ final class RespCommandsTest {
   }
 
   @Test
+  void aScriptIsRejectedInWordsThatNoClientRetries() {
+    assertThat(ask("EVAL x 0", "evalsha abc 0", "EVALSHA_RO abc 0"))
+        .matches("(-ERR scripts are not supported[^|]*\\|){3}");
+  }
+
+  @Test
   void lineBreaksDoNotEscapeIntoTheReply() {
     assertThat(client.ask("*2\r\n$3\r\nFOO\r\n$9\r\na\r\n+OK\r\nb\r\nPING\r\n"))
         .isEqualTo(
