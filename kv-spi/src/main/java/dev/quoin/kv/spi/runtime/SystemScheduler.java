@@ -2,24 +2,42 @@ package dev.quoin.kv.spi.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Daemon threads of this process: one that watches the time, and as many as there is work at once,
- * which end when they have been idle.
+ * Runs tasks on daemon threads: one timer, and as many workers as there are concurrent tasks. Every
+ * thread ends when it has been idle, so that none pins the class loader of a stopped application.
  */
 final class SystemScheduler implements Scheduler {
-  private final ExecutorService workers = Executors.newCachedThreadPool(daemons("quoin-worker-"));
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ExecutorService workers;
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, daemons("quoin-timer-"));
 
   SystemScheduler() {
+    this(IDLE_TIMEOUT);
+  }
+
+  SystemScheduler(Duration idleTimeout) {
+    long nanos = idleTimeout.toNanos();
+    workers =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            nanos,
+            TimeUnit.NANOSECONDS,
+            new SynchronousQueue<>(),
+            daemons("quoin-worker-"));
     timer.setRemoveOnCancelPolicy(true);
+    timer.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
+    timer.allowCoreThreadTimeOut(true);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.quoin.kv.spi.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -100,5 +102,27 @@ class SystemSchedulerTest {
     assertThat(other.withScheduler(scheduler)).isEqualTo(other);
     assertThat(other.scheduler()).isSameAs(platform.scheduler());
     assertThat(other.random()).isSameAs(platform.random());
+  }
+
+  @Test
+  void threadsOutlastAPendingTaskAndThenEnd() throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    Scheduler own = new SystemScheduler(Duration.ofMillis(10));
+    Scheduler.Cancellable distant = own.schedule(() -> {}, Duration.ofDays(1));
+    CompletableFuture<Thread> worker = new CompletableFuture<>();
+    own.schedule(() -> worker.complete(Thread.currentThread()), Duration.ofMillis(50));
+    Set<Thread> started = new HashSet<>(Set.of(worker.get(30, TimeUnit.SECONDS)));
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().equals("quoin-timer-1") && !before.contains(thread)) {
+        started.add(thread);
+      }
+    }
+    assertThat(started).hasSize(2);
+
+    distant.cancel();
+    for (Thread thread : started) {
+      thread.join(30_000);
+      assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+    }
   }
 }
