@@ -88,7 +88,7 @@ public record WatchToken(int keyspace, ReadToken positions) {
       return decode(Bytes.copyOf(Base64.getUrlDecoder().decode(text.strip())));
     } catch (IllegalArgumentException | KvException e) {
       throw KvException.notApplied(
-          e instanceof KvException known ? known.code() : ErrorCode.INVALID_ARGUMENT,
+          ErrorCode.INVALID_ARGUMENT,
           "token: '%s' (expected: one that a watch has told)".formatted(text),
           e);
     }

@@ -2,6 +2,7 @@ package dev.quoin.kv.tck.api;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.AsyncTypedKeyspace;
@@ -127,6 +128,18 @@ abstract class TypedSuite extends KvSuite {
         .filter(entry -> entry.key() == 49)
         .forEach(entry -> seen.add((long) entry.value().length()));
     assertThat(seen).containsExactly((long) "written meanwhile".length());
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // Passes null on purpose.
+  void theMapRejectsANullFunctionEvenIfItWouldNotCallIt() {
+    ConcurrentMap<String, Long> map = ages.asMap();
+    assertThatNullPointerException().isThrownBy(() -> map.replaceAll(null));
+    assertThatNullPointerException().isThrownBy(() -> map.merge("a", 1L, null));
+    assertThatNullPointerException().isThrownBy(() -> map.computeIfPresent("a", null));
+    assertThat(map).isEmpty();
+    map.put("a", 1L);
+    assertThatNullPointerException().isThrownBy(() -> map.computeIfAbsent("a", null));
   }
 
   @Test
