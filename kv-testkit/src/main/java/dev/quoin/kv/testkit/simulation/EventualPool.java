@@ -53,6 +53,7 @@ final class EventualPool {
   private final History history = new History();
   private final List<RandomCalls> strong = new ArrayList<>();
   private final List<FastWriter> fast = new ArrayList<>();
+  private final SoleWriter sole;
 
   /** The latest put of each key that was acknowledged. */
   private final Map<Bytes, Version> latest = new HashMap<>();
@@ -85,6 +86,7 @@ final class EventualPool {
           new CatalogCommand.CreateKeyspace(
               name, POOL, RouteRule.whole(), CommandCodec.MAX_KEY_BYTES, 1 << 20));
     }
+    this.sole = new SoleWriter(cluster, FAST);
   }
 
   private CatalogState catalog() {
@@ -112,20 +114,24 @@ final class EventualPool {
     }
     strong.forEach(RandomCalls::next);
     fast.forEach(FastWriter::next);
+    sole.next();
   }
 
   void end() {
     strong.forEach(RandomCalls::end);
+    sole.end();
     fast.forEach(writer -> writer.ending = true);
   }
 
   boolean hasEnded() {
-    return strong.stream().allMatch(RandomCalls::hasEnded)
+    return sole.hasEnded()
+        && strong.stream().allMatch(RandomCalls::hasEnded)
         && fast.stream().allMatch(writer -> writer.ended);
   }
 
   int calls() {
-    return strong.stream().mapToInt(RandomCalls::calls).sum()
+    return sole.calls()
+        + strong.stream().mapToInt(RandomCalls::calls).sum()
         + fast.stream().mapToInt(writer -> writer.calls).sum();
   }
 
@@ -136,6 +142,9 @@ final class EventualPool {
    */
   void check(boolean lostDisk) {
     history.check();
+    if (!lostDisk) {
+      sole.check();
+    }
     AsyncKeyspace keyspace = cluster.connect().keyspace(FAST).async();
     for (Bytes key : keys()) {
       Entry found =

@@ -31,6 +31,7 @@ final class Life implements Clock, Scheduler {
   private final double rate;
   private final long skewMillis;
   private final List<Runnable> held = new ArrayList<>();
+  private long errorMillis;
   private boolean paused;
   private boolean over;
 
@@ -55,7 +56,12 @@ final class Life implements Clock, Scheduler {
 
   @Override
   public long wallMillis() {
-    return EPOCH_MILLIS + skewMillis + time.nanos() / 1_000_000;
+    return EPOCH_MILLIS + skewMillis + errorMillis + time.nanos() / 1_000_000;
+  }
+
+  /** Sets the wall clock off by {@code error}; zero sets it right again. */
+  void setClock(Duration error) {
+    errorMillis = error.toMillis();
   }
 
   /** Returns when it will be this time on the clock of everybody. */

@@ -1,13 +1,20 @@
 package dev.quoin.kv.testkit.simulation;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** The ways between nodes, each direction for itself: cut, losing messages, or slow. */
+/** The state of each direction between nodes and clients: cut, lossy or slow. */
 final class Links {
+  /** The name under which all clients appear here. */
+  static final String CLIENTS = "clients";
+
   private static final Way WELL = new Way(0, 0);
   private static final int PERCENT = 100;
+  private static final int MAX_RETRANSMISSION_MILLIS = 5_000;
 
   /**
    * How a way is.
@@ -18,6 +25,7 @@ final class Links {
   private record Way(int lossPercent, long delayNanos) {}
 
   private final Map<String, Way> ways = new HashMap<>();
+  private final List<Runnable> onMend = new ArrayList<>();
   private final SplittableRandom random;
   private long messages;
 
@@ -31,6 +39,23 @@ final class Links {
 
   void mend() {
     ways.clear();
+    List<Runnable> due = List.copyOf(onMend);
+    onMend.clear();
+    due.forEach(Runnable::run);
+  }
+
+  boolean isCut(String from, String to) {
+    return way(from, to).lossPercent == PERCENT;
+  }
+
+  /** Runs a task when the network heals, as TCP retransmits what a cut has held up. */
+  void onMend(Runnable task) {
+    onMend.add(task);
+  }
+
+  /** Returns how long after healing the data of an abandoned connection arrives. */
+  Duration retransmissionDelay() {
+    return Duration.ofMillis(random.nextInt(MAX_RETRANSMISSION_MILLIS));
   }
 
   /** Returns how many messages were sent, including those that got lost. */

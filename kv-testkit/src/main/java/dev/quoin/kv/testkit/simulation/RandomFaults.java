@@ -11,6 +11,7 @@ final class RandomFaults {
   private static final int LONGEST_FAULT_MILLIS = 3_000;
   private static final int LONGEST_SPLIT_MILLIS = 4_000;
   private static final long LONGEST_DELAY_NANOS = 1_000_000_000;
+  private static final long MAX_STEP_SECONDS = 86_400;
 
   private final VirtualCluster cluster;
   private final World world;
@@ -18,6 +19,7 @@ final class RandomFaults {
   private int faults;
   private boolean hasRotten;
   private boolean hasLostDisk;
+  private boolean isClockWrong;
   private boolean over;
 
   RandomFaults(VirtualCluster cluster) {
@@ -26,9 +28,10 @@ final class RandomFaults {
     this.random = world.random().split();
   }
 
-  /** Loses no disk for good, as some groups have but one or two replicas. */
-  void spareDisks() {
+  /** Leaves out the faults that only a majority of three can mask: lost disks and wrong clocks. */
+  void assumeNoRedundancy() {
     hasRotten = true;
+    isClockWrong = true;
   }
 
   /** Returns whether a node has begun anew with an empty disk. */
@@ -70,7 +73,7 @@ final class RandomFaults {
     }
     // Often so short that whatever was under way is still on its way.
     int lasts = random.nextInt(1, random.nextInt(3) == 0 ? 60 : LONGEST_FAULT_MILLIS);
-    switch (random.nextInt(15)) {
+    switch (random.nextInt(19)) {
       case 0, 1 -> {
         cluster.losePower(node.name);
         after(lasts, () -> start(node));
@@ -127,10 +130,34 @@ final class RandomFaults {
           node.rot();
         }
       }
+      case 14 -> {
+        cluster.cutLink(node.name, pick(cluster.nodes()));
+        after(lasts, cluster::mend);
+      }
+      case 15, 16 -> {
+        cluster.cutClients(node.name, random.nextInt(4) > 0);
+        after(lasts, cluster::mend);
+      }
+      case 17 -> stepClock(node, lasts);
       default -> {
         // A while without a further fault.
       }
     }
+  }
+
+  /** One clock at a time, so that a majority is right. */
+  private void stepClock(SimulatedNode node, int lasts) {
+    if (isClockWrong) {
+      return;
+    }
+    isClockWrong = true;
+    node.setClock(Duration.ofSeconds(random.nextLong(-MAX_STEP_SECONDS, MAX_STEP_SECONDS)));
+    after(
+        lasts,
+        () -> {
+          node.setClock(Duration.ZERO);
+          isClockWrong = false;
+        });
   }
 
   private void losePowerBriefly(String name) {

@@ -288,6 +288,14 @@ final class SimulatedNode {
     running().life.resume();
   }
 
+  /** Sets the wall clock off by {@code error}, until the next call or restart. */
+  void setClock(Duration error) {
+    if (running != null) {
+      world.trace().say("the clock of " + name + " is off by " + error);
+      running.life.setClock(error);
+    }
+  }
+
   /** Has every sync of the log take so much longer. */
   void slowSyncs(long nanos) {
     slowSyncNanos = nanos;

@@ -8,12 +8,16 @@ import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A node's wire to the others, over {@link Links}. Messages of one link keep their order, as on a
  * connection.
  */
 final class SimulatedPeers implements PeerTransport {
+  private static final int SOCKET_BUFFER_MESSAGES = 32;
+
   private final PeerTransport wire;
   private final String self;
   private final World world;
@@ -55,6 +59,11 @@ final class SimulatedPeers implements PeerTransport {
     /** When the last message leaves: none overtakes it. */
     private long lastNanos;
 
+    /**
+     * Sent into a cut. These arrive after later messages, as those of an abandoned connection do.
+     */
+    private final List<Runnable> unacknowledged = new ArrayList<>();
+
     Link(PeerLink link, String to) {
       this.link = link;
       this.to = to;
@@ -63,6 +72,9 @@ final class SimulatedPeers implements PeerTransport {
     @Override
     public boolean send(long group, Bytes payload) {
       if (world.links().loses(self, to)) {
+        if (world.links().isCut(self, to)) {
+          keepForRetransmission(group, payload);
+        }
         return true;
       }
       long now = world.time().nanos();
@@ -74,6 +86,24 @@ final class SimulatedPeers implements PeerTransport {
       var unused =
           world.time().schedule(() -> link.send(group, payload), Duration.ofNanos(lastNanos - now));
       return true;
+    }
+
+    private void keepForRetransmission(long group, Bytes payload) {
+      if (unacknowledged.isEmpty()) {
+        world.links().onMend(this::retransmit);
+      }
+      if (unacknowledged.size() < SOCKET_BUFFER_MESSAGES) {
+        unacknowledged.add(() -> link.send(group, payload));
+      }
+    }
+
+    private void retransmit() {
+      List<Runnable> late = List.copyOf(unacknowledged);
+      unacknowledged.clear();
+      var unused =
+          world
+              .time()
+              .schedule(() -> late.forEach(Runnable::run), world.links().retransmissionDelay());
     }
 
     @Override

@@ -124,7 +124,7 @@ public final class Simulation {
     plain.forEach(RandomCalls::next);
     RandomFaults faults = new RandomFaults(cluster);
     if (growth == Growth.FROM_ONE) {
-      faults.spareDisks();
+      faults.assumeNoRedundancy();
     }
     faults.next();
     growth.begin(cluster);
@@ -133,10 +133,11 @@ public final class Simulation {
     cluster.until("every shard to have a leader again", cluster::isServing);
     cluster.until("replicas to be where they should be", cluster::isSettled);
     cluster.run(Duration.ofSeconds(1));
-    // Faults can deny a majority for nearly the whole run, which would leave little to check.
-    cluster.until(
-        "transactions to succeed",
-        () -> others.stream().allMatch(client -> client.calls() - client.failures() > MIN_CALLS));
+    // Each client must succeed again now, and often enough for the checks to mean something.
+    for (RandomTransactions client : others) {
+      int goal = Math.max(MIN_CALLS, client.calls() - client.failures());
+      cluster.until("transactions to succeed", () -> client.calls() - client.failures() > goal);
+    }
     plain.forEach(RandomCalls::end);
     others.forEach(RandomTransactions::end);
     if (eventual != null) {
@@ -153,11 +154,12 @@ public final class Simulation {
     }
     watcher.check(told, contents(cluster));
     if (eventual != null) {
-      eventual.check(faults.hasLostDisk());
+
       for (String keyspace : List.of(EventualPool.FAST, EventualPool.STRONG)) {
         cluster.until(
             "replicas of " + keyspace + " to be equal", () -> areReplicasEqual(cluster, keyspace));
       }
+      eventual.check(faults.hasLostDisk());
     }
     cluster.until(
         "all replicas to have the same", () -> areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE));

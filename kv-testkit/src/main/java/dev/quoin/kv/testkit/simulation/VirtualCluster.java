@@ -162,7 +162,7 @@ public final class VirtualCluster implements AutoCloseable {
     Life life = new Life(world.time(), random.split(), world::defect);
     return KvClient.builder()
         .endpoints(nodes.values().stream().map(it -> it.endpoint.toString()).toArray(String[]::new))
-        .transport(transport)
+        .transport(new SimulatedClientTransport(transport, world))
         .platform(new Platform(world.time(), life, random::nextLong, Platform.system().files()))
         .build();
   }
@@ -279,6 +279,22 @@ public final class VirtualCluster implements AutoCloseable {
     for (String other : nodes.keySet()) {
       world.links().set(node, other, 100, 0);
       world.links().set(other, node, 100, 0);
+    }
+  }
+
+  /** Cuts the link between two nodes, which both still reach all others. */
+  void cutLink(String one, String other) {
+    world.trace().say("the link between " + one + " and " + other + " is cut");
+    world.links().set(one, other, 100, 0);
+    world.links().set(other, one, 100, 0);
+  }
+
+  /** Silently drops the answers of a node to all clients, and their requests too if asked. */
+  void cutClients(String node, boolean requestsToo) {
+    world.trace().say((requestsToo ? "clients do not reach " : "clients do not hear ") + node);
+    world.links().set(node, Links.CLIENTS, 100, 0);
+    if (requestsToo) {
+      world.links().set(Links.CLIENTS, node, 100, 0);
     }
   }
 

@@ -1,0 +1,97 @@
+package dev.quoin.kv.testkit.simulation;
+
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ReadOptions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A client that puts, overwrites and deletes keys of an eventual pool that no other client writes.
+ * Each key must end as its last acknowledged write left it, however late copies of earlier writes
+ * arrive.
+ */
+final class SoleWriter {
+  private static final int MAX_PAUSE_MILLIS = 40;
+
+  /** Stands for a deleted key among the values. */
+  private static final String ABSENT = "";
+
+  private final VirtualCluster cluster;
+  private final AsyncKeyspace keyspace;
+  private final SplittableRandom random;
+
+  /** For each key: the last acknowledged value, and those of the failed writes after it. */
+  private final Map<Bytes, Set<String>> possible = new LinkedHashMap<>();
+
+  private int calls;
+  private boolean ending;
+  private boolean ended;
+
+  SoleWriter(VirtualCluster cluster, String keyspace) {
+    this.cluster = cluster;
+    this.keyspace = cluster.connect().keyspace(keyspace).async();
+    this.random = cluster.world().random().split();
+  }
+
+  void next() {
+    if (ending) {
+      ended = true;
+      return;
+    }
+    Bytes key = Bytes.utf8("own-" + calls / 2);
+    String value = ++calls % 2 == 0 && random.nextBoolean() ? ABSENT : "v" + calls;
+    CompletableFuture<?> call =
+        value.equals(ABSENT) ? keyspace.delete(key) : keyspace.put(key, Bytes.utf8(value));
+    var unused =
+        call.whenComplete(
+            (done, failure) -> {
+              Set<String> values =
+                  possible.computeIfAbsent(key, it -> new TreeSet<>(Set.of(ABSENT)));
+              if (failure == null) {
+                values.clear();
+              }
+              values.add(value);
+              var unusedPause =
+                  cluster
+                      .world()
+                      .time()
+                      .schedule(this::next, Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
+            });
+  }
+
+  void end() {
+    ending = true;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  int calls() {
+    return calls;
+  }
+
+  /** Call when the replicas are equal. */
+  void check() {
+    Map<Bytes, Entry> found =
+        cluster.await(keyspace.getAll(possible.keySet(), ReadOptions.of(Consistency.QUORUM)));
+    possible.forEach(
+        (key, values) -> {
+          Entry entry = found.get(key);
+          String value = entry == null ? ABSENT : entry.value().toUtf8();
+          if (!values.contains(value)) {
+            throw new AssertionError(
+                "an earlier write of %s came back: found \"%s\" (expected: one of %s)"
+                    .formatted(key, value, values));
+          }
+        });
+  }
+}
