@@ -18,7 +18,8 @@ import java.util.Set;
 /**
  * Gathers small calls to one node, as {@link BatcherOptions} says. As the writes that travel
  * together have sequences one after the other, a group takes as many as are in a row, and the
- * others go with a later one. What is part of a trace travels alone, as a request is part of one.
+ * others go with a later one. A traced or stamped call travels alone, because a request carries
+ * only one trace and one stamp.
  */
 final class Batcher implements Step {
   private static final Comparator<BatchedCall> BY_SEQUENCE =
@@ -48,7 +49,8 @@ final class Batcher implements Step {
   public Pending call(RequestContext context, Request request, Reply reply) {
     long bytes = request.bytes();
     boolean isTraced = context.trace() != null;
-    if (isTraced || !Request.Many.mayHave(request) || bytes > options.maxBytes()) {
+    boolean isStamped = context.stamp() != RequestContext.NO_STAMP;
+    if (isTraced || isStamped || !Request.Many.mayHave(request) || bytes > options.maxBytes()) {
       return next.call(context, request, reply);
     }
     BatchedCall call = new BatchedCall(this, context, request, reply, bytes);

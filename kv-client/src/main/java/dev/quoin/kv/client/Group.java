@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Group {
   /**
-   * How long a leader is looked for. Elections take less; whom this client then still cannot reach,
-   * a node may.
+   * How long a leader is looked for before another node is asked, which may be able to reach it.
    */
-  private static final long SEARCH_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long SEARCH_NANOS = Duration.ofMillis(500).toNanos();
 
   final long number;
   final WaitingCalls waiting;

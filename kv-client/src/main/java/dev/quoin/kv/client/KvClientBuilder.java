@@ -186,8 +186,17 @@ public final class KvClientBuilder {
     Nodes nodes =
         new Nodes(
             endpoints,
-            endpoint ->
-                new Node(endpoint, wire, pool, breaker, batching, platform, tokens, listener));
+            (endpoint, isAnyAvailable) ->
+                new Node(
+                    endpoint,
+                    wire,
+                    pool,
+                    breaker,
+                    batching,
+                    platform,
+                    tokens,
+                    listener,
+                    retry.attempts() > 1 ? isAnyAvailable : () -> false));
     Router router = new Router(nodes, wire.name(), tokens, platform);
     Bulkhead entrance = new Bulkhead(way(router), bulkhead, platform);
     Calls calls =
@@ -207,7 +216,8 @@ public final class KvClientBuilder {
         hedgeAfter != null && hedging
             ? new Hedge(router, hedgeAfter, platform.scheduler(), listener)
             : router;
-    way = new Retry(way, retry, platform, listener);
-    return sessions ? new Sessions(way, router::ownerOf, platform, listener) : way;
+    Retry retrying = new Retry(way, retry, platform, listener);
+    Step strict = sessions ? new Sessions(retrying, router::ownerOf, platform, listener) : retrying;
+    return new EventualCalls(strict, retrying, router, platform.scheduler());
   }
 }

@@ -3,9 +3,12 @@ package dev.quoin.kv.client;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One node: its breaker and its pool, and what gathers calls before them. */
@@ -15,17 +18,23 @@ final class Node implements Step {
   private static final int UNREACHABLE = 2;
   private static final int ILL = 3;
 
+  /** Long enough for a ping or a connection attempt to settle whether a silent node is gone. */
+  private static final long SUSPECT_NANOS = Duration.ofSeconds(2).toNanos();
+
   private final Endpoint endpoint;
   private final NodeBreaker breaker;
   private final Pool pool;
   private final ReadTokens tokens;
   private final Step entrance;
+  private final Clock clock;
+  private volatile long suspectUntilNanos;
 
   /**
    * Makes a node, to which nothing connects yet.
    *
    * @param batching how calls are gathered, or null if they are not
    * @param tokens is told how far into the logs of the cluster answers have seen
+   * @param hasAlternative whether a call that fails here would be retried at another node
    */
   Node(
       Endpoint endpoint,
@@ -35,11 +44,15 @@ final class Node implements Step {
       @Nullable BatcherOptions batching,
       Platform platform,
       ReadTokens tokens,
-      ClientListener listener) {
+      ClientListener listener,
+      BooleanSupplier hasAlternative) {
     this.endpoint = endpoint;
     this.breaker = new NodeBreaker(endpoint, breaker, platform.clock(), listener);
-    this.pool = new Pool(endpoint, transport, pool, platform, this.breaker, listener);
+    this.pool =
+        new Pool(endpoint, transport, pool, platform, this.breaker, listener, hasAlternative);
     this.tokens = tokens;
+    this.clock = platform.clock();
+    this.suspectUntilNanos = clock.nanos();
     this.entrance = batching == null ? this::enter : new Batcher(this::enter, batching, platform);
   }
 
@@ -57,6 +70,21 @@ final class Node implements Step {
     return pool.call(context, request, breaker.judging(unpacked));
   }
 
+  /** Makes a call that the breaker neither stops nor counts. */
+  Pending callPastBreaker(RequestContext context, Request request, Reply reply) {
+    return pool.call(context, request, reply);
+  }
+
+  /** Records that the node left a call unanswered for so long that another one was asked. */
+  void avoid() {
+    suspectUntilNanos = clock.nanos() + SUSPECT_NANOS;
+  }
+
+  /** Returns whether the node may be unreachable, whatever its breaker says. */
+  boolean isSuspect() {
+    return !pool.isReady() || suspectUntilNanos - clock.nanos() > 0;
+  }
+
   /** Returns whether a call would have to wait, or fail, because the node cannot be reached. */
   boolean isAway() {
     return breaker.isShut() || !pool.isReady();
@@ -70,7 +98,7 @@ final class Node implements Step {
     if (!pool.isReady()) {
       return UNREACHABLE;
     }
-    return breaker.isAvoided() ? AVOIDED : WELL;
+    return breaker.isAvoided() || isSuspect() ? AVOIDED : WELL;
   }
 
   int load() {

@@ -4,12 +4,15 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +35,11 @@ final class Nodes implements Step {
   /**
    * Makes the nodes that the user named.
    *
-   * @param maker makes a node, to which nothing connects yet
+   * @param maker creates a node, given a way to ask whether any node is available
    */
-  Nodes(Collection<Endpoint> endpoints, Function<Endpoint, Node> maker) {
-    this.maker = maker;
-    endpoints.forEach(endpoint -> open.put(endpoint, maker.apply(endpoint)));
+  Nodes(Collection<Endpoint> endpoints, BiFunction<Endpoint, BooleanSupplier, Node> maker) {
+    this.maker = endpoint -> maker.apply(endpoint, this::isAnyAvailable);
+    endpoints.forEach(endpoint -> open.put(endpoint, this.maker.apply(endpoint)));
     this.seeds = List.copyOf(open.values());
     this.members = seeds;
   }
@@ -75,6 +78,25 @@ final class Nodes implements Step {
       }
     }
     return best;
+  }
+
+  /** Returns the preferred nodes and then all others, but those that seem unreachable last. */
+  List<Node> ranked(List<Node> preferred) {
+    List<Node> reachable = new ArrayList<>();
+    List<Node> suspect = new ArrayList<>();
+    for (List<Node> nodes : List.of(preferred, members, seeds)) {
+      for (Node node : nodes) {
+        if (!reachable.contains(node) && !suspect.contains(node)) {
+          (node.isSuspect() ? suspect : reachable).add(node);
+        }
+      }
+    }
+    reachable.addAll(suspect);
+    return reachable;
+  }
+
+  private boolean isAnyAvailable() {
+    return members.stream().anyMatch(node -> !node.isAway());
   }
 
   private static boolean isBetter(Node one, Node other) {

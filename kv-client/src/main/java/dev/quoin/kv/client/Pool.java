@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * The connections to one node. The first is made when the node is first called; from then on the
  * minimum is kept up, with growing pauses where that fails. A call takes the connection with the
  * fewest calls; it waits while one is being made or all are full, and fails at once, with what the
- * last attempt to connect failed with, while there is nothing to wait for.
+ * last attempt to connect failed with, while there is nothing to wait for. Calls do not wait for a
+ * slow connection attempt if another node can serve them.
  */
 final class Pool implements Step {
   private final Endpoint endpoint;
@@ -35,6 +38,7 @@ final class Pool implements Step {
   private final NodeBreaker breaker;
   private final ClientListener listener;
   private final Backoff backoff;
+  private final BooleanSupplier hasAlternative;
   private final WaitingCalls waiting;
   private final SerialTask assign = new SerialTask(this::assignWaiting);
   private final List<PooledConnection> open = new CopyOnWriteArrayList<>();
@@ -43,6 +47,10 @@ final class Pool implements Step {
   private int connecting;
   private int failures;
   private boolean pausing;
+
+  /** Whether the current attempt to connect has taken longer than a ping may. */
+  private boolean slow;
+
   private int lost;
   private @Nullable KvException lastFailure;
 
@@ -55,7 +63,9 @@ final class Pool implements Step {
       PoolOptions options,
       Platform platform,
       NodeBreaker breaker,
-      ClientListener listener) {
+      ClientListener listener,
+      BooleanSupplier hasAlternative) {
+    this.hasAlternative = hasAlternative;
     this.endpoint = endpoint;
     this.transport = transport;
     this.options = options;
@@ -74,6 +84,7 @@ final class Pool implements Step {
     }
     Pending pending = waiting.add(context, request, reply);
     assign.run();
+    divertIfSlow();
     return pending;
   }
 
@@ -98,7 +109,9 @@ final class Pool implements Step {
       return true;
     }
     synchronized (this) {
-      return ended == null && ((failures == 0 && lost == 0) || (connecting == 0 && !pausing));
+      return ended == null
+          && !slow
+          && ((failures == 0 && lost == 0) || (connecting == 0 && !pausing));
     }
   }
 
@@ -190,17 +203,47 @@ final class Pool implements Step {
 
   private void connect() {
     Consumer<KvException> judge = breaker.watching();
+    CompletableFuture<Connection> attempt = transport.connect(endpoint, options.connectTimeout());
+    Scheduler.Cancellable timer =
+        attempt.isDone()
+            ? () -> {}
+            : platform.scheduler().schedule(() -> tookLong(attempt), options.pingTimeout());
     CompletableFuture<Connection> unused =
-        transport
-            .connect(endpoint, options.connectTimeout())
-            .whenComplete(
-                (connection, failure) -> {
-                  if (failure == null) {
-                    connected(connection);
-                  } else {
-                    connectFailed(judge, Failures.of(failure));
-                  }
-                });
+        attempt.whenComplete(
+            (connection, failure) -> {
+              timer.cancel();
+              synchronized (this) {
+                slow = false;
+              }
+              if (failure == null) {
+                connected(connection);
+              } else {
+                connectFailed(judge, Failures.of(failure));
+              }
+            });
+  }
+
+  private void tookLong(CompletableFuture<Connection> attempt) {
+    synchronized (this) {
+      slow = !attempt.isDone();
+    }
+    divertIfSlow();
+  }
+
+  /** Fails the waiting calls that another node can serve, so that they are retried there. */
+  private void divertIfSlow() {
+    synchronized (this) {
+      if (!slow) {
+        return;
+      }
+    }
+    if (open.isEmpty() && hasAlternative.getAsBoolean()) {
+      waiting.fail(
+          request ->
+              !(request instanceof Request.Describe || request instanceof Request.ListReplicas),
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE, endpoint + " is slow to accept a connection"));
+    }
   }
 
   private void connected(Connection connection) {

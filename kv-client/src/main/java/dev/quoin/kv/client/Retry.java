@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Repeats calls that failed, as {@link RetryOptions} says. All attempts of a write have the session
- * and the sequence of the first. A write of which one attempt was in doubt stays so until it is
- * answered, whatever later attempts fail with. One whose session has expired was not carried out by
- * that attempt: it is in doubt only if an earlier one was.
+ * and sequence, or the stamp, of the first. A write of which one attempt was in doubt stays so
+ * until it is answered, whatever later attempts fail with. One whose session has expired was not
+ * carried out by that attempt: it is in doubt only if an earlier one was.
  */
 final class Retry implements Step {
   private final Step next;
@@ -41,13 +41,27 @@ final class Retry implements Step {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    Repeated call = new Repeated(context, request, reply);
+    return call(next, context, request, reply);
+  }
+
+  /** Makes the attempts of a call through {@code way}. */
+  Pending call(Step way, RequestContext context, Request request, Reply reply) {
+    Repeated call = new Repeated(way, context, request, reply);
     call.attempt();
     return call;
   }
 
+  /** An eventual pool remembers no results, so a repeated strong write could undo a later one. */
+  static boolean isStrong(Request request) {
+    return (request instanceof Request.Put put
+            && put.options().acknowledgement() == Acknowledgement.STRONG)
+        || (request instanceof Request.Delete delete
+            && delete.options().acknowledgement() == Acknowledgement.STRONG);
+  }
+
   /** A call with all its attempts; one of them, or one pause, at a time. */
   private final class Repeated extends Relay implements Reply {
+    private final Step way;
     private final RequestContext context;
     private final Request request;
     private final Reply reply;
@@ -59,27 +73,21 @@ final class Retry implements Step {
     private final RecentFailures setbacks = new RecentFailures();
     private volatile boolean inDoubt;
 
-    Repeated(RequestContext context, Request request, Reply reply) {
+    Repeated(Step way, RequestContext context, Request request, Reply reply) {
+      this.way = way;
       this.context = context;
       this.request = request;
       this.reply = reply;
       this.repeatable =
           request.isRepeatable()
+              || context.stamp() != RequestContext.NO_STAMP
               || (context.session() != RequestContext.NO_SESSION && !isStrong(request));
-    }
-
-    /** An eventual pool remembers no results: done twice, it could undo what came in between. */
-    private static boolean isStrong(Request request) {
-      return (request instanceof Request.Put put
-              && put.options().acknowledgement() == Acknowledgement.STRONG)
-          || (request instanceof Request.Delete delete
-              && delete.options().acknowledgement() == Acknowledgement.STRONG);
     }
 
     void attempt() {
       attempts.incrementAndGet();
       int turn = begin();
-      follow(turn, next.call(ofAttempt(), request, this));
+      follow(turn, way.call(ofAttempt(), request, this));
     }
 
     private RequestContext ofAttempt() {
@@ -89,6 +97,11 @@ final class Retry implements Step {
       }
       long end = platform.clock().nanos() + Arguments.nanos(timeout);
       return end - context.deadlineNanos() < 0 ? context.withDeadline(end) : context;
+    }
+
+    @Override
+    public void sent() {
+      reply.sent();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,24 @@ final class Router implements Step {
   @Nullable Node choose(Request request, @Nullable Node avoid) {
     Group group = groupOf(request);
     return group == null ? nodes.choose(avoid) : choose(group, request, avoid);
+  }
+
+  ShardMaps maps() {
+    return maps;
+  }
+
+  /** Returns all nodes in the order in which a call to an eventual shard should try them. */
+  List<Node> replicasFirst(Request request) {
+    Group group = groupOf(request);
+    if (group == null) {
+      return nodes.ranked(List.of());
+    }
+    List<Node> preferred = new ArrayList<>(group.replicas());
+    Node coordinator = group.lastLeader();
+    if (coordinator != null && preferred.remove(coordinator)) {
+      preferred.add(0, coordinator);
+    }
+    return nodes.ranked(preferred);
   }
 
   /** Returns the node that a write is for, as far as is known, or this if it is for no one node. */

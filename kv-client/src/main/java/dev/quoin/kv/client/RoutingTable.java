@@ -9,6 +9,7 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class RoutingTable {
   private final Map<String, Route> keyspaces = new HashMap<>();
 
   /** How the keys of a keyspace are spread over the groups of its pool. */
-  private record Route(int number, RouteRule rule, List<Group> shards) {
+  private record Route(int number, RouteRule rule, List<Group> shards, boolean isEventual) {
     Group at(long hash) {
       return shards.get(KeyHash.shard(hash, shards.size()));
     }
@@ -69,7 +70,8 @@ final class RoutingTable {
                     new Route(
                         keyspace.number(),
                         keyspace.rule(),
-                        pools.getOrDefault(keyspace.pool(), List.of()))));
+                        pools.getOrDefault(keyspace.pool(), List.of()),
+                        Objects.requireNonNull(map.pools().get(keyspace.pool())).time() != 0)));
   }
 
   private Group learn(ShardMap.Shard shard, LongFunction<Group> known) {
@@ -97,6 +99,12 @@ final class RoutingTable {
   /** Returns whether there is a keyspace of a name. */
   boolean has(String keyspace) {
     return keyspaces.containsKey(keyspace);
+  }
+
+  /** Returns whether a keyspace is in an eventual pool whose writes the client stamps. */
+  boolean isEventual(String keyspace) {
+    Route route = keyspaces.get(keyspace);
+    return route != null && route.isEventual();
   }
 
   /** Returns the node of a name, or null if there is none that this client can name. */

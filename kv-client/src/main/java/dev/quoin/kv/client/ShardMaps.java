@@ -3,6 +3,7 @@ package dev.quoin.kv.client;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Backoff;
+import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -11,28 +12,38 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the map of the cluster: asks for it when the client is first used, when an answer tells of
- * a later one, and again and again while calls wait for the leader of a group. There is one
- * question at a time, for all who need the answer. Thread-safe.
+ * a later one, and again and again while calls wait for the leader of a group. An answer also sets
+ * the clock that stamps writes to eventual pools. There is one question at a time, for all who need
+ * the answer. Thread-safe.
  */
 final class ShardMaps {
   /** How long a node may take to answer; one that is well takes no time. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /** A node that is its own store may become a cluster's: so often it is asked. */
+  /** How often to ask again: a standalone node may join a cluster, and clocks drift. */
   static final Duration RECHECK = Duration.ofSeconds(10);
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
+  /** A keyspace that so young a map lacks is taken not to exist. */
+  private static final Duration FRESH = Duration.ofMillis(100);
+
+  /** Any stamp asks for the time of eventual pools. */
+  private static final long ASK_FOR_TIME = 1;
+
   private final Nodes nodes;
   private final String wire;
   private final Platform platform;
   private final Backoff backoff;
+  private final WriteClock stamps;
+  private final WaitingCalls waiting;
 
   /** Where calls go on that have waited for a leader. */
   private final Step router;
@@ -43,6 +54,7 @@ final class ShardMaps {
   private volatile @Nullable RoutingTable table;
   private volatile boolean alone;
   private volatile long recheckNanos;
+  private volatile long adoptedNanos;
 
   // Guarded by this.
   private boolean asking;
@@ -55,6 +67,8 @@ final class ShardMaps {
     this.platform = platform;
     this.backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE, platform.random());
     this.router = router;
+    this.stamps = new WriteClock(platform.clock());
+    this.waiting = new WaitingCalls(platform, "the shard map");
     this.restUntilNanos = platform.clock().nanos();
   }
 
@@ -76,6 +90,51 @@ final class ShardMaps {
     return table;
   }
 
+  WriteClock stamps() {
+    return stamps;
+  }
+
+  /** Returns whether asking for the map again would tell nothing new about a keyspace. */
+  boolean isCurrentFor(String keyspace) {
+    RoutingTable known = table;
+    return known != null
+        && (known.has(keyspace) || platform.clock().nanos() - adoptedNanos < FRESH.toNanos());
+  }
+
+  /** Returns whether a keyspace is eventual, and if so keeps the map and its time up to date. */
+  boolean isEventual(String keyspace) {
+    RoutingTable known = table;
+    if (known == null || !known.isEventual(keyspace)) {
+      return false;
+    }
+    if (platform.clock().nanos() - adoptedNanos >= RECHECK.toNanos()) {
+      refresh(null);
+    }
+    return true;
+  }
+
+  /**
+   * Answers a call with Done after the next answer to a request for the map. Never sends the call.
+   */
+  Pending await(RequestContext context, Request request, Reply reply) {
+    Pending pending = waiting.add(context, request, reply);
+    refresh(null);
+    return pending;
+  }
+
+  private void releaseWaiting() {
+    for (int left = waiting.size(); left > 0; left--) {
+      WaitingCalls.WaitingCall first = waiting.poll();
+      if (first != null) {
+        first.start(
+            (context, request, reply) -> {
+              reply.answered(Response.Done.INSTANCE);
+              return Pending.ENDED;
+            });
+      }
+    }
+  }
+
   /**
    * Sees to it that a map is asked for soon. What waits for a leader before this is called goes on
    * when there is one.
@@ -86,7 +145,7 @@ final class ShardMaps {
     long rest;
     synchronized (this) {
       rest = restUntilNanos - platform.clock().nanos();
-      if (asking || (rest > 0 && table == null)) {
+      if (asking || (rest > 0 && table == null && waiting.size() == 0)) {
         return;
       }
       asking = true;
@@ -103,8 +162,12 @@ final class ShardMaps {
   }
 
   private void ask(Node node) {
-    node.call(
-        RequestContext.until(platform.clock().nanos() + PATIENCE.toNanos()),
+    List<Node> all = nodes.ranked(List.of(node));
+    long timeoutNanos = PATIENCE.plus(Race.DELAY.multipliedBy(all.size() - 1)).toNanos();
+    Race.start(
+        all,
+        platform.scheduler(),
+        RequestContext.until(platform.clock().nanos() + timeoutNanos).withStamp(ASK_FOR_TIME),
         new Request.GetShardMap(0),
         new Reply() {
           @Override
@@ -115,6 +178,8 @@ final class ShardMaps {
             } else {
               isStore();
             }
+            waiting.goesOn();
+            releaseWaiting();
             goOn();
           }
 
@@ -124,6 +189,14 @@ final class ShardMaps {
               isStore();
             }
             groups.values().forEach(group -> group.waiting.met(failure));
+            if (failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
+              waiting.met(failure);
+            } else if (failure.code() == ErrorCode.UNAVAILABLE) {
+              waiting.failAll(failure);
+            } else {
+              // If the failure concerns these calls too, they will get it first hand.
+              releaseWaiting();
+            }
             goOn();
           }
         });
@@ -139,6 +212,10 @@ final class ShardMaps {
     if (present != null && present.isNewerThan(map)) {
       return;
     }
+    map.pools().values().stream()
+        .filter(pool -> pool.time() != 0)
+        .forEach(pool -> stamps.set(pool.time()));
+    adoptedNanos = platform.clock().nanos();
     Map<String, Node> reachable = new HashMap<>();
     map.nodes()
         .forEach(
@@ -161,7 +238,9 @@ final class ShardMaps {
     groups.values().forEach(this::release);
     long pause;
     synchronized (this) {
-      boolean wanted = groups.values().stream().anyMatch(group -> group.waiting.size() > 0);
+      boolean wanted =
+          waiting.size() > 0
+              || groups.values().stream().anyMatch(group -> group.waiting.size() > 0);
       inVain = wanted || table == null ? inVain + 1 : 0;
       pause = backoff.pauseNanos(Math.max(1, inVain));
       restUntilNanos = platform.clock().nanos() + pause;

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,11 +90,16 @@ final class WaitingCalls {
 
   /** Fails all that wait now. */
   void failAll(KvException failure) {
+    fail(request -> true, failure);
+  }
+
+  /** Fails some of those that wait now. */
+  void fail(Predicate<Request> which, KvException failure) {
     List<WaitingCall> all;
     synchronized (this) {
       all = List.copyOf(queue);
     }
-    all.forEach(call -> drop(call, failure));
+    all.stream().filter(call -> which.test(call.request)).forEach(call -> drop(call, failure));
   }
 
   private void drop(WaitingCall call, KvException failure) {

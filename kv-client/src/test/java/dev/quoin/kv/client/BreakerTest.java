@@ -52,8 +52,7 @@ class BreakerTest {
   @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED"})
   void anIllNodeIsLeftAlone(ErrorCode code) {
     nodeFails(code);
-    // Of the ten calls that it takes, the question for a shard map was the first.
-    for (int i = 1; i < 10; i++) {
+    for (int i = 0; i < 10; i++) {
       assertThat(state()).isEqualTo(BreakerState.CLOSED);
       assertFailed(get(), code, Outcome.NOT_APPLIED);
     }

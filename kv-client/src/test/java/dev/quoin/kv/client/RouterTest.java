@@ -51,11 +51,19 @@ class RouterTest {
   }
 
   @Test
-  void theFirstCallsDoNotWaitForTheMap() {
-    CompletableFuture<?> write = put(3);
+  void theFirstReadDoesNotWaitForTheMap() {
+    CompletableFuture<?> read = world.keyspace().get(world.key(3));
     world.pass(4);
-    assertAnswered(write);
+    assertAnswered(read);
     assertThat(world.only("n1").context.mapEpoch()).isZero();
+  }
+
+  @Test
+  void theFirstWriteWaitsForTheMapWhichSaysWhetherToStampIt() {
+    CompletableFuture<?> write = put(3);
+    world.pass(10);
+    assertAnswered(write);
+    assertThat(world.only("n3").context.mapEpoch()).isEqualTo(7);
   }
 
   @Test
@@ -219,7 +227,7 @@ class RouterTest {
     world.node("n1").die();
     world.pass(20);
     CompletableFuture<?> write = put(1);
-    world.pass(1_900);
+    world.pass(400);
     assertThat(write).isNotDone();
     world.pass(300);
     assertAnswered(write);

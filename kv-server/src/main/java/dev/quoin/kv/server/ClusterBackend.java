@@ -91,7 +91,8 @@ final class ClusterBackend implements NodeBackend {
         own.heartbeat(),
         own.logBytes(),
         ReplicaOptions.defaults().sessions(config.sessions().idle(), config.sessions().limit()),
-        GroupOptions.usual());
+        GroupOptions.usual(),
+        own.maxClockSkew());
   }
 
   @Override

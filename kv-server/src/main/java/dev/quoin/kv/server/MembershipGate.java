@@ -3,7 +3,6 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -60,9 +59,7 @@ final class MembershipGate implements RequestHandler {
   private boolean isAdmitted() {
     CatalogState catalog = cluster.catalog();
     CatalogState.Node self = catalog.nodes().get(cluster.node());
-    return self == null
-        ? isFounder && !catalog.isBootstrapped()
-        : self.state() == NodeState.UP || self.state() == NodeState.DRAINING;
+    return self == null ? isFounder && !catalog.isBootstrapped() : self.isMember();
   }
 
   @Override

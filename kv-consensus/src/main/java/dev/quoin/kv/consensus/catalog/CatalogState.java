@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param keyspaces the keyspaces by name
  * @param lastGroup the highest number a group ever had
  * @param lastKeyspace the highest number a keyspace ever had
- * @param move the one replica that is on its way, or null
+ * @param moves the moves in progress by group; at most one before feature level 6
  */
 public record CatalogState(
     String clusterId,
@@ -46,7 +46,7 @@ public record CatalogState(
     Map<String, KeyspaceRoute> keyspaces,
     long lastGroup,
     int lastKeyspace,
-    @Nullable ActiveMove move) {
+    Map<Long, ActiveMove> moves) {
   /** The group of the catalog itself. */
   public static final long CATALOG_GROUP = 0;
 
@@ -55,7 +55,7 @@ public record CatalogState(
 
   /** What is known before the cluster was bootstrapped: nothing. */
   public static final CatalogState EMPTY =
-      new CatalogState("", 0, 0, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, null);
+      new CatalogState("", 0, 0, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, Map.of());
 
   /** What may be done with a node. Numbers are stable. */
   public enum NodeState {
@@ -105,6 +105,11 @@ public record CatalogState(
     /** Returns the name of this incarnation, by which replicas go. */
     public String id() {
       return name + "#" + incarnation;
+    }
+
+    /** Returns whether the node was admitted and not removed. */
+    public boolean isMember() {
+      return state == NodeState.UP || state == NodeState.DRAINING;
     }
 
     /** Returns whether an id is of this node, under whatever incarnation. */
@@ -215,6 +220,7 @@ public record CatalogState(
     pools = Collections.unmodifiableSortedMap(new TreeMap<>(pools));
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     keyspaces = Collections.unmodifiableSortedMap(new TreeMap<>(keyspaces));
+    moves = Collections.unmodifiableSortedMap(new TreeMap<>(moves));
   }
 
   /** Returns the binary form. */
@@ -235,7 +241,7 @@ public record CatalogState(
   /** Returns the same with other keyspaces, in the next epoch. */
   public CatalogState withKeyspaces(Map<String, KeyspaceRoute> others, int last) {
     return new CatalogState(
-        clusterId, epoch + 1, featureLevel, nodes, pools, groups, others, lastGroup, last, move);
+        clusterId, epoch + 1, featureLevel, nodes, pools, groups, others, lastGroup, last, moves);
   }
 
   /** Returns whether the cluster was bootstrapped. */
@@ -263,8 +269,8 @@ public record CatalogState(
     if (known != null && known.replicas().contains(node)) {
       return known.member(node);
     }
-    ActiveMove active = move;
-    return active != null && active.move().group() == group && node.equals(active.move().add())
+    ActiveMove active = moves.get(group);
+    return active != null && node.equals(active.move().add())
         ? new NodeId(node).joined(active.number())
         : null;
   }
@@ -288,16 +294,37 @@ public record CatalogState(
   }
 
   /**
-   * Returns the move to be started next; none while one is under way, or if all is in place.
+   * Returns the move to start next, assuming that those in progress will finish.
    *
-   * @param able tells by their ids which nodes can take a replica now
+   * @param isPossible whether a move can make progress now
    */
-  public Optional<Move> nextMove(Predicate<String> able) {
-    return move != null || !isBootstrapped()
-        ? Optional.empty()
-        : Placement.moves(placed(), usable(), Placement.COPIES).stream()
-            .filter(next -> next.add() == null || able.test(next.add()))
-            .findFirst();
+  public Optional<Move> nextMove(Predicate<Move> isPossible) {
+    if (!isBootstrapped() || (!moves.isEmpty() && featureLevel < FeatureLevel.IDENTITIES)) {
+      return Optional.empty();
+    }
+    List<PlacedGroup> planned = placed().stream().map(this::afterMove).toList();
+    return Placement.moves(planned, usable(), Placement.COPIES).stream()
+        .filter(next -> !moves.containsKey(next.group()) && isPossible.test(next))
+        .findFirst();
+  }
+
+  private PlacedGroup afterMove(PlacedGroup group) {
+    ActiveMove active = moves.get(group.group());
+    if (active == null) {
+      return group;
+    }
+    List<String> replicas = new ArrayList<>(group.replicas());
+    String add = active.move().add();
+    if (add != null && !replicas.contains(add)) {
+      replicas.add(add);
+    }
+    replicas.remove(active.move().remove());
+    return new PlacedGroup(group.group(), group.pool(), replicas);
+  }
+
+  /** Returns whether every replica is where it should be. */
+  public boolean isSettled() {
+    return moves.isEmpty() && nextMove(move -> true).isEmpty();
   }
 
   /** Returns the groups of which a node holds a replica, under whatever incarnation. */

@@ -13,13 +13,12 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form of what the catalog knows, which is its snapshot: a byte of format, the index of
  * the last command, and the fields in the order of the record, maps in the order of their keys;
- * behind them, if there are any, the names of the eventual pools. One state has one form, so that
- * equal replicas have equal snapshots.
+ * behind them, if there are any, the names of the eventual pools, and then the moves after the
+ * first. One state has one form, so that equal replicas have equal snapshots.
  */
 final class CatalogStateCodec {
   private static final int FORMAT = 1;
@@ -63,22 +62,27 @@ final class CatalogStateCodec {
       out.number(keyspace.keyLimitBytes()).number(keyspace.valueLimitBytes());
     }
     out.number(state.lastGroup()).number(state.lastKeyspace());
-    ActiveMove move = state.move();
-    if (move == null) {
+    List<ActiveMove> moves = List.copyOf(state.moves().values());
+    if (moves.isEmpty()) {
       out.number(0);
     } else {
-      CatalogFields.move(move.move(), out.number(move.stage().number()));
-      out.number(move.number());
+      move(moves.get(0), out);
     }
     List<String> eventual =
         state.pools().values().stream()
             .filter(pool -> pool.mode() == PoolMode.EVENTUAL)
             .map(Pool::name)
             .toList();
-    if (!eventual.isEmpty()) {
+    if (!eventual.isEmpty() || moves.size() > 1) {
       CatalogFields.texts(eventual, out);
     }
+    moves.stream().skip(1).forEach(move -> move(move, out));
     return out.finish();
+  }
+
+  private static void move(ActiveMove move, BinaryWriter out) {
+    CatalogFields.move(move.move(), out.number(move.stage().number()));
+    out.number(move.number());
   }
 
   static Snapshot decode(Bytes input) {
@@ -96,9 +100,9 @@ final class CatalogStateCodec {
             keyspaces(in),
             in.number(),
             in.number("last keyspace", 0, Integer.MAX_VALUE),
-            move(in));
+            firstMove(in));
     if (in.remaining() > 0) {
-      state = withEventual(in, state, CatalogFields.texts(in, "eventual pools"));
+      state = withTail(in, state);
     }
     in.end();
     for (Pool pool : state.pools().values()) {
@@ -109,10 +113,10 @@ final class CatalogStateCodec {
     return new Snapshot(appliedIndex, state);
   }
 
-  private static CatalogState withEventual(
-      BinaryReader in, CatalogState state, List<String> names) {
+  private static CatalogState withTail(BinaryReader in, CatalogState state) {
+    List<String> names = CatalogFields.texts(in, "eventual pools");
     Map<String, Pool> pools = new TreeMap<>(state.pools());
-    if (names.isEmpty()
+    if ((names.isEmpty() && in.remaining() == 0)
         || !names.equals(pools.keySet().stream().filter(names::contains).toList())) {
       throw in.malformed(
           "eventual pools: %s (expected: some of %s, in order)".formatted(names, pools.keySet()));
@@ -120,6 +124,14 @@ final class CatalogStateCodec {
     for (String name : names) {
       pools.computeIfPresent(
           name, (same, pool) -> new Pool(name, pool.engine(), pool.groups(), PoolMode.EVENTUAL));
+    }
+    TreeMap<Long, ActiveMove> moves = new TreeMap<>(state.moves());
+    while (in.remaining() > 0) {
+      ActiveMove next = move(in, in.number("stage", 1, 2));
+      if (moves.isEmpty() || next.move().group() <= moves.lastKey()) {
+        throw in.malformed("moves are not in the order of their groups");
+      }
+      moves.put(next.move().group(), next);
     }
     return new CatalogState(
         state.clusterId(),
@@ -131,7 +143,7 @@ final class CatalogStateCodec {
         state.keyspaces(),
         state.lastGroup(),
         state.lastKeyspace(),
-        state.move());
+        moves);
   }
 
   private static Map<String, Node> nodes(BinaryReader in) {
@@ -224,13 +236,19 @@ final class CatalogStateCodec {
     return keyspaces;
   }
 
-  private static @Nullable ActiveMove move(BinaryReader in) {
+  private static Map<Long, ActiveMove> firstMove(BinaryReader in) {
     int stage = in.number("stage", 0, 2);
-    return stage == 0
-        ? null
-        : new ActiveMove(
-            CatalogFields.move(in),
-            stage == 1 ? CatalogState.Stage.ADDING : CatalogState.Stage.REMOVING,
-            in.number());
+    if (stage == 0) {
+      return Map.of();
+    }
+    ActiveMove first = move(in, stage);
+    return Map.of(first.move().group(), first);
+  }
+
+  private static ActiveMove move(BinaryReader in, int stage) {
+    return new ActiveMove(
+        CatalogFields.move(in),
+        stage == 1 ? CatalogState.Stage.ADDING : CatalogState.Stage.REMOVING,
+        in.number());
   }
 }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The next state of the catalog while one command is carried out. */
 final class Draft {
@@ -22,7 +21,7 @@ final class Draft {
   final Map<String, KeyspaceRoute> keyspaces;
   long lastGroup;
   int lastKeyspace;
-  @Nullable ActiveMove move;
+  final Map<Long, ActiveMove> moves;
 
   Draft(CatalogState before) {
     this.before = before;
@@ -34,7 +33,7 @@ final class Draft {
     this.keyspaces = new TreeMap<>(before.keyspaces());
     this.lastGroup = before.lastGroup();
     this.lastKeyspace = before.lastKeyspace();
-    this.move = before.move();
+    this.moves = new TreeMap<>(before.moves());
   }
 
   /** Adds a pool with a new group for each shard; returns the number of the first one. */
@@ -74,6 +73,6 @@ final class Draft {
         keyspaces,
         lastGroup,
         lastKeyspace,
-        move);
+        moves);
   }
 }

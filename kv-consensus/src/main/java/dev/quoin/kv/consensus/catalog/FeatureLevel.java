@@ -22,8 +22,13 @@ public final class FeatureLevel {
    */
   public static final int POINT_IN_TIME = 5;
 
+  /**
+   * Eventual writes stamped by their sender, several moves at once, and leases with an identity.
+   */
+  public static final int IDENTITIES = 6;
+
   /** The highest level that this software understands. */
-  public static final int LATEST = POINT_IN_TIME;
+  public static final int LATEST = IDENTITIES;
 
   private FeatureLevel() {}
 }

@@ -10,7 +10,7 @@ import dev.quoin.kv.consensus.placement.Placement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What commands do to replicas, of which one is moved at a time. */
+/** The commands that move replicas, one at a time in each group. */
 final class MoveCommands {
   private MoveCommands() {}
 
@@ -20,12 +20,14 @@ final class MoveCommands {
       throw new RefusedException(
           Refusal.NOT_FOUND, "group: " + move.group() + " (expected: one that is there)");
     }
-    if (draft.move != null) {
-      if (draft.move.move().equals(move)) {
-        return move.group();
-      }
+    ActiveMove active = draft.moves.get(move.group());
+    if (active != null && active.move().equals(move)) {
+      return move.group();
+    }
+    if (active != null
+        || (!draft.moves.isEmpty() && draft.featureLevel < FeatureLevel.IDENTITIES)) {
       throw new RefusedException(
-          Refusal.WRONG_STATE, "under way: " + draft.move + " (expected: no move)");
+          Refusal.WRONG_STATE, "under way: " + draft.moves.values() + " (expected: no move)");
     }
     List<String> replicas = group.replicas();
     @Nullable String add = move.add();
@@ -50,7 +52,7 @@ final class MoveCommands {
     }
     Stage first = add == null ? Stage.REMOVING : Stage.ADDING;
     // The epoch that this change makes: it never comes again.
-    draft.move = new ActiveMove(move, first, draft.before.epoch() + 1);
+    draft.moves.put(move.group(), new ActiveMove(move, first, draft.before.epoch() + 1));
     return move.group();
   }
 
@@ -63,24 +65,26 @@ final class MoveCommands {
     }
     if (finish.stage() == Stage.ADDING && move.add() != null) {
       draft.groups.put(finish.group(), group.with(move.add(), active.number()));
-      draft.move =
-          move.remove() == null ? null : new ActiveMove(move, Stage.REMOVING, active.number());
+      draft.moves.compute(
+          finish.group(),
+          (number, same) ->
+              move.remove() == null ? null : new ActiveMove(move, Stage.REMOVING, active.number()));
     } else if (finish.stage() == Stage.REMOVING && move.remove() != null) {
       draft.groups.put(finish.group(), group.without(move.remove()));
-      draft.move = null;
+      draft.moves.remove(finish.group());
     }
     return finish.group();
   }
 
   static long abandon(AbandonMove abandon, Draft draft) {
     underWay(abandon.group(), Stage.ADDING, draft);
-    draft.move = null;
+    draft.moves.remove(abandon.group());
     return abandon.group();
   }
 
   private static ActiveMove underWay(long group, Stage stage, Draft draft) {
-    ActiveMove active = draft.move;
-    if (active == null || active.move().group() != group || active.stage() != stage) {
+    ActiveMove active = draft.moves.get(group);
+    if (active == null || active.stage() != stage) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
           "group %s, %s: under way is %s (expected: this)"

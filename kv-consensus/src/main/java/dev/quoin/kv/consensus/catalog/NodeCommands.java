@@ -6,7 +6,6 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
-import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.Placement;
 import java.util.List;
 import java.util.Map;
@@ -136,11 +135,9 @@ final class NodeCommands {
   }
 
   private static boolean isMoving(Node node, Draft draft) {
-    if (draft.move == null) {
-      return false;
-    }
-    Move move = draft.move.move();
-    return node.isIncarnation(move.add()) || node.isIncarnation(move.remove());
+    return draft.moves.values().stream()
+        .map(CatalogState.ActiveMove::move)
+        .anyMatch(move -> node.isIncarnation(move.add()) || node.isIncarnation(move.remove()));
   }
 
   private static Node find(String name, Draft draft) {

@@ -63,6 +63,14 @@ public interface Cluster extends AutoCloseable {
     return Map.of();
   }
 
+  /** Returns the current time. */
+  ClusterTime time();
+
+  /** Returns what an operator should look at, one sentence for each topic. */
+  default Map<String, String> warnings() {
+    return Map.of();
+  }
+
   /** Returns how the replicas on this node are doing, in the order of their groups. */
   List<ReplicaStatus> replicas();
 

@@ -34,6 +34,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
   ClusterCalls(
       ClusterOptions options,
       Platform platform,
+      ClusterClock clock,
       String clusterId,
       CatalogView view,
       GroupLeaders leads,
@@ -56,7 +57,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
               Replication own = replication.get();
               return own == null ? null : own.catalog();
             });
-    ReplicaExport export = new ReplicaExport(replication, platform.clock());
+    ReplicaExport export = new ReplicaExport(replication, clock);
     calls.serve(
         Kind.EXPORT,
         (from, call) ->

@@ -10,7 +10,6 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.RemoteExport;
-import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -32,10 +31,14 @@ final class ClusterExport implements Export {
   private final Membership membership;
   private final CatalogView view;
   private final PeerNodes neighbours;
-  private final Clock clock;
+  private final ClusterClock clock;
 
   ClusterExport(
-      Cluster cluster, Membership membership, CatalogView view, PeerNodes neighbours, Clock clock) {
+      Cluster cluster,
+      Membership membership,
+      CatalogView view,
+      PeerNodes neighbours,
+      ClusterClock clock) {
     this.cluster = cluster;
     this.membership = membership;
     this.view = view;
@@ -109,7 +112,11 @@ final class ClusterExport implements Export {
     return Stream.ofNullable(known)
         .flatMap(its -> its.replicas().stream())
         .map(id -> new NodeId(id).name())
-        .filter(node -> node.equals(cluster.node()) || neighbours.present().containsKey(node))
+        .filter(
+            node ->
+                node.equals(cluster.node())
+                    || neighbours.present().containsKey(node)
+                    || neighbours.via(node) != null)
         .sorted(Comparator.comparing(node -> !node.equals(first)))
         .toList();
   }

@@ -20,10 +20,15 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -37,10 +42,13 @@ public final class ClusterNode implements Cluster {
   /** Between two attempts to hand over what a node leads whose disk is full. */
   private static final Duration HANDING_OVER = Duration.ofSeconds(2);
 
+  private static final Duration NOTABLE_LEAD = Duration.ofMinutes(1);
+
   private static final System.Logger LOG = System.getLogger(ClusterNode.class.getName());
 
   private final ClusterOptions options;
   private final Platform platform;
+  private final ClusterClock clock;
   private final Closers opened = new Closers();
   private final CompletableFuture<KvException> failure = new CompletableFuture<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -58,8 +66,10 @@ public final class ClusterNode implements Cluster {
   private volatile boolean leaving;
   private volatile Supplier<Bytes> report = () -> Bytes.EMPTY;
 
-  private ClusterNode(ClusterOptions options, ClusterParts parts) {
+  private ClusterNode(ClusterOptions options, ClusterParts given) {
     this.options = options;
+    this.clock = new ClusterClock(options.node(), given.platform().clock(), options.maxClockSkew());
+    ClusterParts parts = given.platform(given.platform().withClock(clock));
     this.platform = parts.platform();
     this.view = new CatalogView(platform.clock());
     this.unresolved = new UnresolvedTransactions(platform.clock(), this::shard);
@@ -77,6 +87,7 @@ public final class ClusterNode implements Cluster {
           new PeerNodes(
               options.node(),
               platform,
+              clock,
               at -> parts.peers().link(at, options.wireId(), options.node()),
               this::greeting);
       opened.add(neighbours::close);
@@ -91,6 +102,7 @@ public final class ClusterNode implements Cluster {
                   directory,
                   switchboard,
                   neighbours,
+                  clock,
                   view,
                   () -> report.get(),
                   this::leadersChanged,
@@ -157,7 +169,8 @@ public final class ClusterNode implements Cluster {
         leaving || failure.isDone() || (own != null && own.lacksRoom()),
         FeatureLevel.LATEST,
         own == null ? Map.of() : own.leads(),
-        own == null ? Map.of() : own.learns());
+        own == null ? Map.of() : own.learns(),
+        clock.reading());
   }
 
   private void leadersChanged() {
@@ -168,7 +181,30 @@ public final class ClusterNode implements Cluster {
   private Duration tick() {
     neighbours.tick();
     membership.tick();
+    Replication own = membership.replication();
+    clock.update(timekeepers(), own == null ? 0 : own.hybridMillis());
     return TICK;
+  }
+
+  /** Returns the members whose release reports its clock. */
+  private Set<String> timekeepers() {
+    CatalogState state = view.state();
+    if (!state.isBootstrapped()) {
+      return options.founders().keySet();
+    }
+    Set<String> names = new HashSet<>();
+    for (CatalogState.Node node : state.nodes().values()) {
+      if (node.isMember() && node.featureLevel() >= FeatureLevel.IDENTITIES) {
+        names.add(node.name());
+      }
+    }
+    return names;
+  }
+
+  private Set<String> callable() {
+    Set<String> names = new TreeSet<>(neighbours.reachable().keySet());
+    names.addAll(neighbours.detoured().keySet());
+    return names;
   }
 
   /** Others lead while the disk of this node is full, unless theirs are as well. */
@@ -192,8 +228,7 @@ public final class ClusterNode implements Cluster {
     Replication own = membership.replication();
     ClusterCalls calls = membership.calls();
     if (own != null && calls != null && !leaving) {
-      unresolved.tick(
-          own.groups(), ids -> calls.coordinators().orphans(ids, neighbours.reachable().keySet()));
+      unresolved.tick(own.groups(), ids -> calls.coordinators().orphans(ids, callable()));
     }
     // Who leads what this node has no replica of is told by greetings.
     map.leadersChanged();
@@ -306,6 +341,33 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public ClusterTime time() {
+    return new ClusterTime(clock.wallMillis(), clock.skewMillis(), clock.leadMillis());
+  }
+
+  @Override
+  public Map<String, String> warnings() {
+    Map<String, String> warnings = new TreeMap<>();
+    String skew = clock.problem();
+    if (skew != null) {
+      warnings.put("clock", skew);
+    }
+    if (clock.leadMillis() > NOTABLE_LEAD.toMillis()) {
+      warnings.put(
+          "time",
+          "the cluster's time is %s min ahead because a clock was wrong; it is catching up by itself"
+              .formatted(TimeUnit.MILLISECONDS.toMinutes(clock.leadMillis())));
+    }
+    for (String node : neighbours.detoured().keySet()) {
+      warnings.put(
+          "link_" + node,
+          "node %s reaches %s only through another node; check the network between them"
+              .formatted(options.node(), node));
+    }
+    return warnings;
+  }
+
+  @Override
   public List<ReplicaStatus> replicas() {
     Replication own = membership.replication();
     return own == null ? List.of() : own.status();
@@ -319,7 +381,7 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public Export export() {
-    return new ClusterExport(this, membership, view, neighbours, platform.clock());
+    return new ClusterExport(this, membership, view, neighbours, clock);
   }
 
   @Override

@@ -27,6 +27,7 @@ import java.util.TreeMap;
  * @param logBytes about how long the log may become that all replicas of the node share
  * @param replica the bounds of each replica
  * @param groups how Raft groups are run; the same on every node
+ * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  */
 public record ClusterOptions(
     String node,
@@ -39,7 +40,11 @@ public record ClusterOptions(
     Duration heartbeat,
     long logBytes,
     ReplicaOptions replica,
-    GroupOptions groups) {
+    GroupOptions groups,
+    Duration maxClockSkew) {
+  /** The default of {@link #maxClockSkew}. */
+  public static final Duration DEFAULT_MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
   private static final long DEFAULT_LOG_BYTES = 256L << 20;
   private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
   private static final Duration LONGEST_HEARTBEAT = Duration.ofSeconds(1);
@@ -86,20 +91,41 @@ public record ClusterOptions(
         Duration.ofMillis(100),
         DEFAULT_LOG_BYTES,
         ReplicaOptions.defaults(),
-        GroupOptions.usual());
+        GroupOptions.usual(),
+        DEFAULT_MAX_CLOCK_SKEW);
   }
 
   /** Returns the same options with another beginning of the cluster. */
   public ClusterOptions first(First other) {
     return new ClusterOptions(
-        node, directory, founders, listen, reached, wireId, other, heartbeat, logBytes, replica,
-        groups);
+        node,
+        directory,
+        founders,
+        listen,
+        reached,
+        wireId,
+        other,
+        heartbeat,
+        logBytes,
+        replica,
+        groups,
+        maxClockSkew);
   }
 
   /** Returns the same options with another heartbeat. */
   public ClusterOptions heartbeat(Duration other) {
     return new ClusterOptions(
-        node, directory, founders, listen, reached, wireId, first, other, logBytes, replica,
-        groups);
+        node,
+        directory,
+        founders,
+        listen,
+        reached,
+        wireId,
+        first,
+        other,
+        logBytes,
+        replica,
+        groups,
+        maxClockSkew);
   }
 }

@@ -54,24 +54,32 @@ final class EventualGroups {
   private final GroupParts parts;
   private final EventualRing ring;
   private final Stamps stamps;
-  private final PeerTimes times;
+  private final CatalogView view;
+  private final ClusterClock clock;
   private final Repair repair;
   private final Coordinator coordinator;
-  private final EventualMoves moves;
+
   private final WriteFeed feed;
   private final EventualCalls calls;
   private final Map<Long, EventualReplica> replicas = new ConcurrentSkipListMap<>();
   private final Map<Long, HandOver> leaving = new ConcurrentHashMap<>();
 
   EventualGroups(
-      String node, GroupParts parts, PeerCalls peers, EventualRing ring, RepairListener listener) {
+      String node,
+      GroupParts parts,
+      CatalogView view,
+      ClusterClock clock,
+      PeerCalls peers,
+      EventualRing ring,
+      RepairListener listener) {
     this.parts = parts;
     this.ring = ring;
     Platform platform = parts.platform();
     Executor threads = platform.scheduler()::execute;
     Executor reading = new BoundedExecutor(threads, READING_THREADS);
     this.stamps = new Stamps(platform.clock(), node);
-    this.times = new PeerTimes(stamps, platform.clock());
+    this.view = view;
+    this.clock = clock;
     this.calls = new EventualCalls(peers, replicas::get, reading);
     this.feed = new WriteFeed(calls, ring, platform.clock());
     this.coordinator = new Coordinator(calls, ring, feed, stamps, platform.clock(), reading);
@@ -84,7 +92,7 @@ final class EventualGroups {
             parts.throttle(),
             new BoundedExecutor(threads, 1),
             listener);
-    this.moves = new EventualMoves(ring, repair, platform.clock());
+
     ring.judge(group -> repair.isBehind(group) || lacksRoom(group));
   }
 
@@ -145,12 +153,18 @@ final class EventualGroups {
     return replicas.values();
   }
 
+  /** Returns the hybrid time that all eventual replicas here share. */
+  long now() {
+    return stamps.now();
+  }
+
   Repair repair() {
     return repair;
   }
 
-  EventualMoves moves() {
-    return moves;
+  /** Returns a new tracker for the move of one group. */
+  EventualMoves newMove() {
+    return new EventualMoves(ring, repair, clock);
   }
 
   boolean isEventual(long group) {
@@ -248,9 +262,7 @@ final class EventualGroups {
    */
   Shard shard(long group, Supplier<List<String>> others, ShardCalls calls) {
     return new EventualShard(
-        group,
-        others,
-        new EventualShard.Context(this::get, ring, calls, times, parts.platform().clock()));
+        group, others, new EventualShard.Context(this::get, ring, calls, stamps, view, clock));
   }
 
   /** Returns this node's replica of a shard, as clients and other nodes use it; or null. */
@@ -269,7 +281,8 @@ final class EventualGroups {
     @Override
     public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
       return write(
-          new EventualWrite(submission.command(), false, 0, Long.MAX_VALUE), deadlineNanos);
+          new EventualWrite(submission.command(), EventualWrite.Mode.FAST, 0, Long.MAX_VALUE),
+          deadlineNanos);
     }
 
     @Override

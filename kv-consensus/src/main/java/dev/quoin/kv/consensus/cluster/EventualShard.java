@@ -4,6 +4,9 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.consensus.eventual.Stamps;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.ShardCalls;
@@ -13,24 +16,33 @@ import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An eventual shard: writes go to the node that coordinates, so that those of a key have the order
- * in which they came, and to whatever replica there is if that does not answer.
+ * An eventual shard. A write goes to the node that coordinates, so that the writes of a key keep
+ * the order of their arrival, and to any other replica if that node does not answer.
+ *
+ * <p>A fast write that may be sent twice is stamped once, by the client or else here, so a copy
+ * that arrives late cannot override a later write. A strong write or the removal of a range is
+ * stamped by its replica. It is never sent again once it is in doubt, and is rejected if it arrives
+ * after its caller has timed out.
  */
 final class EventualShard implements Shard {
   /** After this somebody else is asked for a read or a fast write. */
   private static final Duration PATIENCE = Duration.ofMillis(400);
+
+  /** More than the clocks of two nodes can differ. */
+  private static final Duration SKEW = Duration.ofSeconds(10);
 
   /**
    * What all shards go by.
@@ -38,19 +50,21 @@ final class EventualShard implements Shard {
    * @param here finds this node's replica of a group, or null
    * @param ring who coordinates
    * @param others the replicas of other nodes
-   * @param times their clocks
+   * @param stamps the hybrid time of this node
    */
   record Context(
       LongFunction<@Nullable LocalShard> here,
       EventualRing ring,
       ShardCalls others,
-      PeerTimes times,
-      Clock clock) {}
+      Stamps stamps,
+      CatalogView view,
+      ClusterClock clock) {}
 
   private final long group;
   private final Supplier<List<String>> replicas;
   private final Context ways;
   private final boolean hereOnly;
+  private final long clientStamp;
 
   /**
    * Makes the way to a shard.
@@ -58,15 +72,20 @@ final class EventualShard implements Shard {
    * @param replicas names the other nodes that have a replica and are there
    */
   EventualShard(long group, Supplier<List<String>> replicas, Context ways) {
-    this(group, replicas, ways, false);
+    this(group, replicas, ways, false, RequestContext.NO_STAMP);
   }
 
   private EventualShard(
-      long group, Supplier<List<String>> replicas, Context ways, boolean hereOnly) {
+      long group,
+      Supplier<List<String>> replicas,
+      Context ways,
+      boolean hereOnly,
+      long clientStamp) {
     this.group = group;
     this.replicas = replicas;
     this.ways = ways;
     this.hereOnly = hereOnly;
+    this.clientStamp = clientStamp;
   }
 
   @Override
@@ -86,7 +105,12 @@ final class EventualShard implements Shard {
 
   @Override
   public Shard here() {
-    return new EventualShard(group, replicas, ways, true);
+    return new EventualShard(group, replicas, ways, true, clientStamp);
+  }
+
+  @Override
+  public Shard stamped(long stamp) {
+    return new EventualShard(group, replicas, ways, hereOnly, stamp);
   }
 
   @Override
@@ -102,92 +126,164 @@ final class EventualShard implements Shard {
   private CompletableFuture<Applied> submit(
       Submission submission, boolean strong, long deadlineNanos) {
     if (submission.command() instanceof Command.RegisterSession) {
-      // Nobody remembers results here: a write that comes twice is the same one again, only later.
+      // Nobody remembers results here: the stamp makes a repeated write harmless.
       return CompletableFuture.completedFuture(new Applied(0, new Result.Done()));
     }
     Command command =
         submission.command() instanceof Command.Traced traced
             ? traced.command()
             : submission.command();
-    EventualWrite write = new EventualWrite(command, strong, ways.times.here(), Long.MAX_VALUE);
     // What is written here has no place in a common log.
-    return write(write, deadlineNanos).thenApply(applied -> new Applied(0, applied.result()));
+    return write(command, strong, deadlineNanos)
+        .thenApply(applied -> new Applied(0, applied.result()));
   }
 
-  private CompletableFuture<Applied> write(EventualWrite write, long deadlineNanos) {
+  private CompletableFuture<Applied> write(Command command, boolean strong, long deadlineNanos) {
+    boolean isRepeatable = !strong && !(command instanceof Command.DeleteRange);
+    Duration timeout = Duration.ofNanos(deadlineNanos - ways.clock.nanos());
+    if (clientStamp != RequestContext.NO_STAMP) {
+      checkClientStamp(isRepeatable ? Stamps.MAX_AGE : timeout.plus(SKEW));
+    }
+    boolean isStamped = isRepeatable && clientStamp != RequestContext.NO_STAMP;
+    EventualWrite.Mode mode = strong ? EventualWrite.Mode.STRONG : EventualWrite.Mode.FAST;
+    long now = ways.stamps.now();
     LocalShard own = ways.here.apply(group);
     String primary = leader();
-    if (own != null && (primary == null || primary.equals(ways.ring.node()))) {
-      return own.write(write, deadlineNanos);
+    // A client that stamps its writes chooses the replica itself.
+    if (own != null && (isStamped || primary == null || primary.equals(ways.ring.node()))) {
+      return own.write(
+          isStamped
+              ? EventualWrite.stamped(command, clientStamp)
+              : new EventualWrite(command, mode, now, Long.MAX_VALUE),
+          deadlineNanos);
     } else if (hereOnly || primary == null) {
       return nobody();
     }
-    List<String> nodes = new ArrayList<>(List.of(primary));
-    if (own == null) {
-      replicas.get().stream().filter(node -> !node.equals(primary)).forEach(nodes::add);
+    Forwarding forwarding = new Forwarding(primary, own, isRepeatable, deadlineNanos);
+    if (isStamped) {
+      return forwarding.send(EventualWrite.stamped(command, clientStamp));
+    } else if (isRepeatable && ways.view.state().featureLevel() >= FeatureLevel.IDENTITIES) {
+      return forwarding.stampAndSend(command, true);
     }
-    return write(nodes, own, write, deadlineNanos);
+    Duration validity =
+        isRepeatable
+            ? PATIENCE
+            : min(timeout, Stamps.MAX_AGE).plus(SKEW).plusMillis(ways.clock.leadMillis());
+    return forwarding.send(
+        new EventualWrite(command, mode, now, now + HybridLogicalClock.at(validity.toMillis())));
   }
 
-  /** Asks one node after the other, and at last this one, if it has a replica. */
-  private CompletableFuture<Applied> write(
-      List<String> nodes, @Nullable LocalShard own, EventualWrite write, long deadlineNanos) {
-    if (nodes.isEmpty() && own != null) {
-      return own.write(write, deadlineNanos);
+  private static Duration min(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+
+  private void checkClientStamp(Duration maxAge) {
+    long millis = HybridLogicalClock.millis(clientStamp);
+    long latest = Math.max(ways.clock.latestMillis(), HybridLogicalClock.millis(ways.stamps.now()));
+    if (ways.clock.wallMillis() - millis > maxAge.toMillis() || millis - latest > SKEW.toMillis()) {
+      throw KvException.notApplied(
+          ErrorCode.SESSION_EXPIRED,
+          "the write is stamped %s, but the cluster's time is %s; fetch the shard map again"
+              .formatted(
+                  Instant.ofEpochMilli(millis), Instant.ofEpochMilli(ways.clock.wallMillis())));
     }
-    String node = nodes.get(0);
-    List<String> rest = nodes.subList(1, nodes.size());
-    long end = write.isStrong() ? deadlineNanos : soon(deadlineNanos);
-    long until = ways.times.at(node, write.after(), end);
-    EventualWrite there =
-        new EventualWrite(write.command(), write.isStrong(), write.after(), until);
-    return ways.others
-        .write(node, group, there, end)
-        .whenComplete(
-            (applied, failure) -> {
-              if (failure == null) {
-                ways.times.said(node, applied.index());
-              }
-            })
-        .exceptionallyCompose(
-            failure -> {
-              if (!mayGoOn(failure, write.isStrong()) || (rest.isEmpty() && own == null)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              long after = until == Long.MAX_VALUE ? write.after() : Math.max(write.after(), until);
-              if (isRefused(failure)) {
-                ways.times.forget(node);
-              }
-              return write(
-                  rest,
-                  own,
-                  new EventualWrite(write.command(), write.isStrong(), after, Long.MAX_VALUE),
-                  deadlineNanos);
-            });
+  }
+
+  /** Tries the coordinator, and then this node's replica or, without one, those of other nodes. */
+  private final class Forwarding {
+    private final List<String> nodes = new ArrayList<>();
+    private final @Nullable LocalShard own;
+    private final boolean isRepeatable;
+    private final long deadlineNanos;
+    private volatile boolean inDoubt;
+
+    Forwarding(String primary, @Nullable LocalShard own, boolean isRepeatable, long deadlineNanos) {
+      this.own = own;
+      this.isRepeatable = isRepeatable;
+      this.deadlineNanos = deadlineNanos;
+      nodes.add(primary);
+      if (own == null) {
+        replicas.get().stream().filter(node -> !node.equals(primary)).forEach(nodes::add);
+      }
+    }
+
+    /**
+     * This node's clock may be behind a write that finished before this one began. If no copy is in
+     * doubt, the write is stamped again above it. A write that beats the second stamp is
+     * concurrent.
+     */
+    CompletableFuture<Applied> stampAndSend(Command command, boolean mayRestamp) {
+      long stamp = ways.stamps.reserve();
+      return send(EventualWrite.stamped(command, stamp))
+          .thenCompose(
+              applied -> {
+                if (!(applied.result() instanceof Result.ConditionFailed)) {
+                  return CompletableFuture.completedFuture(applied);
+                } else if (mayRestamp && !inDoubt) {
+                  return stampAndSend(command, false);
+                }
+                Result overwritten =
+                    command instanceof Command.Delete
+                        ? new Result.Deleted(0, false)
+                        : new Result.Written(new Version(stamp, 0));
+                return CompletableFuture.completedFuture(new Applied(stamp, overwritten));
+              });
+    }
+
+    CompletableFuture<Applied> send(EventualWrite write) {
+      return send(write, 0)
+          .exceptionallyCompose(
+              failure -> {
+                KvException why = Failure.of(failure);
+                return CompletableFuture.failedFuture(
+                    inDoubt && why.outcome() == Outcome.NOT_APPLIED
+                        ? KvException.inDoubt(why.code(), String.valueOf(why.getMessage()), why)
+                        : why);
+              });
+    }
+
+    private CompletableFuture<Applied> send(EventualWrite write, int attempt) {
+      if (attempt == nodes.size() && own != null) {
+        return own.write(write, deadlineNanos);
+      }
+      return ways.others
+          .write(
+              nodes.get(attempt), group, write, isRepeatable ? soon(deadlineNanos) : deadlineNanos)
+          .thenApply(
+              applied -> {
+                ways.stamps.observe(applied.index());
+                return applied;
+              })
+          .exceptionallyCompose(
+              failure -> {
+                KvException why = Failure.of(failure);
+                boolean isCertain = why.outcome() == Outcome.NOT_APPLIED;
+                boolean isLast = attempt + 1 == nodes.size() && own == null;
+                if (isLast
+                    || !(why.code().isRetryable() || why.code() == ErrorCode.NO_SPACE)
+                    || !(isCertain || isRepeatable)) {
+                  return CompletableFuture.failedFuture(why);
+                }
+                if (!isCertain) {
+                  inDoubt = true;
+                }
+                return send(isRepeatable ? next(write) : write, attempt + 1);
+              });
+    }
+
+    /**
+     * Before feature level 6, the next copy must be stamped above any stamp of the previous one.
+     */
+    private static EventualWrite next(EventualWrite write) {
+      return write.mode() == EventualWrite.Mode.STAMPED
+          ? write
+          : new EventualWrite(write.command(), write.mode(), write.until(), Long.MAX_VALUE);
+    }
   }
 
   private long soon(long deadlineNanos) {
     long soon = ways.clock.nanos() + PATIENCE.toNanos();
     return deadlineNanos - soon < 0 ? deadlineNanos : soon;
-  }
-
-  private static boolean isRefused(Throwable failure) {
-    return cause(failure) instanceof KvException why
-        && why.code() == ErrorCode.UNAVAILABLE
-        && why.outcome() == Outcome.NOT_APPLIED;
-  }
-
-  private static @Nullable Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
-  }
-
-  /** A fast write may be done twice: it is the same value, and later. */
-  private static boolean mayGoOn(Throwable failure, boolean strong) {
-    return cause(failure) instanceof KvException why
-        && (why.code().isRetryable()
-            || why.code() == ErrorCode.DEADLINE_EXCEEDED
-            || why.code() == ErrorCode.NO_SPACE)
-        && (!strong || why.outcome() == Outcome.NOT_APPLIED);
   }
 
   @Override

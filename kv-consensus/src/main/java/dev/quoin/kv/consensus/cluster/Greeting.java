@@ -8,6 +8,7 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node says of itself to others, several times a second. Immutable.
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  * @param leads the groups that it leads, with the term in which it does
  * @param featureLevel the highest feature level that it understands
  * @param learns the groups that it has yet to join, and up to where it has applied their entries
+ * @param time its clocks, or null if its release does not report them
  */
 record Greeting(
     NodeIdentity identity,
@@ -27,14 +29,14 @@ record Greeting(
     boolean leaving,
     int featureLevel,
     Map<Long, Integer> leads,
-    Map<Long, Long> learns) {
+    Map<Long, Long> learns,
+    ClusterClock.@Nullable Reading time) {
   private static final int FORMAT = 1;
 
-  /**
-   * Where the feature level stands among the groups that the node has yet to join: older nodes take
-   * no further field, and look for no group of this number.
-   */
+  // Older nodes accept no further fields, so these travel in learns, under numbers of no group.
   private static final long FEATURE_LEVEL = -1;
+  private static final long SYSTEM_MILLIS = -2;
+  private static final long LEAD_MILLIS = -3;
 
   private static final int MAX_HOST_BYTES = 255;
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
@@ -53,12 +55,16 @@ record Greeting(
     out.text(endpoint.host()).number(endpoint.port());
     out.number(epoch).number(leaving ? 1 : 0).number(leads.size());
     leads.forEach((group, term) -> out.number(group).number(term));
-    boolean isFirst = featureLevel == FeatureLevel.FIRST;
-    out.number(learns.size() + (isFirst ? 0 : 1));
-    if (!isFirst) {
-      out.number(FEATURE_LEVEL).number(featureLevel);
+    Map<Long, Long> fields = new TreeMap<>(learns);
+    if (featureLevel != FeatureLevel.FIRST) {
+      fields.put(FEATURE_LEVEL, (long) featureLevel);
     }
-    learns.forEach((group, index) -> out.number(group).number(index));
+    if (time != null) {
+      fields.put(SYSTEM_MILLIS, time.systemMillis());
+      fields.put(LEAD_MILLIS, time.leadMillis());
+    }
+    out.number(fields.size());
+    fields.forEach((group, value) -> out.number(group).number(value));
     return out.finish();
   }
 
@@ -80,6 +86,10 @@ record Greeting(
     in.end();
     Long level = learns.remove(FEATURE_LEVEL);
     int featureLevel = level == null ? FeatureLevel.FIRST : Math.toIntExact(level);
-    return new Greeting(identity, endpoint, epoch, leaving, featureLevel, leads, learns);
+    Long system = learns.remove(SYSTEM_MILLIS);
+    Long lead = learns.remove(LEAD_MILLIS);
+    ClusterClock.Reading time =
+        system == null || lead == null ? null : new ClusterClock.Reading(system, lead);
+    return new Greeting(identity, endpoint, epoch, leaving, featureLevel, leads, learns, time);
   }
 }

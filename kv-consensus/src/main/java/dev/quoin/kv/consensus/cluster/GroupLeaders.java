@@ -41,6 +41,23 @@ final class GroupLeaders {
         found = greeting.node();
       }
     }
+    // Behind a broken link a member cannot hear its leader, so its silence proves nothing.
+    int least = found == null && own != null ? own.term() : latest;
+    for (Greeting greeting : neighbours.detoured().values()) {
+      int term = greeting.leads().getOrDefault(group, -1);
+      if (term >= least) {
+        least = term;
+        found = greeting.node();
+      }
+    }
     return found;
+  }
+
+  /**
+   * Returns whether a node is reached only through a third one, so that its log entries do not
+   * arrive.
+   */
+  boolean isDetoured(@Nullable String node) {
+    return node != null && neighbours.via(node) != null;
   }
 }

@@ -79,7 +79,7 @@ final class LeaderBalance {
     Set<String> able = able(present);
     boolean settled =
         leaders.equals(lastSeen)
-            && state.move() == null
+            && state.moves().isEmpty()
             && able.containsAll(state.usable())
             && haveLeaders(state, leaders);
     if (!settled) {

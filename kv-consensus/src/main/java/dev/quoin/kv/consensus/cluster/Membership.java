@@ -34,6 +34,7 @@ final class Membership implements AutoCloseable {
    * @param directory who the node is
    * @param switchboard hears other nodes
    * @param neighbours the other nodes
+   * @param clock the time that the cluster agrees on
    * @param view what is known of the catalog
    * @param report says how this node is doing, to others that ask
    * @param leadersChanged is run, on threads that must not be held up, when another node leads
@@ -43,6 +44,7 @@ final class Membership implements AutoCloseable {
       NodeDirectory directory,
       ChannelRouter switchboard,
       PeerNodes neighbours,
+      ClusterClock clock,
       CatalogView view,
       Supplier<Bytes> report,
       Runnable leadersChanged,
@@ -138,11 +140,13 @@ final class Membership implements AutoCloseable {
         new ClusterCalls(
             options,
             parts.platform(),
+            ground.clock(),
             clusterId,
             ground.view(),
             leads,
             majorities,
             this::replication);
+    made.peers().detours(ground.neighbours()::via);
     made.peers()
         .serve(
             Kind.REPORT,
@@ -174,6 +178,7 @@ final class Membership implements AutoCloseable {
             ground.directory(),
             new Replication.Context(
                 ground.view(),
+                ground.clock(),
                 router,
                 asked.shards(),
                 asked.peers(),

@@ -12,12 +12,15 @@ import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves replicas to where they should be, one at a time: whoever leads the catalog begins a move,
- * and whoever leads the group that it is about takes its steps. For one thread at a time.
+ * Moves replicas to where they should be. The catalog's leader starts a move, and the leader of the
+ * affected group takes its steps. A group without a majority cannot move, and does not hold up the
+ * others. For one thread at a time.
  */
 final class Moves {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -28,6 +31,9 @@ final class Moves {
   /** How many entries a new replica may be behind when it is admitted: the log has them. */
   private static final long MOST_BEHIND = 2_000;
 
+  /** Limits the copying that competes with clients. Stuck moves do not count. */
+  private static final int MAX_RUNNING = 2;
+
   private static final System.Logger LOG = System.getLogger(Moves.class.getName());
 
   private final Clock clock;
@@ -35,10 +41,17 @@ final class Moves {
   private final CatalogAccess catalog;
   private final Replication replication;
   private final String self;
-  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private final Map<Long, Progress> byMoveNumber = new HashMap<>();
+  private CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
 
-  /** Since when the node that gets a replica has not been there. */
-  private long presentNanos;
+  /** What this node knows of one move. */
+  private final class Progress {
+    final EventualMoves eventual = replication.eventual().newMove();
+    CompletableFuture<?> step = CompletableFuture.completedFuture(null);
+
+    /** When the node that gets the replica was last there. */
+    long presentNanos = clock.nanos();
+  }
 
   Moves(
       Clock clock,
@@ -51,27 +64,39 @@ final class Moves {
     this.catalog = catalog;
     this.replication = replication;
     this.self = self;
-    this.presentNanos = clock.nanos();
   }
 
-  /** Does the next step, if it falls to this node and nothing is under way. */
+  /** Takes the steps that fall to this node. */
   void tick(CatalogState state) {
-    if (!underWay.isDone()) {
-      return;
-    }
-    ActiveMove active = state.move();
-    if (active == null) {
-      presentNanos = clock.nanos();
-      GroupMember own = replication.member(CatalogState.CATALOG_GROUP);
-      if (own != null && own.leads()) {
-        state.nextMove(this::isPresent).ifPresent(this::begin);
+    byMoveNumber
+        .keySet()
+        .retainAll(state.moves().values().stream().map(ActiveMove::number).toList());
+    for (ActiveMove active : state.moves().values()) {
+      Progress progress = byMoveNumber.computeIfAbsent(active.number(), number -> new Progress());
+      if (progress.step.isDone()) {
+        step(active, progress, state);
       }
+    }
+    GroupMember own = replication.member(CatalogState.CATALOG_GROUP);
+    if (own == null || !own.leads() || !starting.isDone()) {
       return;
     }
+    long running =
+        state.moves().keySet().stream().filter(group -> hasMajority(state, group)).count();
+    if (running < MAX_RUNNING) {
+      state
+          .nextMove(
+              move ->
+                  (move.add() == null || isPresent(move.add())) && hasMajority(state, move.group()))
+          .ifPresent(this::begin);
+    }
+  }
+
+  private void step(ActiveMove active, Progress progress, CatalogState state) {
     if (replication.eventual().isEventual(active.move().group())) {
-      CatalogCommand step = replication.eventual().moves().next(active, state);
+      CatalogCommand step = progress.eventual.next(active, state);
       if (step != null) {
-        tell(step);
+        progress.step = tell(step);
       }
       return;
     }
@@ -79,8 +104,14 @@ final class Moves {
     Group group = state.groups().get(active.move().group());
     if (member != null && member.leads() && !member.isChanging() && group != null) {
       var unused = member.refresh();
-      goOn(active, group, member);
+      goOn(active, progress, group, member);
     }
+  }
+
+  private boolean hasMajority(CatalogState state, long group) {
+    Group known = state.groups().get(group);
+    return known != null
+        && known.replicas().stream().filter(this::isPresent).count() > known.replicas().size() / 2;
   }
 
   private boolean isPresent(String node) {
@@ -96,10 +127,10 @@ final class Moves {
         Long.toString(move.group()),
         move.add(),
         move.remove());
-    tell(new StartMove(move));
+    starting = tell(new StartMove(move));
   }
 
-  private void goOn(ActiveMove active, Group group, GroupMember member) {
+  private void goOn(ActiveMove active, Progress progress, Group group, GroupMember member) {
     Move move = active.move();
     NodeId added = move.add() == null ? null : new NodeId(move.add()).joined(active.number());
     NodeId removed = move.remove() == null ? null : group.member(move.remove());
@@ -108,22 +139,22 @@ final class Moves {
             active.stage(),
             added,
             removed,
-            newcomer(move, member),
+            newcomer(move, progress, member),
             member.self(),
             member.members(),
             member.voters());
     if (step instanceof MoveStep.AddLearner teach) {
-      underWay = quiet(member.addLearner(teach.node()));
+      progress.step = quiet(member.addLearner(teach.node()));
     } else if (step instanceof MoveStep.Promote admit) {
-      underWay = quiet(member.add(admit.node()));
+      progress.step = quiet(member.add(admit.node()));
     } else if (step instanceof MoveStep.RemoveMember dismiss) {
-      underWay = quiet(member.remove(dismiss.node()));
+      progress.step = quiet(member.remove(dismiss.node()));
     } else if (step instanceof MoveStep.StepDown) {
-      underWay = quiet(member.refresh().thenCompose(done -> handOver(member)));
+      progress.step = quiet(member.refresh().thenCompose(done -> handOver(member)));
     } else if (step instanceof MoveStep.Report report) {
-      tell(new FinishStep(move.group(), report.stage()));
+      progress.step = tell(new FinishStep(move.group(), report.stage()));
     } else if (step instanceof MoveStep.GiveUp) {
-      tell(new AbandonMove(move.group()));
+      progress.step = tell(new AbandonMove(move.group()));
     }
   }
 
@@ -133,20 +164,20 @@ final class Moves {
     return heir == null ? CompletableFuture.completedFuture(null) : member.handOver(heir);
   }
 
-  private MoveStep.NewReplica newcomer(Move move, GroupMember member) {
+  private MoveStep.NewReplica newcomer(Move move, Progress progress, GroupMember member) {
     for (Greeting greeting : neighbours.present().values()) {
       if (greeting.identity().id().text().equals(move.add())) {
-        presentNanos = clock.nanos();
+        progress.presentNanos = clock.nanos();
         @Nullable Long applied = greeting.learns().get(move.group());
         boolean ready = applied != null && applied + MOST_BEHIND >= member.commitIndex();
         return new MoveStep.NewReplica(ready, false);
       }
     }
-    return new MoveStep.NewReplica(false, clock.nanos() - presentNanos >= LOST.toNanos());
+    return new MoveStep.NewReplica(false, clock.nanos() - progress.presentNanos >= LOST.toNanos());
   }
 
-  private void tell(CatalogCommand command) {
-    underWay = quiet(catalog.change(command, clock.nanos() + PATIENCE.toNanos()));
+  private CompletableFuture<?> tell(CatalogCommand command) {
+    return quiet(catalog.change(command, clock.nanos() + PATIENCE.toNanos()));
   }
 
   /** What has failed is tried again, or found to be done: the next step is told from the state. */

@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerHandler;
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The other nodes as this one meets them: links to each, and what it last said of itself. All greet
- * each other several times a second, from the first moment on, whatever cluster they are of.
+ * each other several times a second, from the first moment on, whatever cluster they are of. A node
+ * that does not answer is also greeted through a third node, which then serves as a detour.
  * Thread-safe.
  */
 final class PeerNodes implements AutoCloseable {
@@ -33,6 +33,9 @@ final class PeerNodes implements AutoCloseable {
 
   /** Who has not answered for so long is not there. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  /** After this much silence on the direct link, a detour is looked for. */
+  private static final Duration SUSPECT = Duration.ofMillis(600);
 
   /** After how long a stranger is forgotten. */
   private static final Duration LOST = Duration.ofSeconds(5);
@@ -59,6 +62,9 @@ final class PeerNodes implements AutoCloseable {
     PeerLink link(Endpoint endpoint);
   }
 
+  /** The last answer of a node that came through {@code via}. */
+  private record Detour(String via, Greeting greeting, long heardNanos) {}
+
   private static final class Neighbour {
     final String name;
     final Endpoint endpoint;
@@ -70,6 +76,9 @@ final class PeerNodes implements AutoCloseable {
     volatile long heardNanos;
 
     long greetedNanos;
+
+    volatile @Nullable Detour detour;
+    int detoursTried;
 
     /** Who else has answered, as was said already. */
     volatile String mistaken = "";
@@ -87,6 +96,18 @@ final class PeerNodes implements AutoCloseable {
       return last != null && now - heardNanos < PATIENCE.toNanos();
     }
 
+    boolean isSuspect(long now) {
+      return now - heardNanos >= SUSPECT.toNanos();
+    }
+
+    /** Returns the detour if it works and the direct link does not. */
+    @Nullable Detour usableDetour(long now) {
+      Detour known = detour;
+      return known != null && isSuspect(now) && now - known.heardNanos() < PATIENCE.toNanos()
+          ? known
+          : null;
+    }
+
     void close() {
       urgent.close();
       bulk.close();
@@ -94,7 +115,7 @@ final class PeerNodes implements AutoCloseable {
   }
 
   private final String node;
-  private final Clock clock;
+  private final ClusterClock clock;
   private final Linker linker;
   private final Supplier<Greeting> self;
   private final PeerCalls greetings;
@@ -111,9 +132,10 @@ final class PeerNodes implements AutoCloseable {
    *
    * @param self what this node says of itself now
    */
-  PeerNodes(String node, Platform platform, Linker linker, Supplier<Greeting> self) {
+  PeerNodes(
+      String node, Platform platform, ClusterClock clock, Linker linker, Supplier<Greeting> self) {
     this.node = node;
-    this.clock = platform.clock();
+    this.clock = clock;
     this.linker = linker;
     this.self = self;
     this.greetings = new PeerCalls(node, CHANNEL, platform);
@@ -215,6 +237,29 @@ final class PeerNodes implements AutoCloseable {
     return greetings(one -> one.isThere(now) && one.urgent.isConnected());
   }
 
+  /**
+   * Returns the node through which {@code other} is reached, or null if no detour is needed or
+   * known.
+   */
+  @Nullable String via(String other) {
+    Neighbour one = neighbours.get(other);
+    Detour detour = one == null || one.detour == null ? null : one.usableDetour(clock.nanos());
+    return detour == null ? null : detour.via();
+  }
+
+  /** Returns what the nodes that are reached only by a detour say of themselves, by name. */
+  Map<String, Greeting> detoured() {
+    long now = clock.nanos();
+    Map<String, Greeting> greetings = new TreeMap<>();
+    for (Neighbour one : neighbours.values()) {
+      Detour detour = one.usableDetour(now);
+      if (detour != null) {
+        greetings.put(one.name, detour.greeting());
+      }
+    }
+    return greetings;
+  }
+
   private Map<String, Greeting> greetings(Predicate<Neighbour> which) {
     Map<String, Greeting> greetings = new TreeMap<>();
     for (Neighbour one : neighbours.values()) {
@@ -241,16 +286,42 @@ final class PeerNodes implements AutoCloseable {
       Duration period = one.last == null ? FIRST_PERIOD : PERIOD;
       if (all || now - one.greetedNanos >= period.toNanos()) {
         one.greetedNanos = now;
-        greet(one, now + PATIENCE.toNanos());
+        greet(one, now);
       }
     }
   }
 
-  private void greet(Neighbour one, long deadlineNanos) {
+  private void greet(Neighbour one, long now) {
+    Bytes greeting = self.get().encode();
+    long deadlineNanos = now + PATIENCE.toNanos();
     var unused =
         greetings
-            .call(one.name, Kind.GREET, self.get().encode(), deadlineNanos)
-            .thenAccept(answer -> heard(one, Greeting.decode(answer)));
+            .call(one.name, Kind.GREET, greeting, deadlineNanos)
+            .thenAccept(answer -> heard(one, Greeting.decode(answer), now));
+    String via = one.isSuspect(now) ? nextDetour(one, now) : null;
+    if (via != null) {
+      var unusedDetour =
+          greetings
+              .callVia(via, one.name, Kind.GREET, greeting, deadlineNanos)
+              .thenAccept(answer -> heardVia(via, one, Greeting.decode(answer)));
+    }
+  }
+
+  /** Keeps a detour that works, and otherwise tries each present node in turn. */
+  private @Nullable String nextDetour(Neighbour one, long now) {
+    Detour known = one.detour;
+    if (known != null && now - known.heardNanos() < SUSPECT.toNanos()) {
+      return known.via();
+    }
+    List<String> others =
+        present().keySet().stream().filter(name -> !name.equals(one.name)).toList();
+    return others.isEmpty() ? null : others.get(Math.floorMod(one.detoursTried++, others.size()));
+  }
+
+  private void heardVia(String via, Neighbour from, Greeting greeting) {
+    if (greeting.node().equals(from.name)) {
+      from.detour = new Detour(via, greeting, clock.nanos());
+    }
   }
 
   /** Whoever greets is greeted: only what is answered from where a node is known to be counts. */
@@ -261,7 +332,7 @@ final class PeerNodes implements AutoCloseable {
     return CompletableFuture.completedFuture(self.get().encode());
   }
 
-  private void heard(Neighbour from, Greeting greeting) {
+  private void heard(Neighbour from, Greeting greeting, long sentNanos) {
     if (!greeting.node().equals(from.name)) {
       if (!greeting.node().equals(from.mistaken)) {
         from.mistaken = greeting.node();
@@ -276,6 +347,11 @@ final class PeerNodes implements AutoCloseable {
     }
     from.last = greeting;
     from.heardNanos = clock.nanos();
+    from.detour = null;
+    ClusterClock.Reading time = greeting.time();
+    if (time != null) {
+      clock.heard(from.name, time, sentNanos);
+    }
     for (Consumer<Greeting> listener : listeners) {
       try {
         listener.accept(greeting);

@@ -32,7 +32,10 @@ final class QuorumView {
     Collection<String> present = neighbours.present().keySet();
     List<String> all = known.replicas().stream().map(id -> new NodeId(id).name()).toList();
     List<String> there =
-        all.stream().filter(name -> name.equals(self) || present.contains(name)).toList();
+        all.stream()
+            .filter(
+                name -> name.equals(self) || present.contains(name) || neighbours.via(name) != null)
+            .toList();
     if (there.size() > all.size() / 2) {
       return null;
     }

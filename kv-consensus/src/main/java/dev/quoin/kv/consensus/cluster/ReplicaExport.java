@@ -10,13 +10,13 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.history.StoredChange;
-import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas on this node, as {@link ClusterExport} reads them. Nothing is forwarded. */
-record ReplicaExport(Supplier<@Nullable Replication> replication, Clock clock) implements Export {
+record ReplicaExport(Supplier<@Nullable Replication> replication, ClusterClock clock)
+    implements Export {
   private static final Duration SEALING = Duration.ofSeconds(2);
   private static final Duration CATCHING_UP = Duration.ofMillis(500);
 
@@ -29,7 +29,7 @@ record ReplicaExport(Supplier<@Nullable Replication> replication, Clock clock) i
   public Mark seal(long group, long millis) {
     Replica replica = replica(group);
     long deadline = clock.nanos() + SEALING.toNanos();
-    long index = Failure.await(replica.advance(millis, deadline)).index();
+    long index = Failure.await(replica.advance(millis, clock.latestMillis(), deadline)).index();
     // A transaction that was prepared by then may yet write here with a time that is not later.
     long sealed = HybridLogicalClock.at(millis + 1);
     while (replica.read(machine -> !machine.preparedBefore(sealed).isEmpty())) {

@@ -23,6 +23,7 @@ import dev.quoin.kv.consensus.raft.wire.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.history.HistoryBudget;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -59,6 +60,7 @@ final class Replication implements AutoCloseable {
    * What it stands on.
    *
    * @param view the catalog
+   * @param clock the time that the cluster agrees on
    * @param router the way between replicas
    * @param shards the replicas of other nodes
    * @param peers what carries their calls
@@ -68,6 +70,7 @@ final class Replication implements AutoCloseable {
    */
   record Context(
       CatalogView view,
+      ClusterClock clock,
       MessageRouter router,
       ShardCalls shards,
       PeerCalls peers,
@@ -123,7 +126,13 @@ final class Replication implements AutoCloseable {
               SnapshotListener.NONE);
       this.eventual =
           new EventualGroups(
-              options.node(), parts, around.peers(), around.ring(), listener::repaired);
+              options.node(),
+              parts,
+              around.view(),
+              around.clock(),
+              around.peers(),
+              around.ring(),
+              listener::repaired);
       this.groups = HostedGroups.open(self, parts, eventual, this::leadership, around.failed());
       opened.add(this::closeReplicas);
       PeriodicTask carrier =
@@ -362,6 +371,15 @@ final class Replication implements AutoCloseable {
   /** Returns those of the replica that knows most; a client has one in each group it writes to. */
   int sessions() {
     return groups.all().stream().mapToInt(replica -> replica.machine().sessions()).max().orElse(0);
+  }
+
+  /** Returns the latest hybrid time of any replica here, in milliseconds since 1970. */
+  long hybridMillis() {
+    long latest = eventual.now();
+    for (GroupReplica replica : groups.all()) {
+      latest = Math.max(latest, replica.replica().now());
+    }
+    return HybridLogicalClock.millis(latest);
   }
 
   long logBytes() {

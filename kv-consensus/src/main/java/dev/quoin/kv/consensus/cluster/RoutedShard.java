@@ -186,11 +186,18 @@ final class RoutedShard implements Shard {
     if (leader == null) {
       return nobody();
     }
-    return isRepeatable
-        ? ways.attempts.abandonIf(
-            () -> isReplaced(leader),
-            forward(leader, submission, ways.attempts.patience(deadlineNanos)))
-        : forward(leader, submission, deadlineNanos);
+    if (!isRepeatable) {
+      return forward(leader, submission, deadlineNanos);
+    }
+    boolean wasDetoured = ways.leads.isDetoured(leader);
+    return ways.attempts.abandonIf(
+        () -> isReplaced(leader) || (!wasDetoured && ways.leads.isDetoured(leader)),
+        forward(leader, submission, ways.attempts.patience(deadlineNanos)));
+  }
+
+  /** Returns whether a replica here is cut off from a leader that is still reached by a detour. */
+  private boolean isCutOff(GroupReplica own) {
+    return !own.member().leads() && ways.leads.isDetoured(leader());
   }
 
   private boolean isReplaced(String leader) {
@@ -271,7 +278,9 @@ final class RoutedShard implements Shard {
       @Nullable GroupReplica own, Query.ReadChanges query, long deadlineNanos) {
     // One that has lost the others would have nothing to tell, for as long as that lasts.
     CompletableFuture<Response.Changes.Part> here =
-        own == null || own.member().leader() == null ? nobody() : own.replica().changes(query);
+        own == null || own.member().leader() == null || isCutOff(own)
+            ? nobody()
+            : own.replica().changes(query);
     if (!here.isCompletedExceptionally()) {
       return here;
     }
@@ -308,7 +317,8 @@ final class RoutedShard implements Shard {
   private CompletableFuture<Reading> readOnce(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     GroupReplica own = ways.groups.get(group);
-    boolean waitsInVain = own != null && own.lacksRoom() && !own.member().leads();
+    boolean waitsInVain =
+        own != null && (isCutOff(own) || (own.lacksRoom() && !own.member().leads()));
     if (own != null && !(waitsInVain && consistency == Consistency.LINEARIZABLE)) {
       return own.read(query, consistency, seen, deadlineNanos);
     }

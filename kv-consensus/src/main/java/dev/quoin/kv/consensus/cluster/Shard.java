@@ -1,6 +1,8 @@
 package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Reading;
 import dev.quoin.kv.core.command.Query;
@@ -33,6 +35,20 @@ public interface Shard {
    * waiting here and being sent on.
    */
   Shard here();
+
+  /**
+   * Returns the shard for one write that the client has stamped. See {@link
+   * dev.quoin.kv.spi.message.RequestContext#stamp}.
+   *
+   * @throws KvException SESSION_EXPIRED unless the shard is eventual
+   */
+  default Shard stamped(long stamp) {
+    throw KvException.notApplied(
+        ErrorCode.SESSION_EXPIRED,
+        "group "
+            + group()
+            + " is not in an eventual pool and takes no stamped writes; fetch the shard map again");
+  }
 
   /**
    * Has a command carried out, by whatever node leads; from here it goes there at most once.

@@ -62,7 +62,7 @@ final class UnresolvedTransactions {
   void tick(
       HostedGroups groups,
       Function<List<TransactionId>, CompletableFuture<List<TransactionId>>> orphans) {
-    long forgetting = HybridLogicalClock.at(clock.wallMillis() - FORGETTING.toMillis());
+
     long now = clock.nanos();
     Map<Work, Long> seen = new HashMap<>();
     Map<Work, Long> suspects = new LinkedHashMap<>();
@@ -80,6 +80,7 @@ final class UnresolvedTransactions {
         }
       }
       if (leads) {
+        long forgetting = replica.replica().now() - HybridLogicalClock.at(FORGETTING.toMillis());
         replica
             .machine()
             .decidedBefore(forgetting)

@@ -151,7 +151,7 @@ final class Comparing {
             .scheduler()
             .schedule(() -> paced.complete(null), Duration.ofNanos(tools.throttle().take(size)));
     Place next = page.next();
-    CompletableFuture<Void> stored =
+    CompletableFuture<?> stored =
         page.cells().isEmpty()
             ? CompletableFuture.completedFuture(null)
             : replica.store(page.cells());

@@ -6,11 +6,13 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Reading;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
@@ -31,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * Carries out what clients ask of eventual shards of which this node has a replica.
  *
  * <ul>
- *   <li>A fast write is answered once it is durable here; the others are told at the same time.
+ *   <li>A fast write is answered once it is durable here; the others are told at the same time. If
+ *       its sender has stamped it and a later write of the key is already here, the result is
+ *       CONDITION_FAILED with the version of that write.
  *   <li>A strong one asks a majority for the newest write first, is stamped above it, and is
  *       answered once it is durable on a majority. No later one can be below it.
  *   <li>A quorum read takes the newest that a majority has, and sees to it that a majority has that
@@ -90,9 +94,13 @@ public final class Coordinator {
       EventualReplica own, EventualWrite write, long deadlineNanos) {
     try {
       Change change = Change.of(write.command(), own.store(), stamps.wall());
-      return write.isStrong() && !change.keys().isEmpty()
+      if (write.mode() == EventualWrite.Mode.STAMPED) {
+        return writeFast(
+            own, change, new ValueHeader(write.after(), 0, write.after(), ValueHeader.NEVER), true);
+      }
+      return write.mode() == EventualWrite.Mode.STRONG && !change.keys().isEmpty()
           ? writeStrongly(own, change, write, deadlineNanos)
-          : writeFast(own, change, stamp(write));
+          : writeFast(own, change, stamp(write), false);
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -113,9 +121,9 @@ public final class Coordinator {
   }
 
   private CompletableFuture<Applied> writeFast(
-      EventualReplica own, Change change, ValueHeader stamp) {
+      EventualReplica own, Change change, ValueHeader stamp, boolean reportsLoss) {
     List<Cell> cells = change.cells().apply(stamp);
-    CompletableFuture<Void> stored = own.store(cells);
+    CompletableFuture<Long> stored = own.store(cells);
     if (!stored.isCompletedExceptionally()) {
       for (String id : own.configuration().members().all()) {
         if (!id.equals(others.self())) {
@@ -123,7 +131,11 @@ public final class Coordinator {
         }
       }
     }
-    return stored.thenApply(done -> applied(change, stamp));
+    return stored.thenApply(
+        winner ->
+            reportsLoss && winner > stamp.index()
+                ? new Applied(winner, new Result.ConditionFailed(new Version(winner, 0)))
+                : applied(change, stamp));
   }
 
   private static Applied applied(Change change, ValueHeader stamp) {

@@ -175,10 +175,10 @@ public final class EventualReplica implements AutoCloseable {
   /**
    * Takes writes in.
    *
-   * @return is completed when they are durable and seen by reads; fails NOT_APPLIED with
-   *     OVERLOADED, NO_SPACE or CLOSED
+   * @return completes when they are durable and visible, with the greatest hybrid time of a write
+   *     that beat one of them, or 0; fails NOT_APPLIED with OVERLOADED, NO_SPACE or CLOSED
    */
-  public CompletableFuture<Void> store(List<Cell> cells) {
+  public CompletableFuture<Long> store(List<Cell> cells) {
     long bytes = PendingWrites.bytes(cells);
     if (closing) {
       return refused(ErrorCode.CLOSED, "it is closed");
@@ -204,7 +204,7 @@ public final class EventualReplica implements AutoCloseable {
     return lacksRoom || parts.room().isShort();
   }
 
-  private CompletableFuture<Void> refused(ErrorCode code, String why) {
+  private CompletableFuture<Long> refused(ErrorCode code, String why) {
     return CompletableFuture.failedFuture(
         KvException.notApplied(code, "group " + spec.number() + ": " + why));
   }
@@ -269,9 +269,15 @@ public final class EventualReplica implements AutoCloseable {
         all.add(cells);
       }
     }
-    store.mergeAll(all);
+    long[] winners = new long[all.size()];
+    store.mergeAll(all, winners);
     merged = unmerged.get(unmerged.size() - 1).index();
-    unmerged.forEach(entry -> entry.writes().forEach(pending::seen));
+    int next = 0;
+    for (Logged entry : unmerged) {
+      for (PendingWrites.Write write : entry.writes()) {
+        pending.seen(write, winners[next++]);
+      }
+    }
     unmerged.clear();
   }
 

@@ -33,10 +33,10 @@ public record Members(List<String> before, List<String> after) {
     if (known == null) {
       return new Members(List.of(), List.of());
     }
-    ActiveMove active = state.move();
+    ActiveMove active = state.moves().get(group);
     @Nullable String add = null;
     @Nullable String remove = null;
-    if (active != null && active.move().group() == group) {
+    if (active != null) {
       add = active.move().add();
       remove = active.move().remove();
     }

@@ -20,7 +20,7 @@ final class PendingWrites {
   static final long MOST_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64);
 
   /** One of them. */
-  record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Void> done) {}
+  record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Long> done) {}
 
   private final Queue<Write> unlogged = new ConcurrentLinkedQueue<>();
   private final Map<Long, Write> all = new ConcurrentHashMap<>();
@@ -72,10 +72,10 @@ final class PendingWrites {
   }
 
   /** Says that reads see a write. */
-  void seen(Write write) {
+  void seen(Write write, long winner) {
     all.remove(write.number());
     bytes.addAndGet(-write.bytes());
-    write.done().complete(null);
+    write.done().complete(winner);
   }
 
   /** Has all of them fail, in the order in which they came. */

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.eventual;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.eventual.Standing.Pair;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -260,7 +261,8 @@ public final class Repair {
     long told =
         standing.pairs.values().stream().mapToLong(pair -> pair.told).min().orElse(stamps.now());
     if (told > standing.mark) {
-      replica.know(standing.lastMark);
+      // A removal may arrive with a stamp from before the mark.
+      replica.know(standing.lastMark - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
       standing.lastMark = standing.mark;
       standing.mark = stamps.now();
     }

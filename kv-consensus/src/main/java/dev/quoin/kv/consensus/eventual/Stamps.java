@@ -6,6 +6,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
 import java.util.Collection;
 
 /**
@@ -14,6 +15,9 @@ import java.util.Collection;
  * others. Thread-safe.
  */
 public final class Stamps {
+  /** Replicas reject a stamped write that is older. Far less than removals are remembered. */
+  public static final Duration MAX_AGE = Duration.ofMinutes(5);
+
   private final HybridLogicalClock clock;
   private final Clock time;
   private final int node;
@@ -32,6 +36,11 @@ public final class Stamps {
   ValueHeader next() {
     long time = clock.next();
     return new ValueHeader(time, node, time, ValueHeader.NEVER);
+  }
+
+  /** Returns a new hybrid time, for a write that another replica will store. */
+  public long reserve() {
+    return clock.next();
   }
 
   /** Returns the time of this node alone, by which entries expire. */

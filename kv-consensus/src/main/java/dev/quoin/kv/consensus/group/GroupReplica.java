@@ -23,7 +23,6 @@ import dev.quoin.kv.consensus.replica.snapshot.SnapshotSource;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
-import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
@@ -301,7 +300,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
           if (consistency != Consistency.EVENTUAL && machine.isHeld(query)) {
             throw replica.held();
           }
-          Response response = machine.read(query, HybridLogicalClock.at(clock.wallMillis()), late);
+          Response response = machine.read(query, replica.now(), late);
           // Asked for afterwards, so that it is not behind what was read.
           return new Reading(machine.visibleIndex(), response);
         });

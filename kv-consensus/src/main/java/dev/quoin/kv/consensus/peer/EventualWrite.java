@@ -8,19 +8,30 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
 /**
- * What a replica of an eventual shard is to write. Of two writes the one with the greater stamp
- * stays, so whoever asks another replica in place of a silent one says by when that one would have
- * had to stamp it: if it wakes up later, it refuses.
+ * A write for a replica of an eventual shard. Of two writes of a key, the greater stamp wins.
  *
- * @param isStrong whether a majority has to have it
- * @param after the hybrid time that the stamp has to be greater than
- * @param until the greatest hybrid time that the stamp may have
+ * @param after the replica's stamp must be greater than this; for {@link Mode#STAMPED}, the stamp
+ * @param until the greatest stamp allowed: a replica rejects a copy that arrives too late for it
  */
-public record EventualWrite(Command command, boolean isStrong, long after, long until) {
-  /** Returns the binary form. */
+public record EventualWrite(Command command, Mode mode, long after, long until) {
+  /** Who stamps the write, and when it is acknowledged. The ordinals go over the wire. */
+  public enum Mode {
+    /** The replica stamps it and acknowledges it alone. */
+    FAST,
+    /** The replica stamps it, and a majority stores it. */
+    STRONG,
+    /** The sender has stamped it, so all copies are the same write. Needs feature level 6. */
+    STAMPED
+  }
+
+  /** Returns a fast write whose place in the order of its key is fixed. */
+  public static EventualWrite stamped(Command command, long stamp) {
+    return new EventualWrite(command, Mode.STAMPED, stamp, stamp);
+  }
+
   Bytes encode() {
     return new BinaryWriter()
-        .number(isStrong ? 1 : 0)
+        .number(mode.ordinal())
         .number(after)
         .number(until)
         .finish()
@@ -29,10 +40,10 @@ public record EventualWrite(Command command, boolean isStrong, long after, long 
 
   static EventualWrite decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "write of a shard");
-    boolean isStrong = in.flag("strong");
+    Mode mode = Mode.values()[in.number("mode", 0, Mode.values().length - 1)];
     long after = in.number();
     long until = in.number();
     Bytes command = input.slice(input.length() - in.remaining(), input.length());
-    return new EventualWrite(CommandCodec.decode(command).command(), isStrong, after, until);
+    return new EventualWrite(CommandCodec.decode(command).command(), mode, after, until);
   }
 }

@@ -71,5 +71,8 @@ public final class Kind {
   /** Say which of some transactions this node still coordinates. */
   public static final int COORDINATED = 28;
 
+  /** Pass a request on to a node that the sender cannot reach. */
+  public static final int RELAY = 29;
+
   private Kind() {}
 }

@@ -4,17 +4,21 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,21 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
 
   /** After how long without a word it is taken to be gone, and its answers with it. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+  /** The kinds that may travel through a third node: their services ignore who the sender is. */
+  private static final Set<Integer> RELAYED =
+      Set.of(
+          Kind.SUBMIT,
+          Kind.SUBMIT_TRACED,
+          Kind.READ,
+          Kind.GREET,
+          Kind.CATALOG_READ,
+          Kind.CATALOG_CHANGE,
+          Kind.REPORT,
+          Kind.EXPORT,
+          Kind.COORDINATED);
+
+  private static final int MAX_NAME_BYTES = 255;
 
   /** Another node. */
   private static final class Peer {
@@ -86,6 +105,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private final AtomicLong ids;
   private final AtomicInteger serving = new AtomicInteger();
   private volatile boolean closed;
+  private volatile Function<String, @Nullable String> detours = node -> null;
 
   /**
    * Makes a node's calls, without links and services.
@@ -100,6 +120,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     // An answer to who had this name before must not meet a call of ours.
     this.ids = new AtomicLong(platform.random().nextLong() >>> 8);
     this.life = platform.random().nextLong() >>> 8 | 1;
+    services.put(Kind.RELAY, (from, request) -> passOn(request));
   }
 
   /**
@@ -119,6 +140,15 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
         call -> call.peer().node.equals(node),
         ErrorCode.UNAVAILABLE,
         "node " + node + " was given up before it answered");
+  }
+
+  /**
+   * Routes requests around broken links.
+   *
+   * @param via returns the node through which a node is reached, or null to use the direct link
+   */
+  public void detours(Function<String, @Nullable String> via) {
+    detours = via;
   }
 
   /** Returns how many requests of other nodes are being served. */
@@ -142,6 +172,35 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
    *     that has fallen silent
    */
   public CompletableFuture<Bytes> call(String node, int kind, Bytes request, long deadlineNanos) {
+    String via = detours.apply(node);
+    return via == null || !RELAYED.contains(kind)
+        ? callDirectly(node, kind, request, deadlineNanos)
+        : callVia(via, node, kind, request, deadlineNanos);
+  }
+
+  /** As {@link #call}, through a third node. */
+  public CompletableFuture<Bytes> callVia(
+      String via, String node, int kind, Bytes request, long deadlineNanos) {
+    long timeoutNanos = Math.max(0, deadlineNanos - clock.nanos());
+    Bytes head = new BinaryWriter().text(node).number(kind).number(timeoutNanos).finish();
+    return callDirectly(via, Kind.RELAY, head.concat(request), deadlineNanos);
+  }
+
+  private CompletableFuture<Bytes> passOn(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "relayed request");
+    String node = in.text("node", MAX_NAME_BYTES);
+    int kind = in.number("kind", 1, Integer.MAX_VALUE);
+    long deadlineNanos = clock.nanos() + in.number();
+    if (!RELAYED.contains(kind)) {
+      throw in.malformed("kind " + kind + " cannot be relayed");
+    }
+    return callDirectly(
+        node, kind, input.slice(input.length() - in.remaining(), input.length()), deadlineNanos);
+  }
+
+  /** As {@link #call}, on the direct link even if there is a detour. */
+  public CompletableFuture<Bytes> callDirectly(
+      String node, int kind, Bytes request, long deadlineNanos) {
     Peer peer = peers.get(node);
     long now = clock.nanos();
     if (closed) {

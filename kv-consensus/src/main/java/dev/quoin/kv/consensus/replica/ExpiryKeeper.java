@@ -4,6 +4,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class ExpiryKeeper {
   private static final System.Logger LOG = System.getLogger(ExpiryKeeper.class.getName());
 
   private final Proposals proposals;
+  private final HybridLogicalClock stamps;
   private final Clock clock;
   private final AtomicBoolean underWay = new AtomicBoolean();
   private volatile long pauseUntilNanos;
@@ -32,21 +34,21 @@ final class ExpiryKeeper {
   /** Up to which millisecond since 1970 nothing is left that has expired. */
   private volatile long doneMillis;
 
-  ExpiryKeeper(Proposals proposals, Clock clock) {
+  ExpiryKeeper(Proposals proposals, HybridLogicalClock stamps, Clock clock) {
     this.proposals = proposals;
+    this.stamps = stamps;
     this.clock = clock;
     this.pauseUntilNanos = clock.nanos();
   }
 
   /** Returns where the next entry is that has expired. */
   private long first(KeyspaceStateMachine machine) {
-    long wall = clock.wallMillis();
-    // Others write records of a moment ago while this looks; and after a clock went back, what is
-    // due may lie before the place that was reached.
-    long from = wall < doneMillis ? 0 : Math.max(0, doneMillis - LATE_MILLIS);
+    long now = HybridLogicalClock.millis(stamps.now());
+    // Records of a moment ago may still be written while this looks.
+    long from = Math.max(0, doneMillis - LATE_MILLIS);
     try {
-      long first = machine.firstExpired(from, wall);
-      doneMillis = first == KeyspaceStateMachine.NOTHING_EXPIRED ? wall : first;
+      long first = machine.firstExpired(from, now);
+      doneMillis = first == KeyspaceStateMachine.NOTHING_EXPIRED ? now : first;
       return first;
     } catch (KvException e) {
       // The engine may be closed by now, as another state takes its place.

@@ -64,8 +64,8 @@ public final class Replica implements AutoCloseable {
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::hurry);
     this.batcher =
         new ReadBatcher(parts.readIndex(), waiters, parts.loop(), clock, options.reads(), listener);
-    this.sessions = new SessionKeeper(proposals, clock, options);
-    this.expiries = new ExpiryKeeper(proposals, clock);
+    this.sessions = new SessionKeeper(proposals, stamps, clock, options);
+    this.expiries = new ExpiryKeeper(proposals, stamps, clock);
     this.lane = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.history =
         new ChangeHistory(
@@ -207,9 +207,18 @@ public final class Replica implements AutoCloseable {
     return history;
   }
 
-  /** Has an entry without effect applied, after which the group's time is past a millisecond. */
-  public CompletableFuture<Applied> advance(long millis, long deadlineNanos) {
-    EngineExport.advance(stamps, millis);
+  /** Returns the group's hybrid time, by which its entries, sessions and transactions expire. */
+  public long now() {
+    return stamps.now();
+  }
+
+  /**
+   * Applies an entry without effect, after which the group's time is past a millisecond.
+   *
+   * @param reachedMillis the latest time that any group of the cluster is known to have reached
+   */
+  public CompletableFuture<Applied> advance(long millis, long reachedMillis, long deadlineNanos) {
+    EngineExport.advance(stamps, millis, reachedMillis);
     return submit(Submission.of(new Command.ExpireSessions(0)), deadlineNanos);
   }
 

@@ -29,13 +29,16 @@ final class SessionKeeper {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Proposals proposals;
+  private final HybridLogicalClock stamps;
   private final Clock clock;
   private final ReplicaOptions options;
   private final AtomicBoolean underWay = new AtomicBoolean();
   private volatile long lookedAtNanos;
 
-  SessionKeeper(Proposals proposals, Clock clock, ReplicaOptions options) {
+  SessionKeeper(
+      Proposals proposals, HybridLogicalClock stamps, Clock clock, ReplicaOptions options) {
     this.proposals = proposals;
+    this.stamps = stamps;
     this.clock = clock;
     this.options = options;
     this.lookedAtNanos = clock.nanos();
@@ -66,7 +69,7 @@ final class SessionKeeper {
         || !underWay.compareAndSet(false, true)) {
       return;
     }
-    long idleSince = HybridLogicalClock.at(clock.wallMillis() - options.sessionIdle().toMillis());
+    long idleSince = stamps.now() - HybridLogicalClock.at(options.sessionIdle().toMillis());
     if (!machine.hasSessionsIdleSince(idleSince)) {
       lookedAtNanos = now;
       underWay.set(false);

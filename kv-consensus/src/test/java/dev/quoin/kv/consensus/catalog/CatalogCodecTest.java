@@ -202,7 +202,7 @@ class CatalogCodecTest {
       {good.replace("0102" + "0007", "0102" + "0107"), "group 1 after 1 (expected: in order)"},
       {good + "00", "eventual pools: [] (expected: some of [catalog, p], in order)"},
       {good + "01" + "0171", "eventual pools: [q]"},
-      {good + "01" + "0170" + "00", "1 bytes follow its end"},
+      {good + "01" + "0170" + "00", "stage: 0 (expected: 1 to 2)"},
       {"02" + good.substring(2), "catalog snapshot of format 2"},
     };
     for (String[] it : wrong) {

@@ -110,8 +110,9 @@ class CatalogPropertyTest {
   }
 
   private static CatalogCommand step(CatalogState state) {
-    if (state.move() != null) {
-      return new FinishStep(state.move().move().group(), state.move().stage());
+    if (!state.moves().isEmpty()) {
+      CatalogState.ActiveMove first = state.moves().values().iterator().next();
+      return new FinishStep(first.move().group(), first.stage());
     }
     return state
         .nextMove(node -> true)
@@ -160,7 +161,7 @@ class CatalogPropertyTest {
   private void settle(Catalog catalog) {
     long index = catalog.appliedIndex();
     int steps = 0;
-    while (catalog.state().move() != null || catalog.state().nextMove(node -> true).isPresent()) {
+    while (!catalog.state().isSettled()) {
       index++;
       Bytes result = catalog.apply(index, step(catalog.state()).encode());
       if (CatalogResult.decode(result) instanceof CatalogResult.Refused no) {

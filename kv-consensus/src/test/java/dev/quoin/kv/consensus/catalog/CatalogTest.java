@@ -278,7 +278,7 @@ class CatalogTest {
     assertThat(catalog.state().groups().get(1L).replicas()).containsExactly("n1#1", "n3#1", "n4#1");
     assertThat(catalog.state().groups().get(1L).originalMembers())
         .containsExactly("n1#1", "n2#1", "n3#1");
-    assertThat(catalog.state().move()).isNull();
+    assertThat(catalog.state().moves()).isEmpty();
     refused(new FinishStep(1, Stage.REMOVING), Refusal.WRONG_STATE, "no move");
   }
 

@@ -21,7 +21,7 @@ class LeadershipHandoverTest {
     }
     NodeIdentity identity = NodeIdentity.fresh(node, 7).joins("c").incarnation(incarnation);
     Endpoint endpoint = new Endpoint("localhost", 1);
-    present.put(node, new Greeting(identity, endpoint, 1, leaving, 2, led, Map.of()));
+    present.put(node, new Greeting(identity, endpoint, 1, leaving, 2, led, Map.of(), null));
   }
 
   @Test

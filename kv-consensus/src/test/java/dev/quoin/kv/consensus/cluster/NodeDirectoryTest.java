@@ -69,7 +69,7 @@ class NodeDirectoryTest {
     CatalogFile copy = new CatalogFile(FILES, file);
     assertThat(copy.load()).isEqualTo(CatalogState.EMPTY);
     CatalogState state =
-        new CatalogState("c", 5, 1, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, null);
+        new CatalogState("c", 5, 1, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, Map.of());
     copy.save(state);
     assertThat(new CatalogFile(FILES, file).load()).isEqualTo(state);
     FILES.replace(file, new byte[] {1, 2, 3, 4, 5, 6});

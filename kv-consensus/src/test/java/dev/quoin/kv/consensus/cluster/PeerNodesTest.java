@@ -34,7 +34,12 @@ class PeerNodesTest {
       this.name = name;
       this.endpoint = new Endpoint("localhost", port);
       this.neighbours =
-          new PeerNodes(name, time.platform(), at -> peers.link(at, "", name), this::greeting);
+          new PeerNodes(
+              name,
+              time.platform(),
+              new ClusterClock(name, time, Duration.ofSeconds(1)),
+              at -> peers.link(at, "", name),
+              this::greeting);
       this.listener = peers.listen(ListenOptions.at(endpoint), neighbours.handler());
       neighbours.use(
           new PeerNodes.LinkUser() {
@@ -53,7 +58,15 @@ class PeerNodesTest {
 
     private Greeting greeting() {
       NodeIdentity self = NodeIdentity.fresh(name, endpoint.port()).joins("c").incarnation(1);
-      return new Greeting(self, endpoint, epoch, false, 2, Map.of(4L, 2), Map.of(5L, 600L));
+      return new Greeting(
+          self,
+          endpoint,
+          epoch,
+          false,
+          2,
+          Map.of(4L, 2),
+          Map.of(5L, 600L),
+          new ClusterClock.Reading(7, 8));
     }
 
     void end() {

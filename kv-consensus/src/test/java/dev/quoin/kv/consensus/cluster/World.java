@@ -199,9 +199,7 @@ final class World implements AutoCloseable {
 
   /** Returns whether every node says that no replica has to go anywhere. */
   boolean settled() {
-    return nodes.values().stream()
-        .map(Cluster::catalog)
-        .allMatch(state -> state.move() == null && state.nextMove(node -> true).isEmpty());
+    return nodes.values().stream().map(Cluster::catalog).allMatch(CatalogState::isSettled);
   }
 
   /** Waits until every group is held by these nodes, as every node knows. */

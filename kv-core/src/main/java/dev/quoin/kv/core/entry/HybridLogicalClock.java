@@ -1,19 +1,28 @@
 package dev.quoin.kv.core.entry;
 
 import dev.quoin.kv.spi.runtime.Clock;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A clock whose every answer is greater than all before, and close to the wall clock: 48 bits of
- * milliseconds since 1970 and 16 bits that count within one. When the wall clock goes back, it
- * counts on from where it was. Thread-safe. After Kulkarni, Demirbas et al., "Logical Physical
- * Clocks", 2014.
+ * A monotonic clock that stays close to the wall clock: 48 bits of milliseconds since 1970 and a
+ * 16-bit counter. After Kulkarni, Demirbas et al., "Logical Physical Clocks", 2014. Thread-safe.
+ *
+ * <p>When the wall clock is less than a second behind, only the counter advances. When it is
+ * further behind, because some clock was wrong, hybrid time runs on at 7/8 of the speed of
+ * monotonic time. Entries and leases then still expire, a little late, until the wall clock has
+ * caught up.
  */
 public final class HybridLogicalClock {
   private static final int COUNTER_BITS = 16;
+  private static final long MAX_STANDSTILL = at(1_000);
 
   private final Clock clock;
   private final AtomicLong last;
+
+  // While the wall clock is behind, hybrid time runs on from this point. Guarded by this.
+  private long anchor;
+  private long anchorNanos;
 
   /**
    * Makes a clock.
@@ -27,7 +36,7 @@ public final class HybridLogicalClock {
 
   /** Returns a hybrid time greater than every one that was returned or observed before. */
   public long next() {
-    long wall = at(clock.wallMillis());
+    long wall = physical();
     while (true) {
       long previous = last.get();
       long next = Math.max(wall, previous + 1);
@@ -39,9 +48,26 @@ public final class HybridLogicalClock {
 
   /** Returns the time of now, which is never less than one that was returned or observed before. */
   public long now() {
-    long wall = at(clock.wallMillis());
+    long wall = physical();
     // Written once a millisecond at most, however many ask.
     return wall > last.get() ? last.accumulateAndGet(wall, Math::max) : last.get();
+  }
+
+  private long physical() {
+    long wall = at(clock.wallMillis());
+    return last.get() - wall > MAX_STANDSTILL ? runOn() : wall;
+  }
+
+  private synchronized long runOn() {
+    long nanos = clock.nanos();
+    long present = last.get();
+    long time = anchor + at(TimeUnit.NANOSECONDS.toMillis((nanos - anchorNanos) / 8 * 7));
+    if (anchor == 0 || millis(time) < millis(present)) {
+      anchor = present;
+      anchorNanos = nanos;
+      return present;
+    }
+    return time;
   }
 
   /** Takes note of a time read elsewhere: later answers are greater. */

@@ -50,13 +50,19 @@ public final class EngineExport {
     return new Export.Entries(entries, null, bytes);
   }
 
+  /** As {@link #advance(HybridLogicalClock, long, long)}, for a store with only one clock. */
+  public static void advance(HybridLogicalClock stamps, long millis) {
+    advance(stamps, millis, 0);
+  }
+
   /**
-   * Has a clock stamp nothing at or before a millisecond from now on.
+   * Makes a clock stamp nothing at or before a millisecond from now on.
    *
+   * @param reachedMillis a time that other clocks of the same store are known to have reached
    * @throws KvException CONDITION_FAILED if that is far ahead, so that entries would expire early
    */
-  public static void advance(HybridLogicalClock stamps, long millis) {
-    long now = HybridLogicalClock.millis(stamps.now());
+  public static void advance(HybridLogicalClock stamps, long millis, long reachedMillis) {
+    long now = Math.max(reachedMillis, HybridLogicalClock.millis(stamps.now()));
     if (millis < 0 || millis - now > MOST_SKEW_MILLIS) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,

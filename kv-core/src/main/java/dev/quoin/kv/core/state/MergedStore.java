@@ -22,7 +22,6 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -113,27 +112,29 @@ public final class MergedStore {
 
   /** As {@link #mergeAll}, for what was written together. */
   public int merge(List<Cell> cells) {
-    return mergeAll(List.of(cells));
+    return mergeAll(List.of(cells), new long[1]);
   }
 
   /**
    * Takes writes in. Those that were made together are seen together.
    *
+   * @param winners receives, for each element of {@code writes}, the greatest hybrid time of a
+   *     stored write that beat one of its cells
    * @return how many of them were newer than what was there
    * @throws KvException as the engine
    */
-  public int mergeAll(Collection<List<Cell>> writes) {
+  public int mergeAll(List<List<Cell>> writes, long[] winners) {
     int taken = 0;
     int keyspace = -1;
     Table table = null;
     boolean isWritten = false;
     long greatest = latest;
     try (WriteBatch batch = engine.newBatch()) {
-      for (List<Cell> together : writes) {
+      for (int i = 0; i < writes.size(); i++) {
         if (batch.bytes() >= BATCH_BYTES) {
           write(batch);
         }
-        for (Cell cell : together) {
+        for (Cell cell : writes.get(i)) {
           long hash = ContentDigest.hash(cell.keyspace(), cell.key());
           Last known = recent.find(hash, cell.keyspace(), cell.key());
           Last last = known == null ? read(cell) : known;
@@ -151,6 +152,8 @@ public final class MergedStore {
             changes.add(hash, weight - (last == null ? 0 : last.weight()));
             recent.put(hash, Last.of(cell, header, weight, number));
             taken++;
+          } else {
+            winners[i] = Math.max(winners[i], last.index());
           }
         }
       }

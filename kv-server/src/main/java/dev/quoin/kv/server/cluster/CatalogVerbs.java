@@ -9,13 +9,18 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.Names;
+import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** What the cluster is asked of itself, and told to become. */
@@ -35,10 +40,28 @@ final class CatalogVerbs {
     this.valueLimitBytes = valueLimitBytes;
   }
 
-  static Response map(Inquiry asked, Request.GetShardMap get) {
-    return get.epoch() >= asked.map().epoch()
-        ? Response.Done.INSTANCE
-        : new Response.Mapped(asked.map());
+  Response map(Inquiry asked, Request.GetShardMap get) {
+    if (get.epoch() >= asked.map().epoch()) {
+      return Response.Done.INSTANCE;
+    }
+    boolean wantsTimes = asked.context().stamp() != RequestContext.NO_STAMP;
+    return new Response.Mapped(wantsTimes ? withTimes(asked.map()) : asked.map());
+  }
+
+  private ShardMap withTimes(ShardMap map) {
+    CatalogState state = cluster.catalog();
+    if (state.featureLevel() < FeatureLevel.IDENTITIES) {
+      return map;
+    }
+    long now = HybridLogicalClock.at(cluster.time().millis());
+    Map<String, ShardMap.Pool> pools = new TreeMap<>(map.pools());
+    for (CatalogState.Pool pool : state.pools().values()) {
+      if (pool.mode() == PoolMode.EVENTUAL) {
+        pools.computeIfPresent(
+            pool.name(), (name, its) -> new ShardMap.Pool(name, its.shards(), now));
+      }
+    }
+    return new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());
   }
 
   static Response keyspaces(Inquiry asked) {

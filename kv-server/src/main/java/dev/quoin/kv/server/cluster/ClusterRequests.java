@@ -164,7 +164,7 @@ public final class ClusterRequests implements RequestService {
     } else if (request instanceof Request.FinishUpgrade) {
       return catalog.finishUpgrade(asked);
     } else if (request instanceof Request.GetShardMap get) {
-      return CompletableFuture.completedFuture(Answer.of(CatalogVerbs.map(asked, get)));
+      return CompletableFuture.completedFuture(Answer.of(catalog.map(asked, get)));
     } else if (request instanceof Request.ListKeyspaces) {
       return CompletableFuture.completedFuture(Answer.of(CatalogVerbs.keyspaces(asked)));
     }

@@ -144,7 +144,7 @@ final class ClusterTransactions {
       this.plan = TransactionPlan.of(asked, request.checks(), steps(), refuted, decider);
       this.id =
           new TransactionId(
-              HybridLogicalClock.at(clock.wallMillis() + DECIDING.toMillis()),
+              HybridLogicalClock.at(shards.time().latestMillis() + DECIDING.toMillis()),
               numbers.getAndIncrement());
       this.results = new ArrayList<>(Collections.nCopies(steps().size(), new Result.Done()));
       this.stopCoordinating = shards.coordinate(id);

@@ -9,6 +9,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.command.Command;
@@ -64,6 +65,10 @@ final class Shards {
     }
   }
 
+  ClusterTime time() {
+    return cluster.time();
+  }
+
   /** Returns whether all nodes understand a feature level. */
   boolean hasLevel(int level) {
     return cluster.catalog().featureLevel() >= level;
@@ -100,7 +105,9 @@ final class Shards {
   }
 
   private static CompletableFuture<Answer> write(
-      Inquiry asked, Shard shard, Request request, Command command) {
+      Inquiry asked, Shard target, Request request, Command command) {
+    long stamp = asked.context().stamp();
+    Shard shard = stamp == RequestContext.NO_STAMP ? target : target.stamped(stamp);
     Submission submission = asked.submission(command);
     CompletableFuture<Applied> applying =
         acknowledgement(request) == Acknowledgement.STRONG

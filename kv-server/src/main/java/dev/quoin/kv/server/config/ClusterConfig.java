@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.config;
 
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeat how often a leader says that it is there
  * @param logBytes about how long the log may become that all replicas of the node share
  * @param tls the certificates by which nodes speak TLS to each other, or null for none
+ * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  */
 public record ClusterConfig(
     Map<String, Endpoint> founders,
@@ -32,7 +34,8 @@ public record ClusterConfig(
     int shards,
     Duration heartbeat,
     long logBytes,
-    @Nullable TlsFiles tls) {
+    @Nullable TlsFiles tls,
+    Duration maxClockSkew) {
   /** The id of a cluster that was given none. */
   static final String DEFAULT_ID = "quoin";
 
@@ -42,6 +45,30 @@ public record ClusterConfig(
   /** Keeps an ordered copy of the founders. */
   public ClusterConfig {
     founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+  }
+
+  /** Creates a configuration with the default bound on clock skew. */
+  public ClusterConfig(
+      Map<String, Endpoint> founders,
+      String host,
+      String peerTransport,
+      Endpoint listen,
+      Endpoint peer,
+      int shards,
+      Duration heartbeat,
+      long logBytes,
+      @Nullable TlsFiles tls) {
+    this(
+        founders,
+        host,
+        peerTransport,
+        listen,
+        peer,
+        shards,
+        heartbeat,
+        logBytes,
+        tls,
+        ClusterOptions.DEFAULT_MAX_CLOCK_SKEW);
   }
 
   /** Makes one whose nodes speak without TLS. */
@@ -86,6 +113,8 @@ public record ClusterConfig(
     Duration heartbeat =
         settings.duration("heartbeat", Duration.ofMillis(10), Duration.ofSeconds(1));
     long logBytes = settings.size("log-size", 1 << 20, 1L << 50);
+    Duration maxClockSkew =
+        settings.duration("max-clock-skew", Duration.ofMillis(500), Duration.ofSeconds(5));
     settings.refuseOthers();
     if (listen == null || founders.isEmpty()) {
       return null;
@@ -98,7 +127,16 @@ public record ClusterConfig(
       throw settings.refusal("no host", "the host by which others reach " + node);
     }
     return new ClusterConfig(
-        founders, host, transport, listen, reached(peer, host), shards, heartbeat, logBytes, tls);
+        founders,
+        host,
+        transport,
+        listen,
+        reached(peer, host),
+        shards,
+        heartbeat,
+        logBytes,
+        tls,
+        maxClockSkew);
   }
 
   private static Map<String, Endpoint> founders(Settings settings) {

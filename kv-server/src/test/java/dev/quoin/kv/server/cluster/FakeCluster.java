@@ -6,6 +6,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.core.command.TransactionId;
@@ -127,6 +128,11 @@ final class FakeCluster implements Cluster {
                     100,
                     false))
         .toList();
+  }
+
+  @Override
+  public ClusterTime time() {
+    return new ClusterTime(Platform.system().clock().wallMillis(), 0, 0);
   }
 
   @Override

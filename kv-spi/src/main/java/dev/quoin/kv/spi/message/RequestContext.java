@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param readToken what the session has seen, for sequential reads, or null
  * @param mapEpoch the epoch of the shard map the client went by, or 0
  * @param hops how many nodes have forwarded this request: 0 or 1
+ * @param stamp the hybrid time that a client has given a write to an eventual pool, or {@link
+ *     #NO_STAMP}. All attempts of the write carry the same stamp, which fixes its place in the
+ *     order of its key. A fast write that a later one has beaten is answered by {@link
+ *     Response.ConditionFailed}. On {@link Request.GetShardMap}, any stamp asks for {@link
+ *     dev.quoin.kv.spi.routing.ShardMap.Pool#time}; a transport that drops stamps therefore never
+ *     sees them on writes
  */
 public record RequestContext(
     long deadlineNanos,
@@ -27,12 +33,40 @@ public record RequestContext(
     @Nullable String trace,
     @Nullable Bytes readToken,
     long mapEpoch,
-    int hops) {
+    int hops,
+    long stamp) {
+  /** The stamp of a write that the node is to stamp. */
+  public static final long NO_STAMP = 0;
+
   /** The session of a client that has none: a write sent twice may happen twice. */
   public static final long NO_SESSION = 0;
 
   /** How often a request may be forwarded. */
   public static final int MAX_HOPS = 1;
+
+  /** Creates a context without a stamp. */
+  public RequestContext(
+      long deadlineNanos,
+      long session,
+      long sequence,
+      long acknowledged,
+      @Nullable String principal,
+      @Nullable String trace,
+      @Nullable Bytes readToken,
+      long mapEpoch,
+      int hops) {
+    this(
+        deadlineNanos,
+        session,
+        sequence,
+        acknowledged,
+        principal,
+        trace,
+        readToken,
+        mapEpoch,
+        hops,
+        NO_STAMP);
+  }
 
   /** Returns the context of a call of which nothing is known but its deadline. */
   public static RequestContext until(long deadlineNanos) {
@@ -42,7 +76,7 @@ public record RequestContext(
   /** Returns the same context with another deadline, or with the same one on another clock. */
   public RequestContext withDeadline(long nanos) {
     return new RequestContext(
-        nanos, session, sequence, acknowledged, principal, trace, readToken, mapEpoch, hops);
+        nanos, session, sequence, acknowledged, principal, trace, readToken, mapEpoch, hops, stamp);
   }
 
   /** Returns the same context for a write of a session. */
@@ -56,7 +90,8 @@ public record RequestContext(
         trace,
         readToken,
         mapEpoch,
-        hops);
+        hops,
+        stamp);
   }
 
   /**
@@ -67,7 +102,16 @@ public record RequestContext(
    */
   public RequestContext withRoute(long epoch, @Nullable Bytes token) {
     return new RequestContext(
-        deadlineNanos, session, sequence, acknowledged, principal, trace, token, epoch, hops);
+        deadlineNanos,
+        session,
+        sequence,
+        acknowledged,
+        principal,
+        trace,
+        token,
+        epoch,
+        hops,
+        stamp);
   }
 
   /** Returns the same context for a request that is a part of this trace, or of none. */
@@ -81,7 +125,23 @@ public record RequestContext(
         parent,
         readToken,
         mapEpoch,
-        hops);
+        hops,
+        stamp);
+  }
+
+  /** Returns the same context with another stamp. */
+  public RequestContext withStamp(long hybridTime) {
+    return new RequestContext(
+        deadlineNanos,
+        session,
+        sequence,
+        acknowledged,
+        principal,
+        trace,
+        readToken,
+        mapEpoch,
+        hops,
+        hybridTime);
   }
 
   /** Returns the nanoseconds that remain at {@code nowNanos}; 0 or less if the time is up. */

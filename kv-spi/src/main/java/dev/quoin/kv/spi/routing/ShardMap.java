@@ -78,8 +78,16 @@ public record ShardMap(
    *
    * @param name its name
    * @param shards its shards, in the order of their ranges of hashes
+   * @param time for an eventual pool whose writes the client may stamp, the answering node's time
+   *     as hybrid time: milliseconds since 1970 shifted left by 16 bits. Otherwise, or if the
+   *     client did not ask, 0
    */
-  public record Pool(String name, List<Shard> shards) {
+  public record Pool(String name, List<Shard> shards, long time) {
+    /** Creates a pool whose writes the nodes stamp. */
+    public Pool(String name, List<Shard> shards) {
+      this(name, shards, 0);
+    }
+
     /** Keeps a copy; refuses a pool without shards. */
     public Pool {
       shards = List.copyOf(shards);
@@ -204,7 +212,7 @@ public record ShardMap(
           List<Shard> shards = new ArrayList<>(pool.shards());
           shards.set(i, new Shard(group, shard.replicas(), node));
           Map<String, Pool> changed = new TreeMap<>(pools);
-          changed.put(pool.name(), new Pool(pool.name(), shards));
+          changed.put(pool.name(), new Pool(pool.name(), shards, pool.time()));
           return new ShardMap(clusterId, epoch, nodes, changed, keyspaces);
         }
       }

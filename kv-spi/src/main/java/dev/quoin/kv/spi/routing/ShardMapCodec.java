@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The binary form of a shard map: a byte of format, cluster, epoch, then nodes, pools and
  * keyspaces, each with their count and in the order of their names. A replica is the place of its
  * node among the nodes, a leader its place among the replicas plus one, a pool its place among the
- * pools: a shard takes about six bytes.
+ * pools: a shard takes about six bytes. If any pool has a time, the times of all pools follow.
  */
 final class ShardMapCodec {
   private static final int FORMAT = 1;
@@ -53,6 +53,9 @@ final class ShardMapCodec {
       out.text(keyspace.rule().toString());
       out.number(keyspace.keyLimitBytes()).number(keyspace.valueLimitBytes());
     }
+    if (map.pools().values().stream().anyMatch(pool -> pool.time() != 0)) {
+      map.pools().values().forEach(pool -> out.number(pool.time()));
+    }
     return out.finish();
   }
 
@@ -67,6 +70,12 @@ final class ShardMapCodec {
     List<String> poolNames = List.copyOf(pools.keySet());
     Map<String, KeyspaceRoute> keyspaces =
         named(in, "keyspaces", from -> keyspace(from, poolNames), KeyspaceRoute::name);
+    if (in.remaining() > 0) {
+      pools.replaceAll((name, pool) -> new Pool(name, pool.shards(), in.number()));
+      if (pools.values().stream().allMatch(pool -> pool.time() == 0)) {
+        throw in.malformed("bytes after the last keyspace");
+      }
+    }
     in.end();
     try {
       return new ShardMap(clusterId, epoch, nodes, pools, keyspaces);

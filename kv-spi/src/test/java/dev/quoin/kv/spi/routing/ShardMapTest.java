@@ -153,7 +153,7 @@ class ShardMapTest {
     "01016309" + "02026e3100026e31000000, name: n1 after n1 (expected: in order)",
     "01016309" + "01026e31010161000000, empty host",
     "01016309" + "01012d00" + "0000, name: \"-\" (expected: 1 to 64",
-    "01016309" + "00" + "010170010000000000, 1 bytes follow its end",
+    "01016309" + "00" + "010170010000000000, bytes after the last keyspace",
     "01016309" + "01026e3100" + "01017001010200000000, replicas: 2 (expected: 0 to 1)",
     "01016309" + "01026e3100" + "01017001010101000000, replica: 1 (expected: 0 to 0)",
     "01016309" + "01026e3100" + "010170010101000200, leader: 2 (expected: 0 to 1)",

@@ -145,7 +145,8 @@ final class SimulatedNode {
         options.heartbeat(),
         logLimits.bytes(),
         ReplicaOptions.defaults(),
-        logLimits.groups());
+        logLimits.groups(),
+        ClusterOptions.DEFAULT_MAX_CLOCK_SKEW);
   }
 
   private static DispatchOptions dispatch() {

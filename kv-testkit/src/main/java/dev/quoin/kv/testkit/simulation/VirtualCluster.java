@@ -323,7 +323,7 @@ public final class VirtualCluster implements AutoCloseable {
     // Asked after every event, and placing replicas takes far longer than most of them.
     if (newest != null && newest.epoch() != judgedEpoch) {
       judgedEpoch = newest.epoch();
-      settled = newest.move() == null && newest.nextMove(node -> true).isEmpty();
+      settled = newest.isSettled();
     }
     return newest != null && settled;
   }

@@ -18,6 +18,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Submission;
@@ -29,6 +30,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of a pool whose shards need no leader. */
 class EventualPoolTest {
@@ -223,5 +226,56 @@ class EventualPoolTest {
     return map.pools().get(map.keyspace(Kv.DEFAULT_KEYSPACE).pool()).shards().stream()
         .map(shard -> String.valueOf(shard.leader()))
         .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLateCopyOverridesNothing(boolean losesRequests) {
+    try (VirtualCluster cluster = start()) {
+      Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
+      putAll(keyspace, "first");
+      for (String node : cluster.nodes()) {
+        cluster.cutClients(node, losesRequests);
+        putAll(keyspace, "old");
+        Keyspace other = cluster.client().keyspace(EventualPool.FAST);
+        IntStream.range(0, KEYS).forEach(i -> other.delete(utf8("k" + i)));
+        cluster.mend();
+        cluster.run(Duration.ofSeconds(8));
+        assertThat(values(cluster, keyspace)).containsExactly("");
+      }
+    }
+  }
+
+  @Test
+  void clientsWhoseClocksDifferStillWriteInTheOrderOfTheirCalls() {
+    try (VirtualCluster cluster = start()) {
+      List<Keyspace> clients =
+          IntStream.range(0, 6)
+              .mapToObj(i -> cluster.client().keyspace(EventualPool.FAST))
+              .toList();
+      for (int i = 0; i < 60; i++) {
+        clients.get(i % clients.size()).put(utf8("k"), utf8("v" + i));
+        cluster.run(Duration.ofMillis(60));
+        assertThat(value(clients.get(0), "k", QUORUM)).isEqualTo("v" + i);
+      }
+    }
+  }
+
+  @Test
+  void fastWritesNeedOnlyOneNodeWhateverStrictCallsSuffer() {
+    try (VirtualCluster cluster = start()) {
+      cluster.cut("n3");
+      cluster.cutClients("n1", true);
+      cluster.cutClients("n2", true);
+      KvClient client = cluster.connect();
+      for (int i = 0; i < 100; i++) {
+        var unused = client.keyspace(Kv.DEFAULT_KEYSPACE).async().get(utf8("k" + i));
+        long began = cluster.world().time().nanos();
+        cluster.await(client.keyspace(EventualPool.FAST).async().put(utf8("k" + i), utf8("v")));
+        assertThat(Duration.ofNanos(cluster.world().time().nanos() - began))
+            .isLessThan(Duration.ofSeconds(2));
+        cluster.run(Duration.ofMillis(100));
+      }
+    }
   }
 }

@@ -52,7 +52,8 @@ final class ClusterMessages {
                   itself.addEndpointsBuilder().setWire(wire).setHost(at.host()).setPort(at.port()));
     }
     for (var pool : map.pools().values()) {
-      ShardMap.Pool.Builder itself = sent.addPoolsBuilder().setName(pool.name());
+      ShardMap.Pool.Builder itself =
+          sent.addPoolsBuilder().setName(pool.name()).setTime(pool.time());
       for (var shard : pool.shards()) {
         ShardMap.Shard.Builder one =
             itself.addShardsBuilder().setGroup(shard.group()).addAllReplicas(shard.replicas());
@@ -108,7 +109,8 @@ final class ClusterMessages {
                         Values.number("group", shard.getGroup()),
                         shard.getReplicasList(),
                         shard.hasLeader() ? shard.getLeader() : null))
-            .toList());
+            .toList(),
+        pool.getTime());
   }
 
   private static dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute keyspace(

@@ -31,7 +31,8 @@ final class Contexts {
             .setSequence(context.sequence())
             .setAcknowledged(context.acknowledged())
             .setMapEpoch(context.mapEpoch())
-            .setHops(context.hops());
+            .setHops(context.hops())
+            .setStamp(context.stamp());
     if (context.readToken() != null) {
       sent.setReadToken(Values.bytes(context.readToken()));
     }
@@ -48,6 +49,7 @@ final class Contexts {
         && context.readToken() == null
         && context.mapEpoch() == 0
         && context.hops() == 0
+        && context.stamp() == RequestContext.NO_STAMP
         && context.principal() == null;
   }
 
@@ -87,6 +89,7 @@ final class Contexts {
         trace,
         context.hasReadToken() ? Values.bytes(context.getReadToken()) : null,
         Values.atMostMax(context.getMapEpoch()),
-        Values.atMostMax(context.getHops()));
+        Values.atMostMax(context.getHops()),
+        context.getStamp());
   }
 }

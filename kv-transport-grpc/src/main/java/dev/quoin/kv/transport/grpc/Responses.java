@@ -102,13 +102,18 @@ final class Responses {
   }
 
   static BatchResponse batch(Response response) {
+    if (response instanceof Response.ConditionFailed failed) {
+      return BatchResponse.newBuilder().setSuperseded(conditionFailed(failed)).build();
+    }
     return BatchResponse.newBuilder()
         .setVersion(Values.version(expect(Response.Written.class, response).version()))
         .build();
   }
 
   static Response batch(BatchResponse response) {
-    return new Response.Written(Values.version(response.getVersion()));
+    return response.hasSuperseded()
+        ? conditionFailed(response.getSuperseded())
+        : new Response.Written(Values.version(response.getVersion()));
   }
 
   static ScanResponse scan(Response response, boolean last) {

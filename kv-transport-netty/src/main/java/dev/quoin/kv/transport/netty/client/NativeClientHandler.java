@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -123,11 +124,12 @@ final class NativeClientHandler extends FrameHandler {
     }
     int id = calls.nextId();
     long now = clock.nanos();
-    int flags = RequestCodec.flags(call.context());
+    RequestContext context = node.readable(call.context());
+    int flags = RequestCodec.flags(context);
     FrameWriter out = outbox().begin(Frame.REQUEST, flags, id);
     long credit = call.sentAs(id);
     try {
-      RequestCodec.write(out, call.context(), flags, now, call.request());
+      RequestCodec.write(out, context, flags, now, call.request());
       outbox().end();
     } catch (KvException e) {
       out.takeBack();

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  *  +-----------------+- - - - - - - - - - - - - - - - - - - - - - - - - - - - - -+
  *                      flag 1                          | flag 2    | flag 4
  *
- *    - - - - - - - - - - - - - - - - -+
- *    … | read token | epoch  | hops   |
- *      | bytes      | varint | varint |
- *    - - - - - - - - - - - - - - - - -+
- *      | flag 8     | 16     | 32
+ *    - - - - - - - - - - - - - - - - - - - - - -+
+ *    … | read token | epoch  | hops   | stamp   |
+ *      | bytes      | varint | varint | 8 bytes |
+ *    - - - - - - - - - - - - - - - - - - - - - -+
+ *      | flag 8     | 16     | 32     | 64
  * </pre>
  */
 final class ContextCodec {
@@ -29,7 +29,8 @@ final class ContextCodec {
   private static final int READ_TOKEN = 8;
   private static final int MAP_EPOCH = 16;
   private static final int HOPS = 32;
-  private static final int KNOWN = 63;
+  private static final int STAMP = 64;
+  private static final int KNOWN = 127;
 
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long MOST_MICROS = Long.MAX_VALUE / NANOS_PER_MICRO;
@@ -55,6 +56,9 @@ final class ContextCodec {
     }
     if (context.hops() != 0) {
       flags |= HOPS;
+    }
+    if (context.stamp() != RequestContext.NO_STAMP) {
+      flags |= STAMP;
     }
     return flags;
   }
@@ -88,6 +92,9 @@ final class ContextCodec {
     if ((flags & HOPS) != 0) {
       out.varInt(context.hops());
     }
+    if ((flags & STAMP) != 0) {
+      out.fixedLong(context.stamp());
+    }
   }
 
   static RequestContext read(FrameReader in, long nowNanos) {
@@ -109,7 +116,8 @@ final class ContextCodec {
     @Nullable Bytes readToken = (flags & READ_TOKEN) != 0 ? in.bytes() : null;
     long epoch = (flags & MAP_EPOCH) != 0 ? in.varLong() : 0;
     int hops = (flags & HOPS) != 0 ? in.varInt() : 0;
+    long stamp = (flags & STAMP) != 0 ? in.fixedLong() : RequestContext.NO_STAMP;
     return new RequestContext(
-        deadline, session, sequence, acknowledged, principal, trace, readToken, epoch, hops);
+        deadline, session, sequence, acknowledged, principal, trace, readToken, epoch, hops, stamp);
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -49,7 +50,11 @@ public record Welcome(
   /** Reads for backups. */
   public static final int EXPORTS = 16;
 
-  private static final int ALL = UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS | EXPORTS;
+  /** The node reads the stamp of a context. */
+  public static final int STAMPS = 32;
+
+  private static final int ALL =
+      UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS | EXPORTS | STAMPS;
 
   /** Returns the welcome of this version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
@@ -118,5 +123,10 @@ public record Welcome(
             in.text());
     in.skip();
     return welcome;
+  }
+
+  /** Returns a context without the fields that the node cannot read. */
+  public RequestContext readable(RequestContext context) {
+    return (features & STAMPS) != 0 ? context : context.withStamp(RequestContext.NO_STAMP);
   }
 }

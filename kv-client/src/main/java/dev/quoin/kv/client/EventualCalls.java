@@ -1,0 +1,182 @@
+package dev.quoin.kv.client;
+
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Relay;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Sends writes and local reads of eventual pools to whichever replica answers, and passes all other
+ * calls on.
+ *
+ * <p>A fast write is stamped before its first attempt. Its retries, and copies that the network
+ * delivers late, are then the same write and cannot override a later one. It needs no session.
+ */
+final class EventualCalls implements Step {
+  private final Step strict;
+  private final Retry retry;
+  private final Router router;
+  private final ShardMaps maps;
+  private final WriteClock stamps;
+  private final Scheduler scheduler;
+
+  EventualCalls(Step strict, Retry retry, Router router, Scheduler scheduler) {
+    this.strict = strict;
+    this.retry = retry;
+    this.router = router;
+    this.maps = router.maps();
+    this.stamps = maps.stamps();
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    String keyspace = request.keyspace();
+    if (keyspace == null || request instanceof Request.Transact || maps.isAlone()) {
+      return strict.call(context, request, reply);
+    }
+    if (request.isWrite() && !maps.isCurrentFor(keyspace)) {
+      return new Write(context, request, reply).afterRefresh();
+    } else if (!maps.isEventual(keyspace)) {
+      return strict.call(context, request, reply);
+    } else if (request.isWrite()) {
+      return new Write(context, request, reply).send();
+    }
+    boolean isLocalGet =
+        request instanceof Request.Get && request.consistency() != Consistency.QUORUM;
+    return isLocalGet
+        ? retry.call(this::race, context, request, reply)
+        : strict.call(context, request, reply);
+  }
+
+  private Pending race(RequestContext context, Request request, Reply reply) {
+    return Race.start(router.replicasFirst(request), scheduler, context, request, reply);
+  }
+
+  /** The replica stamps these itself, so a second copy could undo what came in between. */
+  private static boolean isSentOnce(Request request) {
+    return Retry.isStrong(request) || request instanceof Request.DeleteRange;
+  }
+
+  private final class Write extends Relay implements Reply {
+    private final RequestContext context;
+    private final Request request;
+    private final Reply reply;
+
+    /** How many copies with the current stamp have left. */
+    private final AtomicInteger copies = new AtomicInteger();
+
+    private volatile long stamp;
+    private volatile boolean isRestamped;
+    private volatile boolean isRenewed;
+
+    Write(RequestContext context, Request request, Reply reply) {
+      this.context = context;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    /** Only the map says whether a keyspace is eventual, and what time it is. */
+    Pending afterRefresh() {
+      Reply then =
+          new Reply() {
+            @Override
+            public void met(KvException failure) {
+              reply.met(failure);
+            }
+
+            @Override
+            public void answered(Response response) {
+              send();
+            }
+
+            @Override
+            public void failed(KvException failure) {
+              reply.failed(failure);
+            }
+          };
+      follow(begin(), retry.call(maps::await, context, request, then));
+      return this;
+    }
+
+    Pending send() {
+      int turn = begin();
+      if (!maps.isEventual(String.valueOf(request.keyspace()))) {
+        follow(turn, strict.call(context, request, reply));
+      } else if (isSentOnce(request)) {
+        follow(turn, retry.call(this::sendOnce, context, request, this));
+      } else {
+        stamp = stamps.next();
+        copies.set(0);
+        follow(turn, retry.call(EventualCalls.this::race, context.withStamp(stamp), request, this));
+      }
+      return this;
+    }
+
+    /** Here the stamp only lets the node reject a copy that arrives after the timeout. */
+    private Pending sendOnce(RequestContext attempt, Request same, Reply its) {
+      return router.call(attempt.withStamp(stamps.next()), same, its);
+    }
+
+    @Override
+    public void sent() {
+      copies.incrementAndGet();
+    }
+
+    @Override
+    public void met(KvException failure) {
+      reply.met(failure);
+    }
+
+    @Override
+    public void answered(Response response) {
+      if (response instanceof Response.ConditionFailed beaten && beaten.found() != null) {
+        stamps.observe(beaten.found().index());
+        overwritten();
+        return;
+      }
+      if (response instanceof Response.Written written) {
+        stamps.observe(written.version().index());
+      }
+      reply.answered(response);
+    }
+
+    /**
+     * The stamp may be behind a write that finished before this one began. If there is no other
+     * copy, the write is stamped again above it. A write that beats the second stamp is concurrent.
+     */
+    private void overwritten() {
+      if (!isRestamped && copies.get() == 1) {
+        isRestamped = true;
+        send();
+      } else {
+        reply.answered(
+            request instanceof Request.Delete
+                ? new Response.Counted(0)
+                : new Response.Written(new Version(stamp, 0)));
+      }
+    }
+
+    /** SESSION_EXPIRED means that the map, or the time in it, is out of date. */
+    @Override
+    public void failed(KvException failure) {
+      if (failure.code() == ErrorCode.SESSION_EXPIRED
+          && failure.outcome() == Outcome.NOT_APPLIED
+          && !isRenewed) {
+        isRenewed = true;
+        stamps.reset();
+        afterRefresh();
+      } else {
+        reply.failed(failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.quoin.kv.client;
+
+import dev.quoin.kv.spi.runtime.Clock;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Stamps a client's writes to eventual pools with hybrid times that only grow. Thread-safe.
+ *
+ * <p>It continues the time of the last shard map by the monotonic clock, so the client's own time
+ * of day does not matter.
+ */
+final class WriteClock {
+  /** Hybrid time counts milliseconds in all but its low 16 bits. */
+  private static final double TICKS_PER_NANO = (1 << 16) / 1e6;
+
+  private record Reading(long time, long atNanos) {}
+
+  private final Clock clock;
+  private final AtomicLong last = new AtomicLong();
+  private volatile Reading reading;
+
+  WriteClock(Clock clock) {
+    this.clock = clock;
+    this.reading = new Reading(0, clock.nanos());
+  }
+
+  /** Takes the time that a node has just reported. */
+  void set(long time) {
+    reading = new Reading(time, clock.nanos());
+  }
+
+  /** Makes later stamps greater than {@code time}. */
+  void observe(long time) {
+    last.accumulateAndGet(time, Math::max);
+  }
+
+  /** Forgets earlier stamps, after a node has rejected one as implausible. */
+  void reset() {
+    last.set(0);
+  }
+
+  long next() {
+    Reading base = reading;
+    long now = base.time() + (long) ((clock.nanos() - base.atNanos()) * TICKS_PER_NANO);
+    return last.accumulateAndGet(now, (previous, time) -> Math.max(previous + 1, time));
+  }
+}
