@@ -24,7 +24,7 @@ ENV KV_CACHE=/dev/null
 
 # Any setting of a node can be given so; docs/configuration.md has them all.
 ENV QUOIN_STORE_DATA=/data/store \
-    QUOIN_LISTENERS_MAIN_ENDPOINT=0.0.0.0:7400
+    QUOIN_DEFAULT_ENDPOINT=0.0.0.0:7400
 EXPOSE 7400
 
 ENTRYPOINT ["/opt/quoin/bin/kv"]

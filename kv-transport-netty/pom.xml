@@ -42,10 +42,6 @@
       <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-base</artifactId>
-    </dependency>
-    <dependency>
       <!-- TLS. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>

@@ -12,6 +12,44 @@ groups:
           description: >-
             See whether the process runs and read the end of its log. The others go on while a
             majority is there; start it again before another one stops.
+      - alert: QuoinNodeVanished
+        expr: up{job=~"quoin.*"} offset 15m unless up{job=~"quoin.*"}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has disappeared from service discovery"
+          description: >-
+            Ignore this if the node was removed or has a new address. Otherwise start it again.
+      - alert: QuoinNodeUnreachable
+        expr: max by (job) (quoin_cluster_nodes_unreachable) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} members of {{ $labels.job }} do not answer the other nodes"
+          description: >-
+            'kv status' names them. Start them again, or drain and remove them.
+      - alert: QuoinReplicaMissing
+        expr: max by (job) (quoin_cluster_groups_degraded) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} groups of {{ $labels.job }} lack a replica"
+          description: >-
+            One more failure would stop them. 'kv status' shows the nodes that are away and the moves
+            in progress.
+      - alert: QuoinClockSkew
+        expr: quoin_cluster_clock_ignored > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the cluster's"
+          description: >-
+            The node uses the majority's time meanwhile. Check NTP on its machine before a second
+            clock goes wrong.
       - alert: QuoinNodeNotReady
         expr: quoin_server_ready == 0
         for: 5m

@@ -3,9 +3,9 @@ package dev.quoin.kv;
 /** A lock, a permit or a leadership that somebody has. Thread-safe. */
 public interface Hold extends AutoCloseable {
   /**
-   * Returns the fencing token: greater than that of everybody who has held the same before. Send it
-   * along with what you write elsewhere, and have it refused there once a greater one was seen. Of
-   * a semaphore, which several hold at once, it tells the order in which they came.
+   * Returns the fencing token: greater than that of every earlier holder, but not consecutive. Send
+   * it along with what you write elsewhere, and have it refused there once a greater one was seen.
+   * Of a semaphore, which several hold at once, it tells the order in which they came.
    */
   long token();
 

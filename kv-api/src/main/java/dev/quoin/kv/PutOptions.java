@@ -84,7 +84,7 @@ public final class PutOptions {
     return other instanceof PutOptions that
         && ifAbsent == that.ifAbsent
         && Objects.equals(ifVersion, that.ifVersion)
-        && expiry.equals(that.expiry)
+        && Objects.equals(expiry, that.expiry)
         && acknowledgement == that.acknowledgement;
   }
 

@@ -9,9 +9,10 @@ import picocli.CommandLine.Option;
 abstract class AdminCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
+      paramLabel = "TIME",
+      converter = TimeLength.Seconds.class,
       defaultValue = "10",
-      description = "How long one call may take (default: ${DEFAULT-VALUE}).")
+      description = "How long one call may take, such as 5s or 5 (default: ${DEFAULT-VALUE}).")
   double timeoutSeconds = 10;
 
   @Option(

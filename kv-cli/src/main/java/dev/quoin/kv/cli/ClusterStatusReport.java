@@ -19,7 +19,7 @@ import java.util.Map;
  * Prints how a cluster is doing: a line for each node and each group, a line for each replica, or
  * one JSON object with everything.
  */
-record ClusterStatusReport(ClusterStatus status, Terminal terminal) {
+record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal terminal) {
   private static final double MEBIBYTE = 1 << 20;
 
   void print(OutputForm form) throws IOException {
@@ -28,6 +28,35 @@ record ClusterStatusReport(ClusterStatus status, Terminal terminal) {
       case TABLE -> replicas();
       case JSON -> json();
     }
+    if (form != OutputForm.JSON) {
+      notes();
+    }
+  }
+
+  private void notes() {
+    List<String> lines = new ArrayList<>();
+    views
+        .states()
+        .forEach(
+            (node, state) ->
+                lines.add(
+                    "node "
+                        + node
+                        + " is "
+                        + state
+                        + (state.equals(NodeViews.JOINING)
+                            ? "; admit it with: kv node add " + node
+                            : "")));
+    views.moves().forEach((group, move) -> lines.add("group " + group + " is moving: " + move));
+    views.notes().forEach((what, fact) -> lines.add(what + ": " + fact));
+    if (!lines.isEmpty() || !views.warnings().isEmpty()) {
+      terminal.out().println();
+    }
+    for (String warning : views.warnings()) {
+      terminal.alarm(warning);
+      terminal.out().println();
+    }
+    lines.forEach(terminal.out()::println);
   }
 
   private void overview() throws IOException {
@@ -175,6 +204,7 @@ record ClusterStatusReport(ClusterStatus status, Terminal terminal) {
       json.writeStartObject();
       json.writeStringField("node", node.name());
       json.writeBooleanField("answers", !status.silent().contains(node.name()));
+      json.writeStringField("state", views.state(node.name()));
       json.writeObjectFieldStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {
         json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());
@@ -184,6 +214,16 @@ record ClusterStatusReport(ClusterStatus status, Terminal terminal) {
     }
     json.writeEndArray();
     StatusJson.write(json, status);
+    json.writeObjectFieldStart("moves");
+    for (Map.Entry<String, String> move : views.moves().entrySet()) {
+      json.writeStringField(move.getKey(), move.getValue());
+    }
+    json.writeEndObject();
+    json.writeArrayFieldStart("warnings");
+    for (String warning : views.warnings()) {
+      json.writeString(warning);
+    }
+    json.writeEndArray();
     json.writeEndObject();
     json.flush();
     terminal.out().write('\n');

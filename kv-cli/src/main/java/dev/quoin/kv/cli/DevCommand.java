@@ -217,6 +217,8 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
                 ready(endpoints, security.isOn() ? "https" : "http", http);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+              } catch (KvException e) {
+                Failures.report(e, terminal());
               }
             },
             "kv-ready");
@@ -228,7 +230,13 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
     try {
       return ClusterStatus.of(admin.map(), admin.replicas()).isReady();
     } catch (KvException e) {
-      // They are still starting.
+      if (e.code() == ErrorCode.UNSUPPORTED) {
+        // A standalone node has no shard map.
+        return true;
+      } else if (!e.code().isRetryable() && e.code() != ErrorCode.UNAUTHENTICATED) {
+        throw e;
+      }
+      // The nodes are still starting.
       return false;
     }
   }

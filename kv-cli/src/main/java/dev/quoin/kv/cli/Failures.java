@@ -11,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -23,6 +25,12 @@ final class Failures {
   static final int IN_DOUBT = 4;
   static final int DAMAGED = 5;
   static final int LOCK_LOST = 6;
+
+  /** The commands of Redis and of shells that have another name here. */
+  private static final Map<String, String> SYNONYMS =
+      Map.of(
+          "set", "put", "delete", "del", "rm", "del", "remove", "del", "keys", "scan", "list",
+          "scan", "ls", "scan", "import", "load", "export", "dump", "dbsize", "count");
 
   private Failures() {}
 
@@ -60,6 +68,10 @@ final class Failures {
     if (unmatched.isUnknownOption()) {
       return "unknown option: " + first;
     }
+    if (failure.getCommandLine().getCommandSpec().optionsMap().containsKey("--prefix")) {
+      return "unexpected argument: %1$s (for the keys that start with it, use --prefix %1$s)"
+          .formatted(first);
+    }
     return failure.getCommandLine().getSubcommands().isEmpty()
         ? "unexpected argument: " + first + " (a value that contains spaces is quoted)"
         : "unknown command: " + first;
@@ -83,12 +95,15 @@ final class Failures {
     }
     String first = left.get(0);
     boolean isOption = first.startsWith("-");
+    String synonym = SYNONYMS.get(first.toLowerCase(Locale.ROOT));
     List<String> near =
-        Nearest.to(
-            first.replaceFirst("=.*", ""),
-            isOption
-                ? command.getCommandSpec().optionsMap().keySet()
-                : command.getSubcommands().keySet());
+        synonym != null && command.getSubcommands().containsKey(synonym)
+            ? List.of(synonym)
+            : Nearest.to(
+                first.replaceFirst("=.*", ""),
+                isOption
+                    ? command.getCommandSpec().optionsMap().keySet()
+                    : command.getSubcommands().keySet());
     return (near.isEmpty() ? "" : " (did you mean " + String.join(" or ", near) + "?)")
         + (isOption ? "; -- goes before a key or value that begins with a hyphen" : "");
   }

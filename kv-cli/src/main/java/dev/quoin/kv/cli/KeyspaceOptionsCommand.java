@@ -19,9 +19,10 @@ abstract class KeyspaceOptionsCommand extends TerminalCommand implements Callabl
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
+      paramLabel = "TIME",
+      converter = TimeLength.Seconds.class,
       defaultValue = "60",
-      description = "How long one call may take (default: ${DEFAULT-VALUE}).")
+      description = "How long one call may take, such as 5s or 5 (default: ${DEFAULT-VALUE}).")
   double timeoutSeconds = 60;
 
   @Option(

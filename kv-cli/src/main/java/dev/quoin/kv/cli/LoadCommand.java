@@ -32,7 +32,7 @@ final class LoadCommand extends StoreCommand {
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      description = "tsv or json (default: json if the file ends in .json, .jsonl or .ndjson).")
+      description = "tsv, csv or json (default: by the file's name, else tsv).")
   @Nullable RecordForm recordForm;
 
   @Option(names = "--restart", description = "Begins at the first record in any case.")
@@ -62,7 +62,7 @@ final class LoadCommand extends StoreCommand {
 
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    RecordForm chosen = recordForm != null ? recordForm : RecordForm.of(file);
+    RecordForm chosen = recordForm != null ? recordForm : RecordForm.ofExisting(file);
     LoadTarget target =
         opened.embedded() != null
             ? LoadTarget.embedded(keyspace)

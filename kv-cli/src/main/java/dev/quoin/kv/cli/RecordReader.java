@@ -3,6 +3,7 @@ package dev.quoin.kv.cli;
 import dev.quoin.kv.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class RecordReader {
   private final LineReader lines;
   private final RecordForm form;
   private final LineEnds ends = new LineEnds();
+  private final CsvRecords csv = new CsvRecords();
   private String oddity = "";
 
   /** Makes one that begins at the start of a file, which may be in UTF-8 or marked as UTF-16. */
@@ -49,6 +51,9 @@ final class RecordReader {
    * @throws UsageException if the line is malformed, with its number
    */
   @Nullable FileRecord next() throws IOException {
+    if (form == RecordForm.CSV) {
+      return nextCsv();
+    }
     int length = readLine();
     while (length >= 0 && isBlank(length)) {
       length = readLine();
@@ -65,10 +70,29 @@ final class RecordReader {
     }
   }
 
+  private @Nullable FileRecord nextCsv() throws IOException {
+    long first = lines() + 1;
+    for (int length = readLine(); length >= 0; length = readLine()) {
+      try {
+        FileRecord record = csv.add(lines.line(), length);
+        if (record != null) {
+          return record;
+        }
+      } catch (UsageException e) {
+        throw inLine(e);
+      }
+      first = csv.isOpen() ? first : lines() + 1;
+    }
+    if (csv.isOpen()) {
+      throw new UsageException("line " + first + ": a quote is never closed");
+    }
+    return null;
+  }
+
   /** Goes over {@code bytes} bytes of whole lines; false if the file has no line's end there. */
   boolean skip(long bytes) throws IOException {
     while (offset() < bytes) {
-      if (readLine() < 0) {
+      if (form == RecordForm.CSV ? nextCsv() == null : readLine() < 0) {
         return false;
       }
     }
@@ -126,7 +150,11 @@ final class RecordReader {
       tab++;
     }
     if (tab == length) {
-      throw new UsageException("no tab (expected: key<TAB>value)");
+      throw new UsageException(
+          "no tab (expected: key<TAB>value"
+              + (new String(line, 0, length, StandardCharsets.ISO_8859_1).contains(",")
+                  ? "; for commas, add --format csv)"
+                  : ")"));
     }
     if (tab == 0) {
       throw new UsageException("the key is empty (expected: key<TAB>value)");

@@ -16,6 +16,9 @@ final class RecordWriter {
   private boolean returnsDeclared;
 
   RecordWriter(OutputStream out, RecordForm form) throws IOException {
+    if (form == RecordForm.CSV) {
+      throw new UsageException("--format: csv (expected: tsv or json; CSV can only be loaded)");
+    }
     this.out = out;
     this.json = form == RecordForm.JSON ? JsonRecords.generator(out) : null;
   }

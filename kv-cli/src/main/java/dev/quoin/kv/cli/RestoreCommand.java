@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code kv restore}: a whole store or cluster, or one keyspace, as it was at one moment. */
 @Command(
@@ -109,6 +110,13 @@ final class RestoreCommand extends AdminCommand {
               ? whole(restore, Objects.requireNonNull(store.data))
               : one(restore, keyspace, as == null ? keyspace : as, timeout);
       tellOfEventualPools(restore);
+      if (at == null) {
+        terminal()
+            .err()
+            .printf(
+                "kv: the backups in %s end at %s. Later writes are not restored; nodes that still run archive them with a delay, so you can restore again in a minute%n",
+                from, restore.moment());
+      }
       answers()
           .done(
               "restored %s%s %s"
@@ -205,6 +213,11 @@ final class RestoreCommand extends AdminCommand {
       try {
         return OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
       } catch (DateTimeParseException e) {
+        if (text.matches("[\\d.]+")) {
+          throw new TypeConversionException(
+              text
+                  + " could be a year, a timestamp or seconds ago (expected: a unit, as in 90s, or a time with its zone, such as 2026-12-18T14:03:00Z)");
+        }
         Duration ago =
             TimeLength.parse(
                 text.replaceFirst("^-| ago$", ""),

@@ -1,15 +1,19 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.NodeCheck;
 import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.EffectiveSetting;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,6 +27,9 @@ import picocli.CommandLine.Option;
     },
     sortOptions = false)
 final class ServerCommand extends TerminalCommand implements Callable<Integer> {
+  private static final Set<String> SCHEDULES =
+      Set.of("quoin.backup.schedule", "quoin.backup.trial-restore");
+
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -58,7 +65,19 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
   }
 
   private int check(NodeConfig node) {
-    List<KvException> problems = NodeCheck.problems(node, NodeParts.discovered());
+    List<KvException> problems = new ArrayList<>(NodeCheck.problems(node, NodeParts.discovered()));
+    if (node.backup() == null) {
+      EffectiveSetting.list(config, System.getenv()).stream()
+          .filter(
+              setting -> SCHEDULES.contains(setting.name()) && !setting.source().equals("default"))
+          .forEach(
+              setting ->
+                  problems.add(
+                      KvException.notApplied(
+                          ErrorCode.INVALID_ARGUMENT,
+                          "%s: %s is set, but quoin.backup.to is not, so no backup would be made; name a target"
+                              .formatted(setting.source(), setting.name()))));
+    }
     if (!problems.isEmpty()) {
       problems.forEach(problem -> Failures.report(problem, terminal()));
       return Failures.USAGE;

@@ -4,12 +4,12 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.server.backup.NodeBackups;
+import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.spi.message.ClusterStatus;
-import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Shows the nodes of a cluster, who leads which group, and how far each replica is; with"
-          + " -w table a line for each replica. Of a node that is its own store: what it says."
+          + " -w table a line for each replica. Of a node that is its own store: what it says.",
+      "Exits with 3 if the cluster has no majority."
     },
     sortOptions = false)
 final class StatusCommand extends NodeAdminCommand {
@@ -39,35 +40,27 @@ final class StatusCommand extends NodeAdminCommand {
       alone(client.describe());
       return;
     }
-    new ClusterStatusReport(ClusterStatus.of(map, admin.replicas()), terminal()).print(form);
-    if (form != OutputForm.JSON) {
-      nodeViews(admin, map);
-    }
+    ClusterStatus status = ClusterStatus.of(map, admin.replicas());
+    NodeViews views = NodeViews.ask(admin, status);
+    new ClusterStatusReport(status, views, terminal()).print(form);
+    checkMajority(status, views);
   }
 
-  /** Each node sees an eventual pool in its own way, and only one knows of the backups. */
-  private void nodeViews(ClusterAdmin admin, ShardMap map) throws IOException {
-    Map<String, String> said = new LinkedHashMap<>();
-    for (String node : map.nodes().keySet()) {
-      try {
-        admin
-            .describe(node)
-            .forEach(
-                (name, fact) -> {
-                  if (name.startsWith(PoolMode.FACT)) {
-                    String pool = name.substring(PoolMode.FACT.length());
-                    said.put("pool %s, as %s sees it".formatted(pool, node), fact);
-                  } else if (name.startsWith(NodeBackups.FACT)) {
-                    said.put("%s (%s)".formatted(name.replace('_', ' '), node), fact);
-                  }
-                });
-      } catch (KvException e) {
-        // One that does not answer is told of above.
-      }
-    }
-    if (!said.isEmpty()) {
-      terminal().out().println();
-      said.forEach((what, fact) -> terminal().out().println(what + ": " + fact));
+  private static void checkMajority(ClusterStatus status, NodeViews views) {
+    List<String> members =
+        status.map().nodes().keySet().stream()
+            .filter(node -> !views.state(node).equals(NodeViews.JOINING))
+            .toList();
+    long silent = members.stream().filter(status.silent()::contains).count();
+    ClusterStatus.Group catalog = status.groups().get(CatalogState.CATALOG_GROUP);
+    boolean isLed = catalog != null && catalog.leader() != null;
+    // With one silent node of three or more, a missing leader is only an election.
+    boolean isElection = silent < 2 && 2 * silent < members.size();
+    if (2 * silent > members.size() || !(isLed || isElection)) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE,
+          "no majority: %s of %s nodes do not answer; see entry 3 of docs/operations.md"
+              .formatted(silent, members.size()));
     }
   }
 

@@ -40,7 +40,8 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
 
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
+      paramLabel = "TIME",
+      converter = TimeLength.Seconds.class,
       description = "How long to wait for that step to become safe (default: 0).")
   double waitSeconds;
 

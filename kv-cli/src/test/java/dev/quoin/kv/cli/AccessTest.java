@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -199,7 +200,7 @@ class AccessTest {
   @ParameterizedTest
   @EnumSource(Wire.class)
   void aWatchEndsWithTheRightToRead(Wire wire) throws Exception {
-    String name = "watcher" + wire.ordinal();
+    String name = "watcher" + wire.name().toLowerCase(Locale.ROOT);
     try (KvClient admin = node.client(Wire.NETTY, user("admin"));
         KvClient watcher = node.client(wire, user(name))) {
       Accounts accounts = new Accounts(admin);

@@ -18,11 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ClusterStatusTest {
   private final Map<String, Optional<List<ReplicaStatus>>> answers = new TreeMap<>();
+
+  private final NodeViews views =
+      new NodeViews(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
 
   private static ShardMap map() {
     Map<String, ShardMap.Node> nodes = new TreeMap<>();
@@ -53,7 +57,7 @@ class ClusterStatusTest {
     PrintStream stream = new PrintStream(out, true, UTF_8);
     Terminal terminal =
         new Terminal(InputStream.nullInputStream(), stream, stream, false, coloured);
-    new ClusterStatusReport(ClusterStatus.of(map(), answers), terminal).print(form);
+    new ClusterStatusReport(ClusterStatus.of(map(), answers), views, terminal).print(form);
     return out.toString(UTF_8);
   }
 
@@ -91,7 +95,7 @@ class ClusterStatusTest {
         .containsPattern("1 +default +n2 +follower +2 +100 +100 +90 +10 +40 +3.0");
     assertThat(print(OutputForm.JSON, false))
         .contains("\"node\":\"n3\",\"answers\":true", "\"leader\":\"n2\"", "\"lag\":10")
-        .endsWith("\"alarms\":[]}\n");
+        .endsWith("\"alarms\":[],\"moves\":{},\"warnings\":[]}\n");
   }
 
   @Test
@@ -116,5 +120,23 @@ class ClusterStatusTest {
         .contains("\u001b[31mnode n2 does not answer\u001b[0m", "\u001b[31mmissing\u001b[0m");
     assertThat(print(OutputForm.SIMPLE, false)).doesNotContain("\u001b[31m");
     assertThat(print(OutputForm.JSON, false)).contains("\"leader\":null");
+  }
+
+  @Test
+  void showsJoiningAndDrainingNodesMovesAndWarnings() throws IOException {
+    allWell();
+    views.states().putAll(Map.of("n3", "draining", "n4", "joining"));
+    views.moves().put("2", "n3 to n4");
+    views.warnings().add("the clock of n2 is 5 s ahead");
+    assertThat(print(OutputForm.SIMPLE, false))
+        .contains(
+            "node n3 is draining",
+            "node n4 is joining; admit it with: kv node add n4",
+            "group 2 is moving: n3 to n4",
+            "the clock of n2 is 5 s ahead");
+    assertThat(print(OutputForm.JSON, false))
+        .contains(
+            "\"node\":\"n3\",\"answers\":true,\"state\":\"draining\"",
+            "\"moves\":{\"2\":\"n3 to n4\"}");
   }
 }

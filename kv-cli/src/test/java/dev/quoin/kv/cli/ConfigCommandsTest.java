@@ -3,11 +3,13 @@ package dev.quoin.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.server.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +60,44 @@ class ConfigCommandsTest {
   }
 
   @Test
+  void aCheckRejectsSettingsThatCannotWork() throws IOException {
+    assertThat(check("security.enabled = true").err()).contains("nobody could log in");
+    assertThat(check("security { enabled = true, administrator.password = sesame }").code())
+        .isZero();
+    assertThat(check("backup.schedule = \"@daily\"").err()).contains("backup.to");
+  }
+
+  @Test
+  void aCheckRejectsACertificateThatOtherNodesWouldReject() throws IOException {
+    Path certs = directory.resolve("certs");
+    assertThat(kv.run("certs", "create", "--dir", certs).code()).isZero();
+    assertThat(kv.run("certs", "client", "alice", "--dir", certs).code()).isZero();
+    String settings =
+        """
+        cluster.founders.node-1 = "localhost:7402"
+        cluster.peer.tls { certificate = "%1$s/%2$s.pem", key = "%1$s/%2$s.key", ca = "%1$s/ca.pem" }
+        """;
+    assertThat(check(settings.formatted(certs, "node")).code()).isZero();
+    assertThat(check(settings.formatted(certs, "alice")).err())
+        .contains("other nodes would reject the certificate");
+  }
+
+  @Test
+  void theDefaultEndpointOfTheImageYieldsToAFile() {
+    Map<String, String> image = Map.of("QUOIN_DEFAULT_ENDPOINT", "0.0.0.0:7400");
+    assertThat(NodeConfig.parse("", "test", image).listeners())
+        .singleElement()
+        .extracting(listener -> listener.options().endpoint().toString())
+        .isEqualTo("0.0.0.0:7400");
+    assertThat(
+            NodeConfig.parse("quoin.listeners.own.endpoint = \"localhost:1\"", "test", image)
+                .listeners())
+        .singleElement()
+        .extracting(listener -> listener.options().endpoint().toString())
+        .isEqualTo("localhost:1");
+  }
+
+  @Test
   void configPrintsValuesAndSources() throws IOException {
     Path file = config("security.administrator.password = sesame");
     assertThat(kv.run("config", "--config", file, "--changed", "-w", "simple").out().lines())
@@ -82,5 +122,16 @@ class ConfigCommandsTest {
     return Files.writeString(
         directory.resolve("node.conf"),
         "quoin { store.data = \"%s\"\n%s }".formatted(directory.resolve("data"), settings));
+  }
+
+  @Test
+  void mistakesGetAHint() {
+    assertThat(kv.run("set", "a", "1").err()).contains("put");
+    assertThat(kv.run("scan", "user:").err()).contains("use --prefix user:");
+    Path data = directory.resolve("data");
+    assertThat(kv.run("put", "a", "1", "--timeout", "5s", "--ttl", "60", "--data", data).code())
+        .isZero();
+    assertThat(kv.run("restore", "--from", directory, "--at", "2026", "--data", data).err())
+        .contains("could be a year");
   }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -202,6 +203,26 @@ class DevCommandTest {
       assertThat(finish.code()).as(finish.err()).isZero();
       assertThat(finish.out())
           .contains("\"canFinish\":true", "\"featureLevel\":" + FeatureLevel.LATEST);
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  @Timeout(120)
+  void aSingleSecureNodePrintsItsCredentials() throws Exception {
+    List<String> command =
+        NodeProcess.command(
+            "dev", "--nodes", "1", "--secure", "--data", "" + directory, "--port", "0");
+    Process dev = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (BufferedReader out = dev.inputReader(UTF_8)) {
+      assertThat(
+              out.lines()
+                  .filter(line -> line.contains("password: ") || line.startsWith("ready"))
+                  .limit(2))
+          .hasSize(2);
+    } finally {
+      dev.destroy();
+      dev.waitFor();
     }
   }
 }

@@ -3,8 +3,8 @@ package dev.quoin.kv.cli;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
@@ -76,7 +76,10 @@ class LockCommandTest {
     Path seen = directory.resolve("seen");
     assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen + "; exit 9").code()).isEqualTo(9);
     assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen).code()).isZero();
-    assertThat(Files.readAllLines(seen)).containsExactly("1", "2");
+    assertThat(Files.readAllLines(seen).stream().map(Long::valueOf).toList())
+        .hasSize(2)
+        .isSorted()
+        .doesNotHaveDuplicates();
     assertThat(isFree()).isTrue();
   }
 
@@ -108,7 +111,7 @@ class LockCommandTest {
         CompletableFuture.supplyAsync(
             () -> lock("--ttl 300ms", "touch " + seen + "; exec sleep 600"));
     Awaits.until("the command to run", () -> Files.exists(seen));
-    client.keyspace("locks").delete(utf8("lock:{billing}/0000000000000001"));
+    client.keyspace("locks").deleteRange(KeyRange.prefix(utf8("lock:{billing}/")));
     assertThat(answer.join().code()).isEqualTo(6);
     assertThat(answer.join().err()).contains("the lock was lost").contains("sh was stopped");
   }
@@ -143,11 +146,11 @@ class LockCommandTest {
                   NodeProcess.command("lock", "billing", "--endpoints", endpoint, "--", "true"))
               .redirectError(Redirect.DISCARD)
               .start();
-      Bytes waiting = utf8("lock:{billing}/0000000000000002");
-      Awaits.until("it to wait", () -> client.keyspace("locks").get(waiting).isPresent());
+      KeyRange queue = KeyRange.prefix(utf8("lock:{billing}/"));
+      Awaits.until("it to wait", () -> client.keyspace("locks").count(queue) == 2);
       process.destroy();
       assertThat(process.waitFor()).isEqualTo(143);
-      assertThat(client.keyspace("locks").get(waiting)).isEmpty();
+      assertThat(client.keyspace("locks").count(queue)).isOne();
       assertThat(hold.isValid()).isTrue();
     }
   }

@@ -57,7 +57,7 @@ class RecordFormsTest {
 
   /** As editors and spreadsheets save them, on whichever system. */
   @ParameterizedTest
-  @EnumSource(RecordForm.class)
+  @EnumSource(names = {"TSV", "JSON"})
   void aFileIsReadHoweverItWasSaved(RecordForm form) throws IOException {
     List<FileRecord> records =
         List.of(new FileRecord(utf8("é"), utf8("1")), new FileRecord(utf8("b"), utf8("☃ 😀")));
@@ -197,5 +197,20 @@ class RecordFormsTest {
       records.add(record);
     }
     return records;
+  }
+
+  @Test
+  void csvIsReadAsSpreadsheetsSaveIt() throws IOException {
+    String saved = "\uFEFFé,1\r\n\r\n\"a,b\",\"say \"\"hi\"\"\nagain\"\r\nempty,";
+    assertThat(read(saved.getBytes(UTF_8), RecordForm.CSV))
+        .containsExactly(
+            new FileRecord(utf8("é"), utf8("1")),
+            new FileRecord(utf8("a,b"), utf8("say \"hi\"\nagain")),
+            new FileRecord(utf8("empty"), utf8("")));
+    for (String broken : List.of("a,1\nb,2,3\n", "a,1\nb\n", "a,1\nb,\"open\n")) {
+      assertThatThrownBy(() -> read(broken.getBytes(UTF_8), RecordForm.CSV))
+          .as(broken)
+          .hasMessageContaining("line 2");
+    }
   }
 }

@@ -3,7 +3,15 @@ package dev.quoin.kv.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.access.Accounts;
+import dev.quoin.kv.server.access.Grant;
 import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.tck.Awaits;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -230,5 +238,51 @@ class TextAccessTest {
     assertThat(node.talk("AUTH " + caller.password())).containsExactly("+OK");
     assertThat(node.talk(login(caller)).get(0)).doesNotContain("Err");
     assertThat(status(HttpClient.newHttpClient(), "GET /v1/keyspaces", caller)).isEqualTo(200);
+  }
+
+  @Test
+  void aRejectedCommandOnSeveralKeysChangesNothingAndIsAudited() throws Exception {
+    try (KvClient admin = node.client(Wire.NETTY, new Credentials("admin", SecureNode.PASSWORD))) {
+      Accounts accounts = new Accounts(admin);
+      accounts.putRole(
+          "mine", List.of(Grant.parse("read:default/mine"), Grant.parse("write:default/mine")));
+      accounts.putUser("narrow", SecureNode.PASSWORD, List.of("mine"));
+    }
+    String login = auth(new Credentials("narrow", SecureNode.PASSWORD));
+    Awaits.until(() -> node.talk(login, "SET mine 1").get(1).equals("+OK"));
+    for (String command :
+        List.of(
+            "DEL mine yours",
+            "UNLINK mine yours",
+            "MSET mine 2 yours 2",
+            "MSETNX mine2 2 yours 2",
+            "RENAME mine yours",
+            "FLUSHALL")) {
+      assertThat(node.talk(login, command, "EXISTS mine mine2", "INCRBY mine 0"))
+          .as(command)
+          .satisfies(answers -> assertThat(answers.get(1)).startsWith("-NOPERM"))
+          .endsWith(":1", ":1");
+    }
+    assertThat(node.talk("STRLEN mine")).containsExactly("-NOAUTH Authentication required.");
+    assertThat(Files.readAllLines(directory.resolve("audit.log")))
+        .anyMatch(line -> line.matches(".*narrow.*\"delete\".*\"default\".*yours.*FORBIDDEN.*"))
+        .anyMatch(line -> line.matches(".*\"strlen\".*\"default\".*UNAUTHENTICATED.*"));
+  }
+
+  @Test
+  void aUserWhoMayOnlyWriteKeepsALease() throws Exception {
+    try (KvClient writer = node.client(Wire.NETTY, new Credentials("writer", SecureNode.PASSWORD));
+        KvClient reader = node.client(Wire.GRPC, new Credentials("reader", SecureNode.PASSWORD));
+        Watch watch = reader.keyspace("default").watch(KeyRange.single(Bytes.utf8("leased")))) {
+      try (Lease lease = writer.lease(Duration.ofSeconds(2))) {
+        lease.put("default", Bytes.utf8("leased"), Bytes.utf8("1"));
+        assertThat(watch.next(Duration.ofSeconds(30))).isPresent();
+        assertThat(watch.next(Duration.ofMillis(2_500)))
+            .as("a change after a whole lease time")
+            .isEmpty();
+        assertThat(lease.isValid()).isTrue();
+      }
+      assertThat(watch.next(Duration.ofSeconds(30)).orElseThrow().value()).isEmpty();
+    }
   }
 }

@@ -50,11 +50,39 @@ final class EventualCalls implements Step {
     } else if (request.isWrite()) {
       return new Write(context, request, reply).send();
     }
-    boolean isLocalGet =
-        request instanceof Request.Get && request.consistency() != Consistency.QUORUM;
-    return isLocalGet
-        ? retry.call(this::race, context, request, reply)
-        : strict.call(context, request, reply);
+    if (!(request instanceof Request.Get)) {
+      return strict.call(context, request, reply);
+    }
+    return request.consistency() == Consistency.QUORUM
+        ? strict.call(context, request, new Read(reply))
+        : retry.call(this::race, context, request, new Read(reply));
+  }
+
+  /** Makes this client's later writes beat the value that it has read. */
+  private final class Read implements Reply {
+    private final Reply reply;
+
+    Read(Reply reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void met(KvException failure) {
+      reply.met(failure);
+    }
+
+    @Override
+    public void answered(Response response) {
+      if (response instanceof Response.Found found && found.entry() != null) {
+        stamps.observe(found.entry().version().index());
+      }
+      reply.answered(response);
+    }
+
+    @Override
+    public void failed(KvException failure) {
+      reply.failed(failure);
+    }
   }
 
   private Pending race(RequestContext context, Request request, Reply reply) {
@@ -174,6 +202,10 @@ final class EventualCalls implements Step {
         isRenewed = true;
         stamps.reset();
         afterRefresh();
+      } else if (isRestamped && request instanceof Request.Batch) {
+        // The keys that no later write had beaten are stored already.
+        reply.failed(
+            KvException.inDoubt(failure.code(), String.valueOf(failure.getMessage()), failure));
       } else {
         reply.failed(failure);
       }

@@ -120,7 +120,7 @@ public final class KvClient implements Kv, BackupSource {
   @Override
   public Lease lease(Duration time) {
     bulkhead.checkOpen();
-    return Leases.begin(this, platform, blocking::pause, time);
+    return Leases.begin(this, blocking, platform, time);
   }
 
   @Override

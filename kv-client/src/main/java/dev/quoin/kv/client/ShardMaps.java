@@ -191,7 +191,7 @@ final class ShardMaps {
             groups.values().forEach(group -> group.waiting.met(failure));
             if (failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
               waiting.met(failure);
-            } else if (failure.code() == ErrorCode.UNAVAILABLE) {
+            } else if (failure.code().isRetryable()) {
               waiting.failAll(failure);
             } else {
               // If the failure concerns these calls too, they will get it first hand.

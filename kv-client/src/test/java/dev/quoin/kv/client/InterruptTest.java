@@ -42,7 +42,10 @@ class InterruptTest {
                 (context, request, responder) -> {
                   if (request instanceof Request.OpenSession) {
                     responder.answer(Response.Done.INSTANCE, true);
-                  } else if (!(request instanceof Request.GetShardMap)) {
+                  } else if (request instanceof Request.GetShardMap) {
+                    responder.fail(
+                        KvException.notApplied(ErrorCode.UNSUPPORTED, "a standalone node"));
+                  } else {
                     arrived.countDown();
                   }
                 });

@@ -161,10 +161,10 @@ class RouterTest {
     for (int i = 0; i < 100; i++) {
       writes.add(put(1));
     }
-    world.pass(1_000);
+    world.pass(400);
     assertThat(writes).noneMatch(CompletableFuture::isDone);
     assertThat(world.node("n2").calls).as("nobody is bothered with them").isEmpty();
-    assertThat(mapsAsked()).isBetween(8, 30);
+    assertThat(mapsAsked()).isBetween(3, 15);
     world.leaders.put(1L, "n2");
     world.publish();
     world.pass(150);
@@ -215,8 +215,8 @@ class RouterTest {
     world.members.forEach(name -> world.node(name).behaviour = call -> {});
     world.pass(20);
     CompletableFuture<?> write =
-        world.keyspace().withTimeout(Duration.ofSeconds(1)).put(world.key(1), VALUE);
-    world.pass(1_001);
+        world.keyspace().withTimeout(Duration.ofMillis(400)).put(world.key(1), VALUE);
+    world.pass(401);
     assertFailed(write, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     assertThat(failure(write)).hasMessageContaining("waited for a leader of group 1");
   }

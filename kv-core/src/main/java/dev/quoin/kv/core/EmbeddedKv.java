@@ -100,8 +100,7 @@ public final class EmbeddedKv implements Kv {
   @Override
   public Lease lease(Duration time) {
     store.checkOpen();
-    return Leases.begin(
-        this, store.options.platform(), new EmbeddedTransactions(store)::pause, time);
+    return Leases.begin(this, new EmbeddedTransactions(store), store.options.platform(), time);
   }
 
   @Override

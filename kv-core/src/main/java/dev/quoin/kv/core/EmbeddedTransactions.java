@@ -1,14 +1,18 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Precondition;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.TransactionTranslator;
+import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.state.Interpreter;
+import dev.quoin.kv.core.state.LeaseIndex;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -82,8 +86,16 @@ final class EmbeddedTransactions implements TransactionalStore {
     private List<Command> steps(List<Request> parts) {
       List<Command> steps = new ArrayList<>();
       for (Request part : parts) {
-        LockedView view = keyspace(part.keyspace());
-        steps.add(TransactionTranslator.step(view.keyspace(), part));
+        String name = String.valueOf(part.keyspace());
+        if (part.needsLeases() && !part.makesKeyspace() && store.directory.find(name) == null) {
+          throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
+        }
+        LockedView view = keyspace(name);
+        Command step = TransactionTranslator.step(view.keyspace(), part);
+        steps.add(step);
+        if (step instanceof Command.Lease lease) {
+          stripes.set(StripedLocks.stripe(ExpiryIndex.KEYSPACE, LeaseIndex.lockedBy(lease)));
+        }
         Bytes key = Objects.requireNonNull(part.key());
         stripes.set(StripedLocks.stripe(view.keyspace().number(), key));
       }
@@ -110,7 +122,13 @@ final class EmbeddedTransactions implements TransactionalStore {
       store.locks.lock(plan.stripes, deadline);
       boolean written = false;
       try {
-        Result result = Interpreter.execute(command, new TransactionView(plan.byNumber));
+        Result result =
+            Interpreter.execute(
+                command,
+                new TransactionView(
+                    plan.byNumber,
+                    new IndexView(
+                        store.engine, store.expiries::index, batch, store.revisions::stamp)));
         if (receipt != null) {
           receipt.addTo(batch, result);
         }

@@ -8,6 +8,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.KeyspaceReader;
+import dev.quoin.kv.core.state.LeaseIndex;
 import dev.quoin.kv.core.state.StoredEntry;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -188,18 +189,23 @@ final class Expiries {
     boolean written = false;
     try {
       batch.clear();
+      next.forEach(each -> batch.delete(table, each.record()));
       // One that was written several times has several records.
       Set<ExpiryIndex.Place> removed = new HashSet<>();
       for (Due each : next) {
         ExpiryIndex.Place place = each.place();
         KeyspaceTable keyspace = directory.find(place.keyspace());
-        if (keyspace != null && hasExpired(keyspace, place.key()) && removed.add(place)) {
+        if (place.keyspace() == ExpiryIndex.KEYSPACE) {
+          if (removed.add(place)) {
+            ValueHeader stamp = new ValueHeader(0, 0, time.now(), ValueHeader.NEVER);
+            LeaseIndex.reap(place.key(), new IndexView(engine, () -> table, batch, () -> stamp));
+          }
+        } else if (keyspace != null && hasExpired(keyspace, place.key()) && removed.add(place)) {
           if (told != null) {
             told.expire(keyspace, place.key());
           }
           batch.delete(keyspace.table(), place.key());
         }
-        batch.delete(table, each.record());
       }
       engine.write(batch, Durability.BUFFERED);
       written = true;

@@ -9,6 +9,7 @@ import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -221,7 +222,8 @@ final class KeyspaceDirectory {
 
   /** A crash before the batch leaves an empty table, which goes when the store is opened. */
   private KeyspaceTable make(String name, RouteRule rule) {
-    if (known.size() >= limit) {
+    // The application did not choose to create the keyspace of locks.
+    if (known.size() >= limit && !name.equals(Leases.KEYSPACE)) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
           "cannot make keyspace %s: there are %s (expected: < %s); drop one, or allow more"
@@ -253,7 +255,7 @@ final class KeyspaceDirectory {
       for (KeyspaceRoute route : routes) {
         Bytes key = PREFIX.concat(Bytes.utf8(route.name()));
         RouteRule rule = route.rule();
-        Bytes text = rule.equals(RouteRule.single()) ? Bytes.EMPTY : Bytes.utf8(rule.toString());
+        Bytes text = rule instanceof RouteRule.Single ? Bytes.EMPTY : Bytes.utf8(rule.toString());
         ByteBuffer fields =
             ByteBuffer.allocate(3 * Integer.BYTES + text.length())
                 .putInt(route.number())

@@ -13,7 +13,7 @@ final class KeyspaceTable {
 
   KeyspaceTable(KeyspaceRoute route, StorageEngine engine, Table table) {
     this.route = route;
-    this.reader = new KeyspaceReader(route.name(), engine, table);
+    this.reader = new KeyspaceReader(route.name(), route.number(), engine, table);
   }
 
   /** Returns what is known of it; it is in no pool. */

@@ -114,7 +114,9 @@ final class LockedView implements WriteView {
       return null;
     }
     ValueHeader header = ValueHeader.decode(keyspace().name(), key, stored);
-    return header.isExpiredAt(store.expiries.now()) ? null : StoredEntry.of(header, stored);
+    return keyspace.reader().isExpired(header, store.expiries.now())
+        ? null
+        : StoredEntry.of(header, stored);
   }
 
   /** A damaged entry is there too, and can be removed: there is no other copy to get it from. */
@@ -125,7 +127,9 @@ final class LockedView implements WriteView {
       long now = store.expiries.now();
       return stored != null
           && (now == KeyspaceReader.NOTHING_EXPIRES
-              || !ValueHeader.decode(keyspace().name(), key, stored).isExpiredAt(now));
+              || !keyspace
+                  .reader()
+                  .isExpired(ValueHeader.decode(keyspace().name(), key, stored), now));
     } catch (KvException e) {
       if (e.code() == ErrorCode.DAMAGED) {
         return true;
@@ -187,7 +191,7 @@ final class LockedView implements WriteView {
     try (Cursor cursor = store.engine.scan(keyspace.table(), ScanRange.forward(range))) {
       while (cursor.next()) {
         ValueHeader header = ValueHeader.decode(keyspace().name(), cursor.key(), cursor.value());
-        if (!header.isExpiredAt(now)) {
+        if (!keyspace.reader().isExpired(header, now)) {
           count++;
           digest += Check.digest(cursor.key(), header.version());
         }
@@ -216,7 +220,9 @@ final class LockedView implements WriteView {
       @Override
       public boolean isExpired() {
         return expires
-            && ValueHeader.decode(keyspace().name(), key(), cursor.value()).isExpiredAt(now);
+            && keyspace
+                .reader()
+                .isExpired(ValueHeader.decode(keyspace().name(), key(), cursor.value()), now);
       }
 
       @Override

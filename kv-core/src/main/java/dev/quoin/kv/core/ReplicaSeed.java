@@ -7,7 +7,6 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -37,7 +36,7 @@ public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKey
    */
   public static ReplicaSeed convert(StorageEngine copy, Platform platform) {
     Table meta = copy.table(MetaRecord.TABLE);
-    StoreLayout.claim(copy, meta, StoreLayout.EMBEDDED, Durability.SYNC);
+    StoreLayout.claim(copy, meta, StoreLayout.EMBEDDED, StoreLayout.unlogged(copy));
     KeyspaceDirectory directory =
         new KeyspaceDirectory(
             copy,
@@ -64,7 +63,7 @@ public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKey
           batch.delete(meta, cursor.key());
         }
       }
-      engine.write(batch, Durability.SYNC);
+      engine.write(batch, StoreLayout.unlogged(engine));
     }
   }
 }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Several keyspaces of an embedded store as one view, whose changes go into one batch.
  *
  * @param keyspaces the views of each by its number, at least one
+ * @param index the view of the expiry index
  */
-record TransactionView(Map<Integer, LockedView> keyspaces) implements WriteView {
-  private LockedView of(int keyspace) {
-    // Any of them knows where records of expiry go.
+record TransactionView(Map<Integer, LockedView> keyspaces, IndexView index) implements WriteView {
+  private WriteView of(int keyspace) {
     return keyspace == ExpiryIndex.KEYSPACE
-        ? keyspaces.values().iterator().next()
+        ? index
         : Objects.requireNonNull(keyspaces.get(keyspace));
   }
 

@@ -1,9 +1,11 @@
 package dev.quoin.kv.http;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.transport.netty.server.ConnectionContext;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param login asks the node
  * @param then carries it out
  */
-record Caller(HttpExchange exchange, HttpRequest head, Login login, Step then) implements Step.Ask {
+record Caller(HttpExchange exchange, HttpRequest head, Login login, Step.Ask then)
+    implements Step.Ask {
   static Login login(HttpRequest head, ConnectionContext connection) {
     String header = head.headers().get(HttpHeaderNames.AUTHORIZATION);
     return new Login(connection, Credentials.ofHeader(header), (response, out) -> {});
@@ -46,6 +49,15 @@ record Caller(HttpExchange exchange, HttpRequest head, Login login, Step then) i
 
   @Override
   public @Nullable Step answered(Response response, ByteBuf out) {
-    return response instanceof Response.Done ? then : exchange.end(head, Problem.of(response), out);
+    if (response instanceof Response.Done) {
+      return then;
+    }
+    if (response instanceof Response.Failed failed && failed.code() == ErrorCode.UNAUTHENTICATED) {
+      // For the audit log, which names the keyspace.
+      ConnectionContext connection = exchange.connection();
+      var unused =
+          connection.handler().authorize(Identity.NOBODY, connection.client(), then.request());
+    }
+    return exchange.end(head, Problem.of(response), out);
   }
 }

@@ -53,7 +53,7 @@ record HttpExchange(
         return last(head, answer);
       }
       RequestContext context = call.context(connection.clock().nanos(), timeout);
-      Step asking = new Asking(this, head, context, (Next.Ask) next);
+      Step.Ask asking = new Asking(this, head, context, (Next.Ask) next);
       return connection.handler().asksForIdentity()
           ? new Caller(this, head, Caller.login(head, connection), asking)
           : asking;

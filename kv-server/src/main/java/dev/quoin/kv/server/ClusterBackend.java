@@ -14,6 +14,7 @@ import dev.quoin.kv.server.cluster.ClusterRequests;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.RequestService;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -25,6 +26,7 @@ import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +132,42 @@ final class ClusterBackend implements NodeBackend {
     facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
     facts.put("node_feature_levels", featureLevels(catalog));
     cluster.eventualPools().forEach((pool, said) -> facts.put(PoolMode.FACT + pool, said));
+    String states =
+        catalog.nodes().values().stream()
+            .filter(
+                node ->
+                    node.state() == CatalogState.NodeState.JOINING
+                        || node.state() == CatalogState.NodeState.DRAINING)
+            .map(node -> node.name() + "=" + node.state().name().toLowerCase(Locale.ROOT))
+            .collect(Collectors.joining(","));
+    if (!states.isEmpty()) {
+      facts.put(ClusterStatus.NODE_STATES_FACT, states);
+    }
+    List<Long> stuck = cluster.health().withoutMajority();
+    catalog
+        .moves()
+        .forEach(
+            (group, active) ->
+                facts.put(
+                    ClusterStatus.MOVE_FACT + group, describe(active, stuck.contains(group))));
+    if (!stuck.isEmpty()) {
+      facts.put(
+          ClusterStatus.WARNING_FACT + "majority",
+          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of the runbook"
+              .formatted(stuck));
+    }
+    cluster
+        .warnings()
+        .forEach((topic, warning) -> facts.put(ClusterStatus.WARNING_FACT + topic, warning));
     return facts;
+  }
+
+  private static String describe(CatalogState.ActiveMove active, boolean isStuck) {
+    String step =
+        active.stage() == CatalogState.Stage.ADDING
+            ? "copying to " + active.move().add()
+            : "removing from " + active.move().remove();
+    return isStuck ? step + ", stuck without a majority" : step;
   }
 
   /** Older releases do not report their own level, but have registered it in the catalog. */

@@ -1,6 +1,7 @@
 package dev.quoin.kv.server;
 
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus;
@@ -101,6 +102,33 @@ public final class ClusterMetrics implements ClusterListener {
             .add("log.bytes", "What the log takes on disk", its -> cluster.logBytes());
     cluster.whenClosed(gauges::remove);
     watchEventualPools(cluster);
+    watchHealth(cluster);
+  }
+
+  private void watchHealth(Cluster cluster) {
+    Gauges<Recent<ClusterHealth>> gauges =
+        new Gauges<>(registry, "quoin.cluster.", cluster.node(), new Recent<>(cluster::health))
+            .add(
+                "nodes.unreachable",
+                "Members that this node does not hear",
+                its -> its.get().unreachable().size())
+            .add(
+                "groups.degraded",
+                "Groups that lack a replica or have one on an unreachable node",
+                its -> its.get().degraded().size())
+            .add(
+                "clock.skew.seconds",
+                "How far this node's clock is ahead of the majority's",
+                its -> cluster.time().skewMillis() / 1e3)
+            .add(
+                "clock.ignored",
+                "1 while this node's clock is beyond max-clock-skew",
+                its -> cluster.warnings().containsKey("clock") ? 1 : 0)
+            .add(
+                "time.lead.seconds",
+                "How far hybrid time is ahead of the majority's clock",
+                its -> cluster.time().leadMillis() / 1e3);
+    cluster.whenClosed(gauges::remove);
   }
 
   private void watchEventualPools(Cluster cluster) {

@@ -41,7 +41,9 @@ final class ClusterReadiness {
     }
     CatalogState catalog = cluster.catalog();
     if (!catalog.isBootstrapped()) {
-      return founds && clock.nanos() - startedNanos >= FOUNDING_ALONE.toNanos();
+      return founds
+          && cluster.health().rejectedPeers() == 0
+          && clock.nanos() - startedNanos >= FOUNDING_ALONE.toNanos();
     }
     CatalogState.Node own = catalog.nodes().get(cluster.node());
     if (own == null

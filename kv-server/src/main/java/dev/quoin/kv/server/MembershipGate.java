@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Arrival;
@@ -14,21 +15,23 @@ import dev.quoin.kv.spi.transport.Responder;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects client requests until an administrator has admitted this node to its cluster. Each node
  * enforces its own security settings, so an unadmitted node would be a way around those of the
- * others. Requests that only describe this node pass.
+ * others. Requests that only describe this node pass. So does its own admission, in a cluster that
+ * has neither users nor peer TLS.
  */
 final class MembershipGate implements RequestHandler {
   private final RequestHandler next;
   private final Cluster cluster;
-  private final boolean isFounder;
+  private final ClusterConfig config;
 
-  MembershipGate(RequestHandler next, Cluster cluster, boolean isFounder) {
+  MembershipGate(RequestHandler next, Cluster cluster, ClusterConfig config) {
     this.next = next;
     this.cluster = cluster;
-    this.isFounder = isFounder;
+    this.config = config;
   }
 
   @Override
@@ -36,7 +39,8 @@ final class MembershipGate implements RequestHandler {
     if (isAdmitted()
         || request instanceof Request.Ping
         || request instanceof Request.Describe
-        || request instanceof Request.ListReplicas) {
+        || request instanceof Request.ListReplicas
+        || (isUnprotected() && isNeededToAdmit(request))) {
       next.handle(context, request, responder);
     } else {
       responder.fail(
@@ -56,10 +60,25 @@ final class MembershipGate implements RequestHandler {
     }
   }
 
+  private boolean isUnprotected() {
+    CatalogState catalog = cluster.catalog();
+    return catalog.isBootstrapped()
+        && config.tls() == null
+        && !catalog.keyspaces().containsKey(Identity.ACCOUNTS);
+  }
+
+  private static boolean isNeededToAdmit(Request request) {
+    return request instanceof Request.GetShardMap
+        || (request instanceof Request.ChangeNode change
+            && change.change() == Request.NodeChange.ADD);
+  }
+
   private boolean isAdmitted() {
     CatalogState catalog = cluster.catalog();
     CatalogState.Node self = catalog.nodes().get(cluster.node());
-    return self == null ? isFounder && !catalog.isBootstrapped() : self.isMember();
+    return self == null
+        ? config.founders().containsKey(cluster.node()) && !catalog.isBootstrapped()
+        : self.isMember();
   }
 
   @Override
@@ -75,5 +94,15 @@ final class MembershipGate implements RequestHandler {
   @Override
   public Identity identifyCertificate(X509Certificate certificate, String client) {
     return next.identifyCertificate(certificate, client);
+  }
+
+  @Override
+  public @Nullable KvException authorize(Identity who, String client, Request request) {
+    return next.authorize(who, client, request);
+  }
+
+  @Override
+  public void rejected(String command, String keyspace, String client) {
+    next.rejected(command, keyspace, client);
   }
 }

@@ -16,6 +16,7 @@ import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.server.overview.Overviews;
+import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -184,13 +185,20 @@ public final class Node implements AutoCloseable {
     if (config.security().enabled()) {
       AccessControl control = AccessControl.start(entrance, config.security(), platform, events);
       closers.add(control::close);
+      facts.add(
+          () ->
+              control.lostAuditLines() == 0
+                  ? Map.of()
+                  : Map.of(
+                      ClusterStatus.WARNING_FACT + "audit",
+                      "node %s could not write %s lines of its audit log; check the disk"
+                          .formatted(config.name(), control.lostAuditLines())));
       entrance = control;
     }
     ClusterConfig membership = config.cluster();
     Cluster cluster = backing.cluster();
     if (membership != null && cluster != null) {
-      entrance =
-          new MembershipGate(entrance, cluster, membership.founders().containsKey(config.name()));
+      entrance = new MembershipGate(entrance, cluster, membership);
     }
     Probe probe = new Probe(backing, telemetry);
     Descriptors descriptors = Descriptors.now(config.listeners().size());

@@ -5,10 +5,13 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
+import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.server.config.SecurityConfig;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.storage.EngineDirectory;
 import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.tls.TlsFiles;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.nio.file.NotDirectoryException;
@@ -41,6 +44,12 @@ public final class NodeCheck {
     check(() -> parts.engine(config.store().engine()).checkSettings(config.store().settings()));
     check(this::directory);
     config.listeners().forEach(listener -> check(() -> Wire.of(listener, parts)));
+    for (ListenerConfig listener : config.listeners()) {
+      TlsFiles tls = listener.tls();
+      if (tls != null && problems.isEmpty()) {
+        check(() -> Tls.open(tls, parts.platform()).checkValidity());
+      }
+    }
     check(this::endpoints);
     ClusterConfig cluster = config.cluster();
     if (cluster != null) {
@@ -49,6 +58,7 @@ public final class NodeCheck {
     }
     if (config.security().enabled()) {
       check(() -> AccessControl.checkKeys(config.security(), parts.platform()));
+      check(this::administrator);
     }
     BackupConfig backup = config.backup();
     if (backup != null) {
@@ -69,7 +79,33 @@ public final class NodeCheck {
   private void peers(ClusterConfig cluster) {
     parts.peerTransport(cluster.peerTransport());
     if (cluster.tls() != null) {
-      Tls.open(cluster.tls(), parts.platform());
+      Tls tls = Tls.open(cluster.tls(), parts.platform());
+      tls.checkValidity();
+      tls.checkAsPeer(cluster.peer().host());
+    }
+  }
+
+  /** An existing store may have users, and a node that joins a cluster gets them from there. */
+  private void administrator() {
+    SecurityConfig security = config.security();
+    ClusterConfig cluster = config.cluster();
+    boolean joins = cluster != null && !cluster.founders().containsKey(config.name());
+    if (security.password().isEmpty() && security.tokens().keys() == null && !joins && isNew()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "security is enabled, but a new store has no users and nobody could log in; set quoin.security.administrator.password or quoin.security.tokens.keys");
+    }
+  }
+
+  private boolean isNew() {
+    FileStore files = parts.platform().files();
+    Path data = config.store().data();
+    try {
+      return !files.exists(data)
+          || files.list(data).stream().allMatch(file -> file.endsWith("lost+found"));
+    } catch (IOException e) {
+      // Reported by the check of the directory.
+      return false;
     }
   }
 

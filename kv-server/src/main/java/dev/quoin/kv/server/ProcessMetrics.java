@@ -8,9 +8,9 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -43,9 +43,20 @@ final class ProcessMetrics implements AutoCloseable {
             new JvmMemoryMetrics(),
             new JvmThreadMetrics(),
             new UptimeMetrics(),
-            new FileDescriptorMetrics(),
-            new DiskSpaceMetrics(data.toFile()))
+            new FileDescriptorMetrics())
         .forEach(binder -> binder.bindTo(registry));
+    // Micrometer's binder would publish the directory's path to anyone who can scrape.
+    File directory = data.toFile();
+    Gauge.builder("disk.free", directory::getUsableSpace)
+        .tag("path", "data")
+        .baseUnit("bytes")
+        .description("Usable space on the disk of the data")
+        .register(registry);
+    Gauge.builder("disk.total", directory::getTotalSpace)
+        .tag("path", "data")
+        .baseUnit("bytes")
+        .description("Size of the disk of the data")
+        .register(registry);
     return metrics;
   }
 

@@ -2,6 +2,7 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.PagedScan;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.server.dispatch.RequestService;
@@ -40,7 +41,9 @@ final class StoreRequests implements RequestService {
               .whenComplete(
                   (changes, failure) -> {
                     if (failure == null) {
-                      caller.answer(changes);
+                      caller.answer(
+                          new Response.Changes(
+                              changes.keyspace(), AnswerBudget.fit(changes.parts(), 0)));
                     } else {
                       caller.fail(cause(failure));
                     }

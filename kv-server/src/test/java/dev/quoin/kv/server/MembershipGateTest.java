@@ -3,7 +3,9 @@ package dev.quoin.kv.server;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -11,6 +13,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +50,9 @@ class MembershipGateTest {
       Awaits.until(() -> ClusterNodesTest.isReady(member));
       Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
 
+      Nodes.call(
+          member, new Request.Put(Identity.ACCOUNTS, utf8("user"), utf8("1"), PutOptions.ALWAYS));
+      Awaits.until(() -> isRejected(stranger, new Request.GetShardMap(0)));
       Request admit = new Request.ChangeNode("n2", Request.NodeChange.ADD, false);
       for (Request request :
           List.of(
@@ -64,5 +70,25 @@ class MembershipGateTest {
       Nodes.call(member, admit);
       Awaits.until(() -> ClusterNodesTest.isReady(stranger));
     }
+  }
+
+  @Test
+  void aNodeOfAClusterWithoutUsersAcceptsItsOwnAdmission() throws Exception {
+    try (Node founder = start(1);
+        Node joining = start(2);
+        ClientTransport client = nodes.network.client()) {
+      Connection member = nodes.connect(client, founder);
+      Connection stranger = nodes.connect(client, joining);
+      Awaits.until(() -> ClusterNodesTest.isReady(member));
+      Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
+      assertThat(isRejected(stranger, new Request.ListKeyspaces())).isTrue();
+      Nodes.call(stranger, new Request.ChangeNode("n2", Request.NodeChange.ADD, false));
+      Awaits.until(() -> ClusterNodesTest.isReady(stranger));
+    }
+  }
+
+  private static boolean isRejected(Connection connection, Request request) {
+    return catchThrowable(() -> Nodes.call(connection, request)) instanceof KvException e
+        && e.code() == ErrorCode.UNAVAILABLE;
   }
 }

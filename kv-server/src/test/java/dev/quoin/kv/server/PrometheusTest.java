@@ -102,7 +102,7 @@ class PrometheusTest {
       assertThat(scrape.names())
           .containsAll(
               wanted().stream()
-                  .filter(name -> !name.startsWith("quoin_raft_"))
+                  .filter(name -> !name.matches("quoin_(raft|cluster)_.*"))
                   .collect(Collectors.toSet()));
     }
     assertThat(nodes.probe("one").isReady()).isFalse();

@@ -6,20 +6,27 @@ import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import dev.quoin.kv.storage.mmap.log.MmapLog;
+import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
+import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
 import dev.quoin.kv.tck.fault.FaultyPeers;
 import dev.quoin.kv.tck.fault.PausablePlatform;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a {@link TestCluster}, in one life after the other. For one thread at a time. */
 final class TestNode {
+  private static final int IN_MEMORY_FILE_BYTES = 1 << 20;
   private static final System.Logger LOG = System.getLogger(TestNode.class.getName());
 
   /** What is around the node, and it, in one of its lives. */
@@ -64,14 +71,34 @@ final class TestNode {
     this.config = NodeConfig.parse(text(founders), "a test cluster", Map.of());
   }
 
+  /** A disk in memory holds whole files, and those of default size would fill any heap. */
+  private Map<String, String> settings() {
+    Map<String, String> settings = new TreeMap<>(options.settings);
+    if (options.directory == null && options.engine instanceof MmapEngineFactory) {
+      settings.putIfAbsent("segment-bytes", Integer.toString(IN_MEMORY_FILE_BYTES));
+    }
+    return settings;
+  }
+
+  private PhysicalLogFactory log() {
+    return options.directory == null && options.log instanceof MmapLogFactory
+        ? (directory, platform) ->
+            MmapLog.open(
+                MmapLogOptions.at(directory)
+                    .withPlatform(platform)
+                    .withFileBytes(IN_MEMORY_FILE_BYTES))
+        : options.log;
+  }
+
   private String text(Map<String, Endpoint> founders) {
     StringBuilder text = new StringBuilder();
     text.append("quoin.node.name = ").append(name).append('\n');
     founders.forEach(
         (node, at) -> text.append("quoin.cluster.founders.%s = \"%s\"%n".formatted(node, at)));
-    options.settings.forEach(
-        (setting, value) ->
-            text.append("quoin.store.settings.%s = \"%s\"%n".formatted(setting, value)));
+    settings()
+        .forEach(
+            (setting, value) ->
+                text.append("quoin.store.settings.%s = \"%s\"%n".formatted(setting, value)));
     return text.append(
             """
             quoin.cluster.peer.transport = %s
@@ -102,7 +129,7 @@ final class TestNode {
                 world.platform(),
                 List.of(options.engine),
                 List.of(wires.server()),
-                List.of(options.log),
+                List.of(log()),
                 List.of(peers),
                 List.of(),
                 StorageListener.NONE,

@@ -128,10 +128,26 @@ public sealed interface CatalogCommand {
    * @param rule which part of a key is its route
    * @param keyLimitBytes the longest key
    * @param valueLimitBytes the longest value
+   * @param maxKeyspaces it is refused if there are so many already; anything but {@link #NO_LIMIT}
+   *     needs feature level 6
    */
   record CreateKeyspace(
-      String name, String pool, RouteRule rule, int keyLimitBytes, int valueLimitBytes)
+      String name,
+      String pool,
+      RouteRule rule,
+      int keyLimitBytes,
+      int valueLimitBytes,
+      int maxKeyspaces)
       implements CatalogCommand {
+    /** Only the catalog's own limit applies. */
+    public static final int NO_LIMIT = Integer.MAX_VALUE;
+
+    /** Creates the command without a limit on the number of keyspaces. */
+    public CreateKeyspace(
+        String name, String pool, RouteRule rule, int keyLimitBytes, int valueLimitBytes) {
+      this(name, pool, rule, keyLimitBytes, valueLimitBytes, NO_LIMIT);
+    }
+
     /** Returns the keyspace that is made if it gets this number. */
     public KeyspaceRoute route(int number) {
       return new KeyspaceRoute(name, number, pool, rule, keyLimitBytes, valueLimitBytes);

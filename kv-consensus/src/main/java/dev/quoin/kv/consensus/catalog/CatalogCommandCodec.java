@@ -38,6 +38,7 @@ final class CatalogCommandCodec {
   private static final int ABANDON_MOVE = 11;
   private static final int RAISE_FEATURE_LEVEL = 12;
   private static final int CREATE_EVENTUAL_POOL = 13;
+  private static final int CREATE_KEYSPACE_WITHIN = 14;
 
   private CatalogCommandCodec() {}
 
@@ -65,7 +66,11 @@ final class CatalogCommandCodec {
       boolean isEventual = create.mode() == PoolMode.EVENTUAL;
       pool(create, out.octet(isEventual ? CREATE_EVENTUAL_POOL : CREATE_POOL));
     } else if (command instanceof CreateKeyspace create) {
-      keyspace(create, out.octet(CREATE_KEYSPACE));
+      keyspace(
+          create,
+          create.maxKeyspaces() == CreateKeyspace.NO_LIMIT
+              ? out.octet(CREATE_KEYSPACE)
+              : out.octet(CREATE_KEYSPACE_WITHIN).number(create.maxKeyspaces()));
     } else if (command instanceof DropKeyspace drop) {
       out.octet(DROP_KEYSPACE).text(drop.name());
     } else if (command instanceof StartMove start) {
@@ -92,7 +97,7 @@ final class CatalogCommandCodec {
                   CatalogFields.list(in, "nodes", CatalogCommandCodec::node),
                   CatalogFields.texts(in, "catalog"),
                   pool(in, PoolMode.RAFT),
-                  keyspace(in));
+                  keyspace(in, CreateKeyspace.NO_LIMIT));
           case REGISTER_NODE ->
               new RegisterNode(
                   CatalogFields.text(in, "name"),
@@ -105,13 +110,15 @@ final class CatalogCommandCodec {
           case REMOVE_NODE -> new RemoveNode(CatalogFields.text(in, "name"));
           case CREATE_POOL -> pool(in, PoolMode.RAFT);
           case CREATE_EVENTUAL_POOL -> pool(in, PoolMode.EVENTUAL);
-          case CREATE_KEYSPACE -> keyspace(in);
+          case CREATE_KEYSPACE -> keyspace(in, CreateKeyspace.NO_LIMIT);
+          case CREATE_KEYSPACE_WITHIN ->
+              keyspace(in, in.number("limit", 0, CreateKeyspace.NO_LIMIT - 1));
           case DROP_KEYSPACE -> new DropKeyspace(CatalogFields.text(in, "name"));
           case START_MOVE -> new StartMove(CatalogFields.move(in));
           case FINISH_STEP -> new FinishStep(in.number(), CatalogFields.stage(in));
           case ABANDON_MOVE -> new AbandonMove(in.number());
           case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(level(in));
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 13)");
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 14)");
         };
     in.end();
     return command;
@@ -144,12 +151,13 @@ final class CatalogCommandCodec {
     out.number(create.keyLimitBytes()).number(create.valueLimitBytes());
   }
 
-  private static CreateKeyspace keyspace(BinaryReader in) {
+  private static CreateKeyspace keyspace(BinaryReader in, int maxKeyspaces) {
     return new CreateKeyspace(
         CatalogFields.text(in, "keyspace"),
         CatalogFields.text(in, "pool"),
         CatalogFields.rule(in),
         in.number("key limit", 0, Integer.MAX_VALUE),
-        in.number("value limit", 0, Integer.MAX_VALUE));
+        in.number("value limit", 0, Integer.MAX_VALUE),
+        maxKeyspaces);
   }
 }

@@ -116,9 +116,10 @@ final class ClusterCommands {
         create.valueLimitBytes(),
         1,
         CommandCodec.MAX_VALUE_BYTES);
-    if (draft.keyspaces.size() >= MAX_KEYSPACES) {
+    int limit = Math.min(MAX_KEYSPACES, create.maxKeyspaces());
+    if (draft.keyspaces.size() >= limit) {
       throw new RefusedException(
-          Refusal.LIMIT, draft.keyspaces.size() + " keyspaces (expected: < " + MAX_KEYSPACES + ")");
+          Refusal.LIMIT, draft.keyspaces.size() + " keyspaces (expected: < " + limit + ")");
     }
     return draft.addKeyspace(create);
   }

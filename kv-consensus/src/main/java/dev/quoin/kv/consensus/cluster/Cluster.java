@@ -66,6 +66,11 @@ public interface Cluster extends AutoCloseable {
   /** Returns the current time. */
   ClusterTime time();
 
+  /** Returns what is missing of the cluster. */
+  default ClusterHealth health() {
+    return ClusterHealth.WELL;
+  }
+
   /** Returns what an operator should look at, one sentence for each topic. */
   default Map<String, String> warnings() {
     return Map.of();

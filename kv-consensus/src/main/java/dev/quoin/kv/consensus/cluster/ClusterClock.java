@@ -26,6 +26,9 @@ final class ClusterClock implements Clock {
 
   private static final long MAX_AGE_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** How long a starting node waits to hear another clock before it relies on its own. */
+  private static final long SETTLING_NANOS = Duration.ofSeconds(3).toNanos();
+
   /** A step of all clocks takes a few heartbeats to be agreed on, and is not worth a warning. */
   private static final long WARN_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -43,12 +46,14 @@ final class ClusterClock implements Clock {
 
   private final String node;
   private final Clock system;
+  private final long startNanos;
   private final long maxSkewMillis;
   private final Map<String, Sample> samples = new ConcurrentHashMap<>();
 
   /** The agreed time of day minus monotonic time. */
   private volatile long offsetMillis;
 
+  private volatile boolean isSettled;
   private volatile boolean isAlone;
   private volatile long ownLeadMillis;
   private volatile long leadMillis;
@@ -62,7 +67,8 @@ final class ClusterClock implements Clock {
     this.node = node;
     this.system = system;
     this.maxSkewMillis = maxSkew.toMillis();
-    this.rightAtNanos = system.nanos();
+    this.startNanos = system.nanos();
+    this.rightAtNanos = startNanos;
     this.offsetMillis = system.wallMillis() - millis(rightAtNanos);
   }
 
@@ -80,6 +86,11 @@ final class ClusterClock implements Clock {
     long own = system.wallMillis();
     long agreed = agreedMillis();
     return isAlone || Math.abs(own - agreed) <= maxSkewMillis ? own : agreed;
+  }
+
+  @Override
+  public boolean isSettled() {
+    return isSettled;
   }
 
   private long agreedMillis() {
@@ -138,6 +149,10 @@ final class ClusterClock implements Clock {
     leadMillis = lead;
     isAlone = members.equals(Set.of(node));
     agree(offsets, members.size());
+    long others = offsets.size() - (members.contains(node) ? 1 : 0);
+    if (isAlone || others > 0 || now - startNanos > SETTLING_NANOS) {
+      isSettled = true;
+    }
     report(now);
   }
 

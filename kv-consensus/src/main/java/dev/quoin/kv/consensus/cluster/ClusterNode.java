@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A node's part in a cluster: {@link Membership} is how it gets into one and what it has there,
@@ -346,6 +347,19 @@ public final class ClusterNode implements Cluster {
   }
 
   @Override
+  public ClusterHealth health() {
+    Set<String> present = new HashSet<>();
+    Stream.concat(neighbours.present().values().stream(), neighbours.detoured().values().stream())
+        .map(Greeting::identity)
+        .filter(NodeIdentity::isMember)
+        .forEach(identity -> present.add(identity.id().text()));
+    if (directory.identity().isMember()) {
+      present.add(directory.identity().id().text());
+    }
+    return ClusterHealth.of(view.state(), present, neighbours.problems().size());
+  }
+
+  @Override
   public Map<String, String> warnings() {
     Map<String, String> warnings = new TreeMap<>();
     String skew = clock.problem();
@@ -364,6 +378,13 @@ public final class ClusterNode implements Cluster {
           "node %s reaches %s only through another node; check the network between them"
               .formatted(options.node(), node));
     }
+    neighbours
+        .problems()
+        .forEach(
+            (node, why) ->
+                warnings.put(
+                    "link_" + node,
+                    "node %s cannot connect to %s: %s".formatted(options.node(), node, why)));
     return warnings;
   }
 

@@ -67,7 +67,12 @@ final class Founders {
     missing.remove(self.node());
     missing.removeAll(others.keySet());
     if (!missing.isEmpty()) {
-      return Step.await("the founders " + missing);
+      return Step.await(
+          "the founders "
+              + missing
+              + (founders.contains(self.node())
+                  ? ""
+                  : "; if they have left the cluster, list current members in quoin.cluster.founders"));
     }
     String first = new TreeSet<>(founders).first();
     if (!first.equals(self.node())) {

@@ -237,6 +237,18 @@ final class PeerNodes implements AutoCloseable {
     return greetings(one -> one.isThere(now) && one.urgent.isConnected());
   }
 
+  /** Returns, by name, why handshakes with other nodes fail. */
+  Map<String, String> problems() {
+    Map<String, String> problems = new TreeMap<>();
+    for (Neighbour one : neighbours.values()) {
+      String problem = one.urgent.problem();
+      if (problem != null) {
+        problems.put(one.name, problem);
+      }
+    }
+    return problems;
+  }
+
   /**
    * Returns the node through which {@code other} is reached, or null if no detour is needed or
    * known.

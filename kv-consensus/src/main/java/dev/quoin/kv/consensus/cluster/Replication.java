@@ -141,6 +141,12 @@ final class Replication implements AutoCloseable {
               new LogUpkeep(log, options.logBytes(), room, groups, around.ring())::step,
               around.failed());
       opened.add(carrier::close);
+      PeriodicTask reclaimer =
+          PeriodicTask.start(
+              given.platform().scheduler(),
+              new SpaceReclaimer(room, groups, given.platform().clock())::step,
+              around.failed());
+      opened.add(reclaimer::close);
       complete = true;
     } finally {
       if (!complete) {

@@ -31,7 +31,6 @@ import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
@@ -208,7 +207,7 @@ public final class Salvage implements Image, AutoCloseable {
   }
 
   private long applyLog(StorageEngine engine, GroupLog log) {
-    KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
+    KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
     checkWhole(log, machine.appliedIndex());
     for (long index = machine.appliedIndex() + 1; index <= log.lastIndex(); index++) {
       Bytes payload = new GroupLogView(log).read(index);
@@ -221,7 +220,7 @@ public final class Salvage implements Image, AutoCloseable {
   }
 
   private long mergeAll(StorageEngine engine, long group, List<Disk> holders) {
-    MergedStore store = MergedStore.open(engine, Durability.BUFFERED, Duration.ZERO);
+    MergedStore store = MergedStore.open(engine, StoreLayout.unlogged(engine), Duration.ZERO);
     checkWhole(holders.get(0).log().group(group), store.position());
     for (Disk other : holders.subList(1, holders.size())) {
       try (StorageEngine its = storage.open(other.directory().engine(group))) {

@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.log.TrimMark;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.MergedStore;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -102,7 +103,7 @@ public final class EventualReplica implements AutoCloseable {
     StorageEngine engine = parts.opener().open(home.engine());
     boolean opened = false;
     try {
-      MergedStore store = MergedStore.open(engine, parts.opener().durability(), grace);
+      MergedStore store = MergedStore.open(engine, StoreLayout.unlogged(engine), grace);
       GroupLog log = parts.log().group(spec.number());
       checkWhole(log, store.position());
       SeededGroup.identify(log, spec.self());

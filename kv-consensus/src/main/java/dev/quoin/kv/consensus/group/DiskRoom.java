@@ -38,6 +38,7 @@ public final class DiskRoom {
   private final AtomicLong promised = new AtomicLong();
 
   private volatile long usable;
+  private volatile long reusable;
   private volatile boolean isShort;
 
   /** Looks for the first time. */
@@ -63,7 +64,17 @@ public final class DiskRoom {
       // Whoever writes will see what is wrong with it.
       usable = Long.MAX_VALUE;
     }
-    isShort = usable < (isShort ? ENOUGH_BYTES : LEAST_BYTES);
+    isShort = usable < (isShort ? ENOUGH_BYTES : LEAST_BYTES) - reusable;
+  }
+
+  /** Returns whether the file system has so little room that engines should give some back. */
+  public boolean isLow() {
+    return usable < ENOUGH_BYTES;
+  }
+
+  /** Counts room within the files of engines that never shrink them. */
+  public void setReusable(long bytes) {
+    reusable = bytes;
   }
 
   /** Returns whether there is too little to take anything that adds data. */

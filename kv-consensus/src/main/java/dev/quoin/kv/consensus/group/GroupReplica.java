@@ -20,13 +20,16 @@ import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotSource;
+import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.time.Duration;
@@ -68,6 +71,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final Replica replica;
   private final GroupMember member;
   private final StateTransfer transfer;
+  private final HistoryKeeper history;
 
   private GroupReplica(
       GroupSpec spec,
@@ -97,6 +101,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.replica(),
                 parts.listener()));
     engine.follow(replica::appliedIndex);
+    this.history = new HistoryKeeper(spec.number(), replica.history(), parts, home.history());
+    history.load();
     this.member =
         GroupMember.of(
             spec,
@@ -266,6 +272,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return parts.peers().readIndex(leader.name(), spec.number(), deadline);
   }
 
+  /** Returns the engine in use. It is closed when a snapshot replaces it. */
+  public StorageEngine engine() {
+    return engine.engine();
+  }
+
   /** Returns what applies the entries of the group. */
   public Replica replica() {
     return replica;
@@ -277,7 +288,10 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     if (query instanceof Query.ReadChanges watched) {
       return replica
           .changes(watched)
-          .thenApply(part -> new Reading(1, new Response.Changes(query.keyspace(), List.of(part))));
+          .thenApply(
+              part ->
+                  new Reading(
+                      1, new Response.Changes(query.keyspace(), List.of(AnswerBudget.fit(part)))));
     }
     CompletableFuture<Long> ready =
         switch (consistency) {
@@ -321,6 +335,12 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         "group %s: this replica has applied entry %s (expected: %s, which the session has seen)"
             .formatted(spec.number(), replica.appliedIndex(), seen),
         failure);
+  }
+
+  @Override
+  public CompletableFuture<HistoryPage> history(long position) {
+    return CompletableFuture.supplyAsync(
+        () -> replica.history().before(position), parts.platform().scheduler()::execute);
   }
 
   @Override
@@ -372,6 +392,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   public void tick() {
     replica.tick();
     snapshots.tick();
+    history.tick(member);
   }
 
   /**
@@ -380,8 +401,15 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
    */
   @Override
   public void close() {
+    close(true);
+  }
+
+  private void close(boolean willReopen) {
     parts.router().leave(member.group());
     transfer.stop();
+    if (willReopen) {
+      history.save();
+    }
     replica.close();
     parts.loop().await(member.group().terminate());
     snapshots.close();
@@ -390,7 +418,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   /** Closes the replica and removes all that is left of it, in the log and on the disk. */
   public void destroy() {
-    close();
+    close(false);
     parts.log().forget(spec.number());
     // Or a restart could find the group, and nothing in its engine.
     parts.log().sync();

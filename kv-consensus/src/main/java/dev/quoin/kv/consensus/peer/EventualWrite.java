@@ -6,6 +6,7 @@ import dev.quoin.kv.core.command.CommandCodec;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import java.util.List;
 
 /**
  * A write for a replica of an eventual shard. Of two writes of a key, the greater stamp wins.
@@ -14,7 +15,10 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
  * @param until the greatest stamp allowed: a replica rejects a copy that arrives too late for it
  */
 public record EventualWrite(Command command, Mode mode, long after, long until) {
-  /** Who stamps the write, and when it is acknowledged. The ordinals go over the wire. */
+  /** A mode's position here is its number in peer messages. */
+  private static final List<Mode> MODES = List.of(Mode.FAST, Mode.STRONG, Mode.STAMPED);
+
+  /** Who stamps the write, and when it is acknowledged. */
   public enum Mode {
     /** The replica stamps it and acknowledges it alone. */
     FAST,
@@ -31,7 +35,7 @@ public record EventualWrite(Command command, Mode mode, long after, long until) 
 
   Bytes encode() {
     return new BinaryWriter()
-        .number(mode.ordinal())
+        .number(MODES.indexOf(mode))
         .number(after)
         .number(until)
         .finish()
@@ -40,7 +44,7 @@ public record EventualWrite(Command command, Mode mode, long after, long until) 
 
   static EventualWrite decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "write of a shard");
-    Mode mode = Mode.values()[in.number("mode", 0, Mode.values().length - 1)];
+    Mode mode = MODES.get(in.number("mode", 0, MODES.size() - 1));
     long after = in.number();
     long until = in.number();
     Bytes command = input.slice(input.length() - in.remaining(), input.length());

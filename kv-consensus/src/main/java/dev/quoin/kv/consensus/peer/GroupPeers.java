@@ -1,7 +1,9 @@
 package dev.quoin.kv.consensus.peer;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
+import dev.quoin.kv.core.history.HistoryPage;
 import java.util.concurrent.CompletableFuture;
 
 /** What the replicas of a group ask of each other beside Raft. Nodes go by their names. */
@@ -15,6 +17,12 @@ public interface GroupPeers {
 
   /** Tells another replica of the traces of an entry, which may come to nothing. */
   default void traced(String node, long group, TracedEntry entry) {}
+
+  /** Asks a node for its last changes up to a position, as {@link LocalShard#history}. */
+  default CompletableFuture<HistoryPage> history(
+      String node, long group, long position, long deadlineNanos) {
+    return CompletableFuture.completedFuture(new HistoryPage(position, position, Bytes.EMPTY));
+  }
 
   /** Returns the way to the state of a group's replica on another node. */
   SnapshotPeer snapshots(String node, long group);

@@ -74,5 +74,8 @@ public final class Kind {
   /** Pass a request on to a node that the sender cannot reach. */
   public static final int RELAY = 29;
 
+  /** Return the changes of a group before a position, for watches. */
+  public static final int HISTORY = 30;
+
   private Kind() {}
 }

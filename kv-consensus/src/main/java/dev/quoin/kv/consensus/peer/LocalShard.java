@@ -1,5 +1,6 @@
 package dev.quoin.kv.consensus.peer;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.Reading;
@@ -7,6 +8,7 @@ import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.history.HistoryPage;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,6 +46,11 @@ public interface LocalShard {
 
   /** Takes note that an entry which is yet to come is part of traces. */
   default void traced(TracedEntry entry) {}
+
+  /** Returns the last changes up to a position, as {@code ChangeHistory.before}. */
+  default CompletableFuture<HistoryPage> history(long position) {
+    return CompletableFuture.completedFuture(new HistoryPage(position, position, Bytes.EMPTY));
+  }
 
   /** Returns the way to this replica's state. */
   SnapshotPeer snapshots();

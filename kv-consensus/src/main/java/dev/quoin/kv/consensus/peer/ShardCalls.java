@@ -21,6 +21,7 @@ import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.QueryCodec;
 import dev.quoin.kv.core.command.ResultCodec;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -120,6 +121,18 @@ public final class ShardCalls implements GroupPeers {
         deadlineNanos,
         Outcome.NOT_APPLIED,
         ShardCalls::number);
+  }
+
+  @Override
+  public CompletableFuture<HistoryPage> history(
+      String node, long group, long position, long deadlineNanos) {
+    return call(
+        node,
+        Kind.HISTORY,
+        ShardRequest.of(group, 0, number(position)),
+        deadlineNanos,
+        Outcome.NOT_APPLIED,
+        HistoryPage::decode);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.CommandCodec;
 import dev.quoin.kv.core.command.QueryCodec;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +88,10 @@ public final class ShardService {
                     request.seen(),
                     request.deadline(clock.nanos()))
                 .thenApply(ReadingCodec::encode));
+    serve(
+        Kind.HISTORY,
+        (shard, request) ->
+            shard.history(ShardCalls.number(request.subject())).thenApply(HistoryPage::encode));
     serve(Kind.READ_INDEX, (shard, request) -> shard.readIndex().thenApply(ShardCalls::number));
   }
 

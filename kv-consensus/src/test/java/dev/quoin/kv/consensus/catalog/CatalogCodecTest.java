@@ -166,8 +166,8 @@ class CatalogCodecTest {
   @CsvSource({
     "'', it ends here",
     "0001, format: 0",
-    "0100, kind: 0 (expected: 1 to 13)",
-    "010e, kind: 14 (expected: 1 to 13)",
+    "0100, kind: 0 (expected: 1 to 14)",
+    "010f, kind: 15 (expected: 1 to 14)",
     "0103016e00, 1 bytes follow its end",
     "0104016e02, force: 2 (expected: 0 to 1)",
     "01090500" + "00, move from \"\" to itself",

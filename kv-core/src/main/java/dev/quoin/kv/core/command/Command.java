@@ -126,6 +126,19 @@ public sealed interface Command {
   }
 
   /**
+   * Acts on a lease, as a step of a transaction.
+   *
+   * @param keyspace the number of the keyspace
+   */
+  record Lease(int keyspace, Bytes key, Edit.Lease edit) implements Command {
+    /** Renewals and releases go on when the disk is full. */
+    @Override
+    public boolean addsData() {
+      return edit.starts();
+    }
+  }
+
+  /**
    * Removes entries that have expired, of all keyspaces, as many as one entry of the log may well
    * remove; the result says whether there are more.
    *

@@ -44,6 +44,7 @@ public final class CommandCodec {
   private static final int EXPIRE = 9;
   private static final int REMOVE_EXPIRED = 10;
   static final int PURGE = 21;
+  private static final int LEASE = 22;
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
   private static final int VERSION_IS = 2;
@@ -130,6 +131,11 @@ public final class CommandCodec {
       out.octet(EXPIRE).number(expire.keyspace()).bytes(expire.key());
       out.number(expire.lifespan()).number(WHEN.indexOf(expire.when()));
       out.number(expire.limitBytes());
+    } else if (command instanceof Command.Lease lease) {
+      out.octet(LEASE).number(lease.keyspace()).bytes(lease.key());
+      out.number(lease.edit().action().number())
+          .number(lease.edit().id())
+          .number(lease.edit().millis());
     } else if (command instanceof Command.RemoveExpired expired) {
       out.octet(REMOVE_EXPIRED).number(expired.from());
     }
@@ -162,6 +168,7 @@ public final class CommandCodec {
               in.number(),
               WHEN.get(in.number("condition", 0, WHEN.size() - 1)),
               in.number("limit", 0, MAX_VALUE_BYTES));
+      case LEASE -> new Command.Lease(keyspace(in), key(in), lease(in));
       case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
       case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
       default -> TransactionCodec.decode(kind, in);
@@ -174,6 +181,16 @@ public final class CommandCodec {
     Bytes value = in.bytes("value", MAX_VALUE_BYTES);
     Condition condition = condition(in);
     return new Command.Put(keyspace, key, value, condition, in.number());
+  }
+
+  private static Edit.Lease lease(BinaryReader in) {
+
+    try {
+      return new Edit.Lease(
+          Edit.Lease.Action.of(in.number("action", 0, 3)), in.number(), in.number());
+    } catch (IllegalArgumentException e) {
+      throw in.malformed(String.valueOf(e.getMessage()));
+    }
   }
 
   private static Command batch(BinaryReader in) {

@@ -2,6 +2,8 @@ package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.spi.message.Arguments;
@@ -93,6 +95,9 @@ public final class RequestTranslator {
     } else if (update.edit() instanceof Edit.Append append) {
       return new Command.Append(
           keyspace.number(), key, append.suffix(), keyspace.valueLimitBytes());
+    } else if (update.edit() instanceof Edit.Lease) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "an edit of a lease must be a part of a transaction");
     }
     Edit.Expire expire = (Edit.Expire) update.edit();
     return new Command.Expire(

@@ -136,7 +136,8 @@ final class TransactionCodec {
         || step instanceof Command.Delete
         || step instanceof Command.Increment
         || step instanceof Command.Append
-        || step instanceof Command.Expire;
+        || step instanceof Command.Expire
+        || step instanceof Command.Lease;
   }
 
   static void checks(List<Precondition> checks, BinaryWriter out) {

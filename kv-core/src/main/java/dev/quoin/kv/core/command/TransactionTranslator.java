@@ -2,6 +2,7 @@ package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
@@ -17,6 +18,9 @@ public final class TransactionTranslator {
    */
   public static Command step(KeyspaceRoute keyspace, Request part) {
     RequestTranslator.check(keyspace, part);
+    if (part instanceof Request.Update update && update.edit() instanceof Edit.Lease lease) {
+      return new Command.Lease(keyspace.number(), update.key(), lease);
+    }
     return part instanceof Request.Get get
         ? new Command.Read(keyspace.number(), get.key())
         : RequestTranslator.command(keyspace, part, 1);

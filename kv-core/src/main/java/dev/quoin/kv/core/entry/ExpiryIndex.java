@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
  * at most a 32nd of the time the entry has: so an entry that is written again and again leaves some
  * sixty records, and not one for each write. No record is due before it is written. A record whose
  * time has come says only where to look: the entry may have gone, or been written anew with its own
- * record.
+ * record. A record for this keyspace itself stands for a lease: see {@code LeaseIndex}.
  */
 public final class ExpiryIndex {
   /** The number of the keyspace, which no other one has. */

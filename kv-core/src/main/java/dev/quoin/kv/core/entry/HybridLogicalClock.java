@@ -48,6 +48,10 @@ public final class HybridLogicalClock {
 
   /** Returns the time of now, which is never less than one that was returned or observed before. */
   public long now() {
+    if (!clock.isSettled()) {
+      // A wrong time could not be taken back.
+      return last.get();
+    }
     long wall = physical();
     // Written once a millisecond at most, however many ask.
     return wall > last.get() ? last.accumulateAndGet(wall, Math::max) : last.get();

@@ -3,6 +3,7 @@ package dev.quoin.kv.core.entry;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
@@ -46,6 +47,16 @@ public enum StoreLayout {
    */
   public static boolean isKeyspace(String table) {
     return KEYSPACE.matcher(table).matches();
+  }
+
+  /**
+   * Returns the durability of a replica's writes: the node's log has them, so the engine needs
+   * none.
+   */
+  public static Durability unlogged(StorageEngine engine) {
+    return engine.capabilities().contains(Capability.EXTERNAL_LOG)
+        ? Durability.NONE
+        : Durability.BUFFERED;
   }
 
   /**

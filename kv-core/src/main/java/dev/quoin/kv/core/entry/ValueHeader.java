@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param index the position in the log of the write, or the revision in an embedded store
  * @param ordinal the place of the write within that position
  * @param timestamp when the write was, by a {@link HybridLogicalClock}
- * @param expiresAtMillis the millisecond since 1970 from which on the entry is absent, or {@link
- *     #NEVER}
+ * @param expiresAtMillis the millisecond since 1970 from which on the entry is absent; {@link
+ *     #NEVER}; or the negated id of the lease that owns the entry. Such an entry counts as expired
+ *     everywhere except where the lease is looked up, so a restored backup does not have it
  */
 public record ValueHeader(long index, int ordinal, long timestamp, long expiresAtMillis) {
   /** The expiry of an entry that stays. */
@@ -172,6 +173,16 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
   public ValueHeader living(long lifespan, long current) {
     long now = HybridLogicalClock.millis(timestamp);
     return expiringAt(Lifespan.resolve(lifespan, now, current));
+  }
+
+  /** Returns the same header for an entry that a lease owns. */
+  public ValueHeader ownedBy(long lease) {
+    return expiringAt(-lease);
+  }
+
+  /** Returns the id of the lease that owns the entry, or 0. */
+  public long lease() {
+    return Math.max(0, -expiresAtMillis);
   }
 
   /** Returns the version of the entry. */

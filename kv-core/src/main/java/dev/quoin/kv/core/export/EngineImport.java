@@ -6,7 +6,6 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.runtime.RandomSource;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
@@ -55,7 +54,7 @@ public final class EngineImport {
     }
     try (WriteBatch batch = engine.newBatch()) {
       pending.forEach(row -> write(row, batch));
-      engine.write(batch, Durability.BUFFERED);
+      engine.write(batch, StoreLayout.unlogged(engine));
     }
     pending.clear();
     pendingBytes = 0;

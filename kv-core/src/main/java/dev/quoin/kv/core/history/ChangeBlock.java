@@ -68,6 +68,15 @@ sealed interface ChangeBlock {
       return new Packed(out.finish());
     }
 
+    /** Returns the block of a binary form; throws INVALID_ARGUMENT later if it is malformed. */
+    static Packed decode(Bytes encoded) {
+      return new Packed(encoded);
+    }
+
+    Bytes encoded() {
+      return encoded;
+    }
+
     @Override
     public List<StoredChange> changes() {
       List<StoredChange> changes = unpacked.get();

@@ -1,6 +1,8 @@
 package dev.quoin.kv.core.history;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.export.Export;
@@ -10,9 +12,13 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +52,10 @@ public final class ChangeHistory {
   /** From how many waiting queries on it pays to sort the keys that have changed. */
   private static final int MANY_WAITING = 16;
 
+  private static final int MAX_AWAITED_KEYS = 1_024;
+
+  private static final int PAGE_BYTES = 256 << 10;
+
   private final HistoryBudget budget;
   private final Scheduler scheduler;
   private final Clock clock;
@@ -55,11 +65,16 @@ public final class ChangeHistory {
   // Guarded by this.
   private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
   private List<PendingChanges> waiting = new ArrayList<>();
+
+  /** Keys that a query waits for alone, as for a lock. Their changes are reported without delay. */
+  private final Set<Bytes> awaitedKeys = new HashSet<>();
+
   private long waitingFrom = Long.MAX_VALUE;
   private long bytes;
   private long begin;
   private long packed;
   private long recentBytes;
+  private long restarts;
   private long end;
   private boolean closed;
 
@@ -92,8 +107,12 @@ public final class ChangeHistory {
    * @param position up to where there are no others, above all before
    */
   public void add(List<StoredChange> changes, long position) {
+    boolean isAwaited = false;
     synchronized (this) {
       end = position;
+      for (int i = 0; i < changes.size() && !awaitedKeys.isEmpty(); i++) {
+        isAwaited |= awaitedKeys.remove(changes.get(i).changed().key());
+      }
       if (!changes.isEmpty()) {
         // Watchers that are about to be told would each unpack the block.
         if (recentBytes >= (isToTell.get() ? MOST_PACKED_BYTES / 2 : BLOCK_BYTES)) {
@@ -105,7 +124,9 @@ public final class ChangeHistory {
       }
     }
     budget.makeRoom();
-    if (somebodyWaits && !changes.isEmpty()) {
+    if (isAwaited) {
+      scheduler.execute(this::tellAll);
+    } else if (somebodyWaits && !changes.isEmpty()) {
       tellSoon();
     }
   }
@@ -155,6 +176,7 @@ public final class ChangeHistory {
     synchronized (this) {
       written.values().forEach(this::forget);
       written.clear();
+      restarts++;
       packed = 0;
       recentBytes = 0;
       begin = position;
@@ -163,6 +185,70 @@ public final class ChangeHistory {
     if (somebodyWaits) {
       tellSoon();
     }
+  }
+
+  /** Returns how often {@link #restart} was called. */
+  public synchronized long restarts() {
+    return restarts;
+  }
+
+  /** Returns the position after which all changes are kept. */
+  public synchronized long begin() {
+    return begin;
+  }
+
+  /** Returns the position of the last change, or a later one. */
+  public synchronized long end() {
+    return end;
+  }
+
+  /**
+   * Returns the last changes up to a position: about {@link #PAGE_BYTES} of them, or none if no
+   * earlier ones are kept.
+   *
+   * @throws KvException UNAVAILABLE if this history has not reached the position
+   */
+  public HistoryPage before(long position) {
+    Deque<ChangeBlock> blocks = new ArrayDeque<>();
+    long from;
+    synchronized (this) {
+      if (closed || position > end) {
+        throw over();
+      }
+      from = Math.min(begin, position);
+      Long last = written.ceilingKey(position);
+      long size = 0;
+      for (var each :
+          written.headMap(last == null ? position : last, true).descendingMap().entrySet()) {
+        if (size > 0 && size + each.getValue().bytes() > PAGE_BYTES) {
+          from = each.getKey();
+          break;
+        }
+        blocks.addFirst(each.getValue());
+        size += each.getValue().bytes();
+      }
+    }
+    List<StoredChange> changes =
+        blocks.stream()
+            .flatMap(block -> block.changes().stream())
+            .filter(change -> change.changed().position() <= position)
+            .toList();
+    return new HistoryPage(
+        from, position, ChangeBlock.Packed.of(List.of(ChangeBlock.Recent.of(changes))).encoded());
+  }
+
+  /** Adds the changes just before {@link #begin}; returns false if they do not join on or fit. */
+  public synchronized boolean prepend(HistoryPage page) {
+    if (closed
+        || page.isEmpty()
+        || page.until() != begin
+        || !budget.hasRoom(page.changes().length())) {
+      return false;
+    }
+    keep(begin, ChangeBlock.Packed.decode(page.changes()));
+    packed = Math.max(packed, begin);
+    begin = page.from();
+    return true;
   }
 
   /** Ends the waiting, and forgets everything. */
@@ -276,6 +362,13 @@ public final class ChangeHistory {
       return true;
     }
     waiting.add(asked);
+    KeyRange range = asked.query.range();
+    if (range.from() != null && range.equals(KeyRange.single(range.from()))) {
+      if (awaitedKeys.size() == MAX_AWAITED_KEYS) {
+        awaitedKeys.clear();
+      }
+      awaitedKeys.add(range.from());
+    }
     waitingFrom = Math.min(waitingFrom, asked.position);
     somebodyWaits = true;
     return false;

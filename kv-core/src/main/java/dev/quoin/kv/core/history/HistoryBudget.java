@@ -39,6 +39,10 @@ public final class HistoryBudget {
     histories.remove(history);
   }
 
+  boolean hasRoom(long more) {
+    return bytes.get() + more <= limitBytes;
+  }
+
   void add(long more) {
     bytes.addAndGet(more);
   }

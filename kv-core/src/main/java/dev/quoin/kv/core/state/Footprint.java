@@ -5,6 +5,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Precondition;
+import dev.quoin.kv.spi.message.Edit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +68,11 @@ public final class Footprint {
       writes.add(new Place(append.keyspace(), append.key()));
     } else if (command instanceof Command.Expire expire) {
       writes.add(new Place(expire.keyspace(), expire.key()));
+    } else if (command instanceof Command.Lease lease) {
+      // The key of a renewal only names the shard.
+      if (lease.edit().action() != Edit.Lease.Action.RENEW) {
+        writes.add(new Place(lease.keyspace(), lease.key()));
+      }
     } else if (command instanceof Command.Read read) {
       reads.add(new Place(read.keyspace(), read.key()));
     } else if (command instanceof Command.DeleteRange range) {

@@ -35,6 +35,8 @@ public final class Interpreter {
       return Updates.append(append, view);
     } else if (command instanceof Command.Expire expire) {
       return Updates.expire(expire, view);
+    } else if (command instanceof Command.Lease lease) {
+      return LeaseIndex.execute(lease, view);
     } else if (command instanceof Command.DeleteRange range) {
       return deleteRange(range, view);
     } else if (command instanceof Command.Batch batch) {

@@ -7,6 +7,9 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -27,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * asked now and then.
  *
  * @param name the keyspace, for messages
+ * @param number the number of the keyspace
  */
-public record KeyspaceReader(String name, StorageEngine engine, Table table) {
+public record KeyspaceReader(String name, int number, StorageEngine engine, Table table) {
   /** The time at which nothing has expired, for a store in which nothing does. */
   public static final long NOTHING_EXPIRES = 0;
 
@@ -44,25 +48,25 @@ public record KeyspaceReader(String name, StorageEngine engine, Table table) {
   /** Returns an entry, or null if it is absent or has expired at the hybrid time {@code now}. */
   public @Nullable Entry get(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
-    return stored == null ? null : ValueHeader.readUnexpired(name, key, stored, now);
+    return stored == null ? null : unexpired(key, stored, now);
   }
 
   /** As {@link #get}, with the time at which the entry expires. */
   public Response.Found found(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
-    Entry entry = stored == null ? null : ValueHeader.readUnexpired(name, key, stored, now);
+    Entry entry = stored == null ? null : unexpired(key, stored, now);
     return stored == null || entry == null
         ? Response.Found.NOTHING
-        : new Response.Found(entry, ValueHeader.expiresAtMillis(stored));
+        : new Response.Found(entry, endMillis(ValueHeader.expiresAtMillis(stored)));
   }
 
   /** Returns when an entry expires, as {@link #get} finds it. */
   public Response.Lifetime lifetime(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
     ValueHeader header = stored == null ? null : ValueHeader.decode(name, key, stored);
-    return header == null || header.isExpiredAt(now)
+    return header == null || isExpired(header, now)
         ? Response.Lifetime.NOTHING
-        : new Response.Lifetime(true, header.expiresAtMillis());
+        : new Response.Lifetime(true, endMillis(header.expiresAtMillis()));
   }
 
   /**
@@ -78,7 +82,7 @@ public record KeyspaceReader(String name, StorageEngine engine, Table table) {
       for (Bytes key : keys) {
         check(++looked, inTime);
         Bytes stored = snapshot.get(table, key);
-        Entry entry = stored == null ? null : ValueHeader.readUnexpired(name, key, stored, now);
+        Entry entry = stored == null ? null : unexpired(key, stored, now);
         if (stored == null || entry == null) {
           continue;
         }
@@ -109,7 +113,7 @@ public record KeyspaceReader(String name, StorageEngine engine, Table table) {
     try (Cursor cursor = engine.scan(table, new ScanRange(scan.range(), scan.isReverse(), false))) {
       while (entries.size() < scan.limit() && cursor.next()) {
         check(++looked, inTime);
-        Entry entry = ValueHeader.readUnexpired(name, cursor.key(), cursor.value(), now);
+        Entry entry = unexpired(cursor.key(), cursor.value(), now);
         if (entry == null) {
           continue;
         }
@@ -130,7 +134,7 @@ public record KeyspaceReader(String name, StorageEngine engine, Table table) {
   /** Returns whether there is an entry that has expired at the hybrid time {@code now}. */
   public boolean hasExpired(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
-    return stored != null && ValueHeader.decode(name, key, stored).isExpiredAt(now);
+    return stored != null && isExpired(ValueHeader.decode(name, key, stored), now);
   }
 
   /** Returns the first key of a range, of an entry that has expired or not; null if it is empty. */
@@ -152,12 +156,39 @@ public record KeyspaceReader(String name, StorageEngine engine, Table table) {
     try (Cursor cursor = engine.scan(table, expires ? keys : keys.withoutValues())) {
       while (cursor.next()) {
         check(++looked, inTime);
-        boolean isThere =
-            !expires || ValueHeader.readUnexpired(name, cursor.key(), cursor.value(), now) != null;
+        boolean isThere = !expires || unexpired(cursor.key(), cursor.value(), now) != null;
         count += isThere ? 1 : 0;
       }
     }
     return count;
+  }
+
+  /** Returns whether an entry of this keyspace has expired, by itself or with its lease. */
+  public boolean isExpired(ValueHeader header, long now) {
+    return isOver(header.expiresAtMillis(), now);
+  }
+
+  private @Nullable Entry unexpired(Bytes key, Bytes stored, long now) {
+    Entry entry = ValueHeader.read(name, key, stored);
+    return isOver(ValueHeader.expiresAtMillis(stored), now) ? null : entry;
+  }
+
+  private boolean isOver(long expiry, long now) {
+    return expiry != ValueHeader.NEVER && HybridLogicalClock.millis(now) >= endMillis(expiry);
+  }
+
+  /** Resolves the expiry field of a header, which may name a lease. */
+  private long endMillis(long expiry) {
+    if (expiry >= 0) {
+      return expiry;
+    }
+    Table index = engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE));
+    Bytes key = LeaseIndex.key(number, -expiry);
+    Bytes stored = engine.get(index, key);
+    return LeaseIndex.endMillis(
+        stored == null
+            ? null
+            : StoredEntry.of(ValueHeader.decode(index.name(), key, stored), stored));
   }
 
   private static void check(int looked, Runnable inTime) {

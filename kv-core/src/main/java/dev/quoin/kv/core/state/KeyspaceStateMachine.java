@@ -94,8 +94,9 @@ public final class KeyspaceStateMachine {
    */
   public static void begin(StorageEngine engine, long index, long timestamp) {
     Table meta = engine.table(MetaRecord.TABLE);
-    StoreLayout.claim(engine, meta, StoreLayout.REPLICA, Durability.SYNC);
-    engine.put(meta, APPLIED, applied(index, timestamp), Durability.SYNC);
+    StoreLayout.claim(engine, meta, StoreLayout.REPLICA, StoreLayout.unlogged(engine));
+    engine.put(meta, APPLIED, applied(index, timestamp), StoreLayout.unlogged(engine));
+    engine.sync();
   }
 
   private static Bytes applied(long index, long timestamp) {

@@ -90,9 +90,10 @@ public final class MergedStore {
 
   /** Makes a store of an engine that holds entries up to a hybrid time, and nothing else. */
   public static void begin(StorageEngine engine, long latest) {
-    MergedStore store = new MergedStore(engine, Durability.SYNC, Duration.ZERO);
+    MergedStore store = new MergedStore(engine, StoreLayout.unlogged(engine), Duration.ZERO);
     store.latest = latest;
     store.mark(0);
+    engine.sync();
   }
 
   /** Returns the greatest hybrid time of its writes, or a little less after a crash. */

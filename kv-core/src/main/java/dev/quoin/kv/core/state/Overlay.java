@@ -18,12 +18,14 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +115,7 @@ final class Overlay implements WriteView {
   @Override
   public @Nullable StoredEntry find(int keyspace, Bytes key) {
     StoredEntry found = stored(keyspace, key);
-    return found == null || live(found.header()) == null ? null : found;
+    return found == null || isExpired(keyspace, found.header()) ? null : found;
   }
 
   /** Returns an entry, also one that has expired. */
@@ -152,7 +154,11 @@ final class Overlay implements WriteView {
         if (held.holds(place.keyspace(), place.key())) {
           continue;
         }
-        bytes += record.length() + place.key().length();
+        boolean isEndedLease =
+            place.keyspace() == ExpiryIndex.KEYSPACE
+                && LeaseIndex.endMillis(stored(ExpiryIndex.KEYSPACE, place.key())) <= now;
+        bytes +=
+            record.length() + place.key().length() + (isEndedLease ? LeaseIndex.maxReapBytes() : 0);
         more = records.size() == EXPIRED_PER_STEP || !hasRoom(2 * records.size() + 2, bytes);
         if (!more) {
           records.add(record);
@@ -161,11 +167,19 @@ final class Overlay implements WriteView {
       }
     }
     int count = 0;
+    Set<Bytes> reaped = new HashSet<>();
     for (int i = 0; i < records.size(); i++) {
       ExpiryIndex.Place place = places.get(i);
       remove(ExpiryIndex.KEYSPACE, records.get(i));
+      if (place.keyspace() == ExpiryIndex.KEYSPACE) {
+        // A second step in one command would remove the lease before its entries.
+        if (reaped.add(place.key())) {
+          more |= LeaseIndex.reap(place.key(), this);
+        }
+        continue;
+      }
       StoredEntry entry = stored(place.keyspace(), place.key());
-      if (entry != null && live(entry.header()) == null) {
+      if (entry != null && isExpired(place.keyspace(), entry.header())) {
         remove(place.keyspace(), place.key());
         told.expired(entry);
         count++;
@@ -205,7 +219,7 @@ final class Overlay implements WriteView {
   public MergedKeys keys(int keyspace, KeyRange range) {
     Table table = tables.of(keyspace);
     return new MergedKeys(
-        table, engine.scan(table, ScanRange.forward(range)), pending(keyspace, range));
+        keyspace, table, engine.scan(table, ScanRange.forward(range)), pending(keyspace, range));
   }
 
   @Override
@@ -313,12 +327,17 @@ final class Overlay implements WriteView {
     return range.to() == null ? pending : pending.headMap(range.to(), false);
   }
 
-  private @Nullable ValueHeader live(@Nullable ValueHeader header) {
-    return header == null || header.isExpiredAt(judgedAt) ? null : header;
+  private boolean isExpired(int keyspace, ValueHeader header) {
+    if (header.lease() == 0) {
+      return header.isExpiredAt(judgedAt);
+    }
+    StoredEntry lease = stored(ExpiryIndex.KEYSPACE, LeaseIndex.key(keyspace, header.lease()));
+    return HybridLogicalClock.millis(judgedAt) >= LeaseIndex.endMillis(lease);
   }
 
   /** The engine's keys, with those of the changes in their place. */
   private final class MergedKeys implements Keys {
+    private final int keyspace;
     private final Table table;
     private final Cursor under;
     private final Iterator<Map.Entry<Bytes, Change>> pending;
@@ -329,7 +348,8 @@ final class Overlay implements WriteView {
     private boolean expired;
     private Version version = new Version(0, 0);
 
-    MergedKeys(Table table, Cursor under, NavigableMap<Bytes, Change> pending) {
+    MergedKeys(int keyspace, Table table, Cursor under, NavigableMap<Bytes, Change> pending) {
+      this.keyspace = keyspace;
       this.table = table;
       this.under = under;
       this.pending = pending.entrySet().iterator();
@@ -361,7 +381,7 @@ final class Overlay implements WriteView {
           hasUnder = under.next();
         }
       }
-      expired = header != null && live(header) == null;
+      expired = header != null && Overlay.this.isExpired(keyspace, header);
       version = header == null ? version : header.version();
       return header != null;
     }

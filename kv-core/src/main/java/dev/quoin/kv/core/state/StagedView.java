@@ -58,7 +58,8 @@ final class StagedView implements WriteView {
     if (changed == null) {
       return changes.containsKey(place) ? null : below.find(keyspace, key);
     }
-    return changed.header().isExpiredAt(stamp().timestamp()) ? null : changed;
+    ValueHeader header = changed.header();
+    return header.lease() == 0 && header.isExpiredAt(stamp().timestamp()) ? null : changed;
   }
 
   @Override

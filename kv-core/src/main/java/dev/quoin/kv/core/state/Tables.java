@@ -56,7 +56,7 @@ final class Tables {
       return null;
     }
     Table table = of(keyspace);
-    return new KeyspaceReader(table.name(), engine, table);
+    return new KeyspaceReader(table.name(), keyspace, engine, table);
   }
 
   /** Returns whether an entry was ever written that expires; costs next to nothing. */

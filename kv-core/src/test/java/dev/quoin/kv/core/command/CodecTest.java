@@ -236,7 +236,7 @@ class CodecTest {
             Map.entry("", "malformed command at byte 0: it ends here"),
             Map.entry("0000", "format: 0"),
             Map.entry("010000", "kind: 0 (expected: 1 to 21)"),
-            Map.entry("010016", "kind: 22"),
+            Map.entry("010017", "kind: 23"),
             Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483647)"),
             Map.entry("010002070000", "empty key"),
             Map.entry("01000207e103", "key of 481 bytes (expected: <= 480)"),

@@ -10,16 +10,20 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.Watch;
 import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long leases last, and what goes with them. */
 class LeaseTest {
@@ -139,7 +143,7 @@ class LeaseTest {
     lease.onLost(losses::incrementAndGet);
     Hold hold = lease.lock("billing").tryLock().orElseThrow();
     lease.put("services", utf8("a"), utf8("1"));
-    world.kv.keyspace(Leases.KEYSPACE).delete(utf8("lock:{billing}/0000000000000001"));
+    world.kv.keyspace(Leases.KEYSPACE).deleteRange(KeyRange.prefix(utf8("lock:{billing}/")));
     world.time.advance(World.TIME);
     assertThat(losses).hasValue(1);
     assertThat(hold.isValid()).isFalse();
@@ -161,7 +165,7 @@ class LeaseTest {
     world.time.advance(World.TIME.minusMillis(1));
     assertThat(lease.isValid()).isTrue();
     assertThatThrownBy(lease::close)
-        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.getSuppressed()).hasSize(1));
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.getSuppressed()).isNotEmpty());
     assertThat(losses).hasValue(0);
   }
 
@@ -192,5 +196,88 @@ class LeaseTest {
     assertThatThrownBy(() -> new World.FailingKv(world.kv).lease(World.TIME))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+  }
+
+  /**
+   * Returns a lease that the store keeps, or one that rewrites each entry as with earlier releases.
+   */
+  private Lease lease(boolean isKeptByStore) {
+    return isKeptByStore ? world.lease() : world.lease(world.kv, world.time.platform());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEqualValueOfAnotherWriterIsNotOwned(boolean isKeptByStore) {
+    Lease old = lease(isKeptByStore);
+    Lease successor = lease(isKeptByStore);
+    old.put("services", utf8("a"), utf8("same"));
+    old.put("services", utf8("b"), utf8("same"));
+    world.time.advance(World.TIME);
+    successor.put("services", utf8("a"), utf8("same"));
+    services.put(utf8("b"), utf8("same"));
+
+    old.close();
+    world.time.advance(World.TIME.multipliedBy(2));
+    assertThat(services.count(KeyRange.all())).isEqualTo(2);
+    successor.close();
+    assertThat(services.get(utf8("a"))).isEmpty();
+  }
+
+  @Test
+  void renewalsTouchNoEntryAndTheEndRemovesThemAll() {
+    Lease lease = world.lease();
+    String longKey = "k".repeat(475);
+    for (int i = 0; i < 1_200; i++) {
+      lease.put("services", utf8((i % 2 == 0 ? longKey : "") + i), utf8("v"));
+    }
+    try (Watch watch = services.watch(KeyRange.all())) {
+      Instant before = services.expiry(utf8("1")).orElseThrow();
+      world.time.advance(World.TIME.multipliedBy(10));
+      assertThat(services.expiry(utf8("1")).orElseThrow()).isAfter(before);
+      assertThat(services.count(KeyRange.all())).isEqualTo(1_200);
+      assertThat(watch.next(Duration.ZERO)).isEmpty();
+
+      lease.close();
+      assertThat(services.count(KeyRange.all())).isZero();
+      world.time.advance(World.TIME.multipliedBy(2));
+      int removals = 0;
+      while (watch.next(Duration.ZERO).filter(change -> change.value().isEmpty()).isPresent()) {
+        removals++;
+      }
+      assertThat(removals).isEqualTo(1_200);
+    }
+    assertThat(world.indexRecords()).isZero();
+  }
+
+  @Test
+  void entriesThatOthersDeleteLeaveNothingBehind() {
+    Lease lease = world.lease();
+    for (int i = 0; i < 200; i++) {
+      lease.put("services", utf8("k" + i), utf8("v"));
+      services.delete(utf8("k" + i));
+    }
+    world.time.advance(World.TIME.multipliedBy(3));
+    assertThat(world.indexRecords()).isLessThan(10);
+    assertThat(lease.isValid()).isTrue();
+  }
+
+  @Test
+  void aDroppedKeyspaceDoesNotTakeTheLocksWithIt() {
+    Lease lease = world.lease();
+    Hold hold = lease.lock("billing").tryLock().orElseThrow();
+    lease.put("services", utf8("a"), utf8("1"));
+    world.kv.dropKeyspace("services");
+    world.time.advance(World.TIME.multipliedBy(3));
+    assertThat(hold.isValid()).isTrue();
+    assertThat(world.kv.keyspaces()).containsExactly(Leases.KEYSPACE);
+  }
+
+  @Test
+  void steppingTheClientsClockChangesNothing() {
+    FakeClock clock = new FakeClock();
+    Lease lease = world.lease(world.kv, world.time.platform().withClock(clock));
+    Hold hold = lease.lock("billing").tryLock().orElseThrow();
+    clock.millis.addAndGet(Duration.ofDays(1).toMillis());
+    assertThat(hold.isValid()).isTrue();
   }
 }

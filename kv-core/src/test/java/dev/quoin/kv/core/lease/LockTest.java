@@ -8,6 +8,7 @@ import dev.quoin.kv.Election;
 import dev.quoin.kv.Election.Leader;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Lock;
@@ -47,13 +48,19 @@ class LockTest {
 
   private List<String> entries() {
     return world.kv.keyspace(Leases.KEYSPACE).scan(Scan.all()).entries().stream()
+        .filter(entry -> entry.key().toUtf8().contains("/"))
         .map(entry -> entry.key() + " " + entry.value())
         .toList();
   }
 
   /** Returns when so many are in the queue of a lock, holders included. */
   private void awaitQueue(int length) throws Exception {
-    Awaits.until("a queue of " + length, () -> entries().size() == length + 1);
+    Awaits.until("a queue of " + length, () -> entries().size() == length);
+  }
+
+  private <T> T await(CompletableFuture<T> call) throws Exception {
+    world.passUntil("the call ends", call::isDone);
+    return call.join();
   }
 
   @Test
@@ -70,17 +77,21 @@ class LockTest {
     assertThat(first.isValid()).isFalse();
     try (Hold second = other.lock(World.PATIENCE)) {
       assertThat(second.token()).isGreaterThan(first.token());
-      assertThat(entries()).hasSize(2).first().isEqualTo("lock:{billing} 2");
-      assertThat(entries().get(1)).matches("lock:\\{billing}/0{15}2 holds [0-9a-f]{16} ");
+      assertThat(entries())
+          .singleElement()
+          .asString()
+          .matches("lock:\\{billing}/\\+0{15}1-(\\w{16}) holds \\1 ");
     }
-    world.time.advance(Duration.ofDays(1));
-    assertThat(one.tryLock().orElseThrow().token()).isEqualTo(3);
+    assertThat(world.kv.keyspace(Leases.KEYSPACE).count(KeyRange.all()))
+        .as("nothing is left")
+        .isZero();
   }
 
   @Test
   void whoWaitsHasItInTheOrderInWhichTheyCame() throws Exception {
     Hold first = world.lease().lock("billing").tryLock().orElseThrow();
     List<Integer> order = Collections.synchronizedList(new ArrayList<>());
+    List<Long> tokens = Collections.synchronizedList(new ArrayList<>(List.of(first.token())));
     List<CompletableFuture<Void>> waiting = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       int number = i;
@@ -90,7 +101,7 @@ class LockTest {
               () -> {
                 try (Hold hold = lock.lock(World.PATIENCE)) {
                   order.add(number);
-                  assertThat(hold.token()).isEqualTo(number + 2);
+                  tokens.add(hold.token());
                 }
               },
               task -> new Thread(task).start()));
@@ -98,9 +109,10 @@ class LockTest {
     }
     assertThat(order).isEmpty();
     first.close();
-    waiting.forEach(CompletableFuture::join);
+    await(CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new)));
     assertThat(order).containsExactly(0, 1, 2, 3, 4);
-    assertThat(entries()).containsExactly("lock:{billing} 6");
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    assertThat(entries()).isEmpty();
   }
 
   @Test
@@ -122,7 +134,7 @@ class LockTest {
     for (int i = 0; i < 11; i++) {
       world.time.advance(Duration.ofSeconds(1));
     }
-    assertThat(next.join().token()).isGreaterThan(2);
+    assertThat(await(next).token()).isGreaterThan(2);
     assertThat(next.join().isValid()).isTrue();
   }
 
@@ -134,7 +146,7 @@ class LockTest {
         CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(Duration.ofSeconds(3)));
     awaitQueue(2);
     world.time.advance(Duration.ofSeconds(3));
-    assertThatThrownBy(late::join)
+    assertThatThrownBy(() -> await(late))
         .cause()
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED))
@@ -163,10 +175,10 @@ class LockTest {
     CompletableFuture<Hold> waits =
         CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.PATIENCE));
     awaitQueue(2);
-    world.kv.keyspace(Leases.KEYSPACE).delete(utf8("lock:{billing}/0000000000000002"));
-    awaitQueue(2);
+    world.kv.keyspace(Leases.KEYSPACE).delete(utf8(entries().get(1).split(" ", -1)[0]));
+    world.passUntil("it queues again", () -> entries().size() == 2);
     held.close();
-    assertThat(waits.join().token()).isEqualTo(3);
+    assertThat(await(waits).token()).isGreaterThan(held.token());
   }
 
   @Test
@@ -255,5 +267,34 @@ class LockTest {
     assertThatThrownBy(() -> lease.election("é".repeat(101))).hasMessageContaining("election: ");
     assertThatThrownBy(() -> lease.semaphore("gpu", 0))
         .hasMessage("semaphore gpu: 0 permits (expected: 1 to 1000)");
+  }
+
+  @Test
+  void clientsOfEarlierReleasesAndOfThisOneExcludeEachOther() throws Exception {
+    Lock earlier = world.lease(world.kv, world.time.platform()).lock("billing");
+    Lock current = world.lease().lock("billing");
+    Hold hold = current.tryLock().orElseThrow();
+    assertThat(earlier.tryLock()).isEmpty();
+
+    List<Long> tokens = new ArrayList<>();
+    for (Lock next : List.of(earlier, current, earlier, current)) {
+      CompletableFuture<Hold> waits =
+          CompletableFuture.supplyAsync(() -> next.lock(World.PATIENCE));
+      awaitQueue(2);
+      world.time.advance(World.TIME.multipliedBy(2));
+      assertThat(waits).isNotDone();
+      hold.close();
+      hold = await(waits);
+      tokens.add(hold.token());
+    }
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void tokensGrowAlthoughTheirKeyspaceIsLost() {
+    long before = world.lease().lock("billing").tryLock().orElseThrow().token();
+    world.kv.dropKeyspace(Leases.KEYSPACE);
+    world.time.advance(Duration.ofMillis(1));
+    assertThat(world.lease().lock("billing").tryLock().orElseThrow().token()).isGreaterThan(before);
   }
 }

@@ -9,9 +9,15 @@ import dev.quoin.kv.Transaction;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
 import dev.quoin.kv.core.Stores;
+import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.reference.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +36,42 @@ final class World implements AutoCloseable {
 
   final VirtualTime time = new VirtualTime(1);
   final EmbeddedKv kv;
+  private final StorageEngine engine;
 
   World(Path directory) {
-    kv =
-        EmbeddedKv.open(
-            Stores.engine(directory), EmbeddedOptions.defaults().platform(time.platform()));
+    engine = Stores.engine(directory);
+    kv = EmbeddedKv.open(engine, EmbeddedOptions.defaults().platform(time.platform()));
   }
 
   Lease lease() {
     return kv.lease(TIME);
   }
 
-  /** Returns a lease of a process with a clock and threads of its own. */
+  /** Returns how many records the expiry index has, those of leases included. */
+  int indexRecords() {
+    int count = 0;
+    try (Cursor cursor =
+        engine.scan(engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE)), ScanRange.all())) {
+      while (cursor.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Lets time pass in small steps until something on another thread has happened. */
+  void passUntil(String what, BooleanSupplier condition) throws Exception {
+    Awaits.until(
+        what,
+        () -> {
+          time.advance(Duration.ofMillis(100));
+          return condition.getAsBoolean();
+        });
+  }
+
+  /**
+   * Returns a lease as earlier releases keep it, in a process with a clock and threads of its own.
+   */
   Lease lease(Kv store, Platform platform) {
     return Leases.begin(store, platform, pause -> LockSupport.parkNanos(pause.toNanos()), TIME);
   }

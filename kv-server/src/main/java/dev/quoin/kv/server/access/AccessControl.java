@@ -10,6 +10,7 @@ import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
 import dev.quoin.kv.spi.transport.Arrival;
@@ -118,6 +119,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   @Override
   public CompletableFuture<Identity> identify(Credentials credentials, String client) {
     if (credentials.isNone()) {
+      audit.login("", client, false);
       return CompletableFuture.failedFuture(unknown("nobody has said who calls"));
     }
     AccountTable known = table;
@@ -245,6 +247,22 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     }
   }
 
+  @Override
+  public @Nullable KvException authorize(Identity who, String client, Request request) {
+    KvException why = table == null ? notReadYet() : missing(who, request);
+    if (why != null) {
+      listener.refused(RequestKind.of(request), why.code(), 0);
+      audit.note(request, Response.Failed.of(why), who, client);
+    }
+    return why;
+  }
+
+  @Override
+  public void rejected(String command, String keyspace, String client) {
+    listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
+    audit.unauthenticated(command, keyspace, client);
+  }
+
   /** Returns what is to be handed on; null if it was refused. */
   private @Nullable Arrival admitted(Arrival arrival) {
     Request request = arrival.request();
@@ -304,6 +322,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return KvException.notApplied(
         ErrorCode.FORBIDDEN,
         "user %s may not do this (expected: a role that grants %s)".formatted(name, missing));
+  }
+
+  /** Returns how many lines of the audit log could not be written since the start. */
+  public long lostAuditLines() {
+    return audit.lost();
   }
 
   // ---- accounts

@@ -11,6 +11,7 @@ import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 import java.io.IOException;
 import java.time.Instant;
@@ -39,6 +40,10 @@ final class AuditLog implements AutoCloseable {
   private final ConcurrentHashMap<String, Long> logins = new ConcurrentHashMap<>();
 
   private final Platform platform;
+
+  // Lines that could not be written. Guarded by this.
+  private long lost;
+  private int unreported;
 
   private AuditLog(@Nullable RotatedFile file, boolean reads, Platform platform) {
     this.file = file;
@@ -80,14 +85,18 @@ final class AuditLog implements AutoCloseable {
       @Override
       public void answer(Response response, boolean last) {
         if (last) {
-          note(request, response instanceof Response.Seen seen ? seen.response() : response, this);
+          note(
+              request,
+              response instanceof Response.Seen seen ? seen.response() : response,
+              identity(),
+              client());
         }
         super.answer(response, last);
       }
 
       @Override
       public void fail(KvException failure) {
-        note(request, Response.Failed.of(failure), this);
+        note(request, Response.Failed.of(failure), identity(), client());
         super.fail(failure);
       }
     };
@@ -106,13 +115,17 @@ final class AuditLog implements AutoCloseable {
         : request.isWrite() || reads;
   }
 
-  private void note(Request request, Response response, Responder from) {
+  /** Records how a request has ended. */
+  void note(Request request, Response response, Identity who, String client) {
+    if (file == null) {
+      return;
+    }
     if (request instanceof Request.Many many) {
       for (int i = 0; i < many.requests().size(); i++) {
         Response its =
             response instanceof Response.Many answers ? answers.responses().get(i) : response;
         if (isNoted(many.requests().get(i)) || isRefusal(its)) {
-          note(many.requests().get(i), its, from);
+          note(many.requests().get(i), its, who, client);
         }
       }
       return;
@@ -121,13 +134,13 @@ final class AuditLog implements AutoCloseable {
       keysByKeyspace(transact, response)
           .forEach(
               (keyspace, keys) -> {
-                Map<String, Object> fields = begin(request, keyspace, from);
+                Map<String, Object> fields = begin(request, keyspace, who, client);
                 addKeys(keys, fields);
                 write(fields, end(response));
               });
       return;
     }
-    Map<String, Object> fields = begin(request, request.keyspace(), from);
+    Map<String, Object> fields = begin(request, request.keyspace(), who, client);
     addKeys(request, fields);
     write(fields, end(response));
   }
@@ -137,8 +150,9 @@ final class AuditLog implements AutoCloseable {
         && (failed.code() == ErrorCode.FORBIDDEN || failed.code() == ErrorCode.UNAUTHENTICATED);
   }
 
-  private Map<String, Object> begin(Request request, @Nullable String keyspace, Responder from) {
-    Map<String, Object> fields = begin(from.identity().name(), from.client());
+  private Map<String, Object> begin(
+      Request request, @Nullable String keyspace, Identity who, String client) {
+    Map<String, Object> fields = begin(who.name(), client);
     fields.put("what", RequestKind.of(request).name().toLowerCase(Locale.ROOT));
     if (keyspace != null) {
       fields.put("keyspace", keyspace);
@@ -216,6 +230,14 @@ final class AuditLog implements AutoCloseable {
     return KeyText.of(key, SHOWN_KEY_BYTES);
   }
 
+  /** Records a command that a transport has rejected because the caller is not authenticated. */
+  void unauthenticated(String command, String keyspace, String client) {
+    Map<String, Object> fields = begin("", client);
+    fields.put("what", command.toLowerCase(Locale.ROOT));
+    fields.put("keyspace", keyspace);
+    write(fields, ErrorCode.UNAUTHENTICATED.name());
+  }
+
   /** Notes that somebody has said who he is, rightly or not. */
   void login(String name, String client, boolean isRight) {
     if (file != null) {
@@ -259,8 +281,29 @@ final class AuditLog implements AutoCloseable {
     RotatedFile into = file;
     if (into != null) {
       fields.put("end", end);
-      into.append(JsonLine.of(fields));
+      append(into, JsonLine.of(fields));
     }
+  }
+
+  /** A line that says how many were lost comes before the first one that can be written again. */
+  private synchronized void append(RotatedFile into, String line) {
+    if (unreported > 0) {
+      Map<String, Object> fields = begin("", "");
+      fields.put("what", "lost");
+      fields.put("count", unreported);
+      if (into.append(JsonLine.of(fields))) {
+        unreported = 0;
+      }
+    }
+    if (unreported > 0 || !into.append(line)) {
+      unreported++;
+      lost++;
+    }
+  }
+
+  /** Returns how many lines could not be written since the node started. */
+  synchronized long lost() {
+    return lost;
   }
 
   @Override

@@ -90,7 +90,8 @@ final class Rights {
   /** A sum, or the length of a value, says something of what was there. */
   private static boolean needsRead(Request request) {
     return !request.isWrite()
-        || (request instanceof Request.Update update && !(update.edit() instanceof Edit.Expire));
+        || (request instanceof Request.Update update
+            && !(update.edit() instanceof Edit.Expire || update.edit() instanceof Edit.Lease));
   }
 
   private @Nullable String missing(Permission permission, String keyspace, Request request) {

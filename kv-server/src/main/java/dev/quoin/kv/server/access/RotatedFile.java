@@ -50,8 +50,8 @@ final class RotatedFile implements AutoCloseable {
     return store.open(path, store.exists(path) ? OpenMode.WRITE : OpenMode.CREATE);
   }
 
-  /** Adds a line; one that cannot be written is told in the node's own log. */
-  synchronized void append(String line) {
+  /** Adds a line; returns false, and logs the first of such failures, if it cannot be written. */
+  synchronized boolean append(String line) {
     byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
     try {
       lookAgain();
@@ -67,6 +67,7 @@ final class RotatedFile implements AutoCloseable {
       }
       isFailing = true;
     }
+    return !isFailing;
   }
 
   /** Somebody else may have put the file aside, emptied or removed it, as logrotate does. */

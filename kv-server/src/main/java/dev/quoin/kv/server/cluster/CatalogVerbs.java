@@ -100,11 +100,24 @@ final class CatalogVerbs {
   }
 
   CompletableFuture<Answer> create(Inquiry asked, Request.CreateKeyspace create) {
+    return create(asked, create, CatalogCommand.CreateKeyspace.NO_LIMIT);
+  }
+
+  /**
+   * Creates a keyspace if there are fewer than {@code limit}. Only feature level 6 enforces that.
+   */
+  CompletableFuture<Answer> create(Inquiry asked, Request.CreateKeyspace create, int limit) {
+    boolean isEnforced = cluster.catalog().featureLevel() >= FeatureLevel.IDENTITIES;
     String pool = create.pool().isEmpty() ? firstPool(asked.map()) : create.pool();
     return change(
         asked,
         new CatalogCommand.CreateKeyspace(
-            create.name(), pool, create.rule(), CommandCodec.MAX_KEY_BYTES, valueLimitBytes));
+            create.name(),
+            pool,
+            create.rule(),
+            CommandCodec.MAX_KEY_BYTES,
+            valueLimitBytes,
+            isEnforced ? limit : CatalogCommand.CreateKeyspace.NO_LIMIT));
   }
 
   /** The pool that was there first has the lowest groups. */

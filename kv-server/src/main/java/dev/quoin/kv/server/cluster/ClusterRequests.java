@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.state.EmptyKeyspace;
@@ -30,6 +31,7 @@ public final class ClusterRequests implements RequestService {
   private final SessionOpening sessions;
   private final ClusterTransactions transactions;
   private final ClusterWatches watches;
+  private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
 
   /**
@@ -62,7 +64,8 @@ public final class ClusterRequests implements RequestService {
     this.catalog = new CatalogVerbs(cluster, keyspaces.valueLimitBytes());
     this.sessions = new SessionOpening(shards, clock);
     this.transactions = new ClusterTransactions(shards, cluster.node(), clock);
-    this.unknown = new UnknownKeyspaces(cluster, catalog, keyspaces.most());
+    this.barrier = new CatalogBarrier(cluster);
+    this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.most());
     this.watches = new ClusterWatches(shards, unknown, clock);
   }
 
@@ -114,7 +117,11 @@ public final class ClusterRequests implements RequestService {
           ? answerKnown(asked, request)
           : unknown
               .find(asked, missing)
-              .thenCompose(found -> answer(asked.by(shards.map()), request));
+              .thenCompose(
+                  found ->
+                      found
+                          ? answer(asked.by(shards.map()), request)
+                          : answerKnown(asked, request));
     }
     return UnknownKeyspaces.concerns(asked, request)
         ? unknown
@@ -130,7 +137,13 @@ public final class ClusterRequests implements RequestService {
 
   private CompletableFuture<Answer> answerKnown(Inquiry asked, Request request) {
     if (request instanceof Request.Transact transact) {
-      return transactions.transact(asked, transact);
+      // A client that is told UNSUPPORTED falls back to counted fencing tokens, which are smaller.
+      // A stale copy of the catalog must not cause that.
+      return transact.needsLeases() && !shards.hasLevel(FeatureLevel.IDENTITIES)
+          ? barrier
+              .pass(asked.deadlineNanos())
+              .thenCompose(current -> transactions.transact(asked, transact))
+          : transactions.transact(asked, transact);
     } else if (request instanceof Request.Get || request instanceof Request.GetExpiry) {
       return keys.read(asked, request);
     } else if (request instanceof Request.Put

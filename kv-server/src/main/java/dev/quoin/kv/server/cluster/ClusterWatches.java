@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -90,7 +91,11 @@ final class ClusterWatches {
                 clock,
                 queries)
             .start()
-            .thenApply(parts -> Answer.of(new Response.Changes(number, parts)));
+            .thenApply(
+                parts ->
+                    Answer.of(
+                        new Response.Changes(
+                            number, AnswerBudget.fit(parts, questions.get() & 0xFFFF))));
     return isBrief && !begins && request.waitMillis() > 0
         ? answer.thenCompose(brief -> goOn(asked, request, token, brief))
         : answer;

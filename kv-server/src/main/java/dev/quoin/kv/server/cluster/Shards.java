@@ -58,7 +58,9 @@ final class Shards {
         request instanceof Request.Update
             || request instanceof Request.GetExpiry
             || (request instanceof Request.Put put && !Expiry.NEVER.equals(put.options().expiry()));
-    if (isUpdate) {
+    if (request.needsLeases()) {
+      checkLevel(FeatureLevel.IDENTITIES, "leases that own entries");
+    } else if (isUpdate) {
       checkLevel(FeatureLevel.UPDATES, "expiry, increment and append");
     } else if (request instanceof Request.Transact) {
       checkLevel(FeatureLevel.TRANSACTIONS, "transactions");

@@ -3,7 +3,9 @@ package dev.quoin.kv.server.cluster;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -31,10 +33,10 @@ final class UnknownKeyspaces {
    *
    * @param most how many there may be, for another one to be made by a write
    */
-  UnknownKeyspaces(Cluster cluster, CatalogVerbs catalog, int most) {
+  UnknownKeyspaces(Cluster cluster, CatalogVerbs catalog, CatalogBarrier barrier, int most) {
     this.cluster = cluster;
     this.catalog = catalog;
-    this.barrier = new CatalogBarrier(cluster);
+    this.barrier = barrier;
     this.most = most;
   }
 
@@ -51,6 +53,10 @@ final class UnknownKeyspaces {
   static @Nullable Request missing(Inquiry asked, Request.Transact request) {
     for (String name : TransactionPlan.keyspaces(request)) {
       if (!asked.map().keyspaces().containsKey(name)) {
+        // Renewing a lease must not bring a dropped keyspace back.
+        if (request.needsLeases() && request.parts().stream().noneMatch(Request::makesKeyspace)) {
+          return request.parts().get(0);
+        }
         return new Request.Batch(name, Batch.builder().build());
       }
     }
@@ -96,7 +102,9 @@ final class UnknownKeyspaces {
 
   private CompletableFuture<Boolean> make(Inquiry asked, String name) {
     int present = cluster.catalog().keyspaces().size();
-    if (present >= most) {
+    // The application did not choose to create the keyspace of locks.
+    int limit = name.equals(Leases.KEYSPACE) ? CatalogCommand.CreateKeyspace.NO_LIMIT : most;
+    if (present >= limit) {
       return look(asked, name)
           .thenApply(
               found -> {
@@ -110,7 +118,7 @@ final class UnknownKeyspaces {
               });
     }
     return catalog
-        .create(asked, new Request.CreateKeyspace(name, "", RouteRule.single()))
+        .create(asked, new Request.CreateKeyspace(name, "", RouteRule.single()), limit)
         .thenApply(created -> true)
         .exceptionallyCompose(
             failure -> {

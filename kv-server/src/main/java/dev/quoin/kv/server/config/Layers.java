@@ -33,6 +33,9 @@ final class Layers {
   private static final String DEFAULT_LISTENER = LISTENERS + ".main";
   private static final String REFERENCE = "reference.conf";
 
+  /** Replaces the default endpoint of listeners. Unlike other variables, it yields to the file. */
+  private static final String DEFAULT_ENDPOINT = "QUOIN_DEFAULT_ENDPOINT";
+
   private final Config written;
 
   private Layers(Config written) {
@@ -119,6 +122,13 @@ final class Layers {
   /** Returns all settings there are, with what the environment says. */
   Settings under(Map<String, String> environment) {
     Config reference = reference();
+    String endpoint = environment.get(DEFAULT_ENDPOINT);
+    if (endpoint != null) {
+      reference =
+          reference.withValue(
+              DEFAULT_LISTENER + ".endpoint",
+              ConfigValueFactory.fromAnyRef(endpoint, "variable " + DEFAULT_ENDPOINT));
+    }
     Set<String> blocks = reference.getObject(ROOT).keySet();
     String text = written.root().render(ConfigRenderOptions.concise());
     refuseStrangers();

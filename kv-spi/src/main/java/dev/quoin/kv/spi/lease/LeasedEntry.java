@@ -8,95 +8,115 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Version;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An entry that is kept alive by being written again, and only as long as it is there: each write
- * has the version that was read before as its condition. Thread-safe.
+ * An entry with an expiry of its own, for stores that keep no leases. It is renewed by being
+ * written again, on the condition that nobody else has written it. Thread-safe.
  */
-final class LeasedEntry {
-  /** Where it is. */
-  record Place(String keyspace, Bytes key) {}
-
+final class LeasedEntry extends Renewable {
   /** What it is for its lease. */
   enum Part {
-    /** Somebody waits for his turn: if it is gone he has to queue again. */
+    /** A ticket that waits: if it is gone, its owner queues again. */
     WAITING,
-    /** A value of the application: it goes with the lease, but others may take it over. */
+    /** A value of the application, which others may take over. */
     VALUE,
-    /** Something is held: without it the lease is lost. */
+    /** A ticket that holds: without it the lease is lost. */
     HOLD
   }
 
+  private final RunningLease lease;
   private final Keyspace keyspace;
   private final Bytes key;
-  private final Predicate<Bytes> isOurs;
-  private final long timeNanos;
-  private Part part;
-  private long endNanos;
 
-  /**
-   * Makes one of an entry that was written.
-   *
-   * @param isOurs tells our value from that of somebody else
-   * @param sentNanos when the request set out that wrote it: the store counts from later on
-   */
+  /** Recognizes the value while its version is unknown. */
+  private final Predicate<Bytes> isOurValue;
+
+  private volatile Part part;
+
+  /** The version of the last write of a VALUE; null for a ticket, and while a write is in doubt. */
+  private volatile @Nullable Version version;
+
   LeasedEntry(
+      RunningLease lease,
       Keyspace keyspace,
       Bytes key,
-      Predicate<Bytes> isOurs,
-      Part part,
-      Duration time,
+      Predicate<Bytes> isOurValue,
+      @Nullable Version version,
       long sentNanos) {
+    super(lease.time(), sentNanos);
+    this.lease = lease;
     this.keyspace = keyspace;
     this.key = key;
-    this.isOurs = isOurs;
-    this.timeNanos = time.toNanos();
-    this.part = part;
-    this.endNanos = sentNanos + timeNanos;
-  }
-
-  Place place() {
-    return new Place(keyspace.name(), key);
-  }
-
-  synchronized Part part() {
-    return part;
-  }
-
-  /** Returns for how long it is certainly there yet, if nobody removes it; less than 0 if not. */
-  synchronized long leftNanos(long now) {
-    return endNanos - now;
+    this.isOurValue = isOurValue;
+    this.version = version;
+    this.part = version == null ? Part.WAITING : Part.VALUE;
   }
 
   /**
-   * Takes note of a request by which somebody holds something who has waited.
-   *
-   * @return false if the answer took so long that others may hold it by now
+   * Writes a value under a lease. It reads and writes conditionally as a renewal does, so that a
+   * value that could never be renewed is rejected.
    */
-  synchronized boolean held(long sentNanos, long now) {
-    if (sentNanos + timeNanos - now <= 0) {
-      return false;
+  static LeasedEntry put(RunningLease lease, Keyspace keyspace, Bytes key, Bytes value) {
+    while (true) {
+      PutOptions unchanged =
+          keyspace
+              .get(key)
+              .map(found -> PutOptions.ifVersion(found.version()))
+              .orElse(PutOptions.ifAbsent());
+      long sent = lease.nanos();
+      try {
+        Version version = keyspace.put(key, value, unchanged.expiresAfter(lease.time()));
+        return new LeasedEntry(lease, keyspace, key, value::equals, version, sent);
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.CONDITION_FAILED) {
+          throw e;
+        }
+      }
     }
-    written(sentNanos);
-    part = Part.HOLD;
-    return true;
   }
 
-  /** Takes note of a request that has written it again. */
-  synchronized void written(long sentNanos) {
-    endNanos = Math.max(endNanos - sentNanos, timeNanos) + sentNanos;
+  /** Returns what identifies it among the things that a lease renews. */
+  Object place() {
+    return List.of(keyspace.name(), key);
+  }
+
+  @Override
+  boolean isEssential() {
+    return part != Part.WAITING;
+  }
+
+  @Override
+  boolean isHeld() {
+    return part == Part.HOLD;
   }
 
   /**
-   * Writes it again.
-   *
-   * @return whether it was there; fails if that is not known
+   * Records a write that made the ticket a holder, unless the answer took longer than the lease.
    */
-  CompletableFuture<Boolean> renew(Duration timeout) {
+  synchronized void held(long sentNanos) {
+    if (lease.nanos() - sentNanos < lease.time().toNanos()) {
+      written(sentNanos);
+      part = Part.HOLD;
+    }
+  }
+
+  private boolean isOurs(Optional<Entry> found) {
+    Version known = version;
+    return found.isPresent()
+        && (known == null
+            ? isOurValue.test(found.get().value())
+            : known.equals(found.get().version()));
+  }
+
+  @Override
+  CompletableFuture<Found> renew(Duration timeout) {
     return CompletableFuture.completedFuture(keyspace.withTimeout(timeout))
         .thenCompose(
             blocking -> {
@@ -105,40 +125,41 @@ final class LeasedEntry {
             });
   }
 
-  private CompletableFuture<Boolean> renew(AsyncKeyspace calls, Optional<Entry> found) {
-    if (found.isEmpty() || !isOurs.test(found.get().value())) {
-      return CompletableFuture.completedFuture(false);
+  private CompletableFuture<Found> renew(AsyncKeyspace calls, Optional<Entry> found) {
+    if (!isOurs(found)) {
+      return CompletableFuture.completedFuture(isHeld() ? Found.LOST : Found.GONE);
     }
-    PutOptions asItWas =
-        PutOptions.ifVersion(found.get().version()).expiresAfter(Duration.ofNanos(timeNanos));
-    return calls.put(key, found.get().value(), asItWas).thenApply(version -> true);
+    Entry entry = found.orElseThrow();
+    version = null;
+    return calls
+        .put(key, entry.value(), PutOptions.ifVersion(entry.version()).expiresAfter(lease.time()))
+        .whenComplete(
+            (written, failure) -> {
+              if (part == Part.VALUE && (failure == null || RunningLease.isCertain(failure))) {
+                version = failure == null ? written : entry.version();
+              }
+            })
+        .thenApply(written -> Found.RENEWED);
   }
 
-  /** Removes it, if it is there and ours. An interrupt does not keep it from that. */
-  void remove(long now) {
-    long left = leftNanos(now);
+  @Override
+  String loss() {
+    return "somebody has removed " + key + " from keyspace " + keyspace.name();
+  }
+
+  @Override
+  void remove() {
+    long left = leftNanos(lease.nanos());
     if (left <= 0) {
       return;
     }
-    boolean wasInterrupted = Thread.interrupted();
-    try {
-      remove(keyspace.withTimeout(Duration.ofNanos(left)));
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  private void remove(Keyspace calls) {
-    for (Optional<Entry> found = calls.get(key);
-        found.isPresent() && isOurs.test(found.get().value());
-        found = calls.get(key)) {
+    Keyspace calls = keyspace.withTimeout(Duration.ofNanos(left));
+    for (Optional<Entry> found = calls.get(key); isOurs(found); found = calls.get(key)) {
       try {
-        calls.delete(key, DeleteOptions.ifVersion(found.get().version()));
+        calls.delete(key, DeleteOptions.ifVersion(found.orElseThrow().version()));
         return;
       } catch (KvException e) {
-        // A renewal that was under way: there is no other after it.
+        // The last renewal was still in flight.
         if (e.code() != ErrorCode.CONDITION_FAILED) {
           throw e;
         }

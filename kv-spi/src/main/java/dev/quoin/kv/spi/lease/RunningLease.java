@@ -9,41 +9,56 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.Lock;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Semaphore;
+import dev.quoin.kv.Watch;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease is the entries that were written under it. It lasts as long as the first of them would
- * without being renewed, by the clock of this process and from before the request was sent: a
- * process that was held up sees that it is over before it asks anybody.
+ * A lease and everything that it renews. It is valid for as long as the first essential thing would
+ * last without renewal, counted on this process's monotonic clock from before the last renewal was
+ * sent. A process that was paused therefore sees that the lease is over without asking the store.
  */
 final class RunningLease implements Lease {
-  /** A third of the time, so that one renewal may fail, and the next be slow. */
+  /** Renewals per lease time, so that one may fail and the next be slow. */
   private static final int RENEWALS = 3;
 
-  /** What was not renewed is tried again after this part of the time. */
+  /** A failed renewal is retried after this fraction of the lease time. */
   private static final int RETRIES = 20;
 
-  /** By less than this a clock may be set. */
-  private static final long SLEEP_NANOS = 50_000_000;
+  /** Renewals in flight at once. More could fill the client's bulkhead. */
+  private static final int LANES = 16;
+
+  /** Failures that no later renewal would overcome. */
+  private static final Set<ErrorCode> PERMANENT =
+      EnumSet.of(ErrorCode.FORBIDDEN, ErrorCode.NOT_FOUND, ErrorCode.UNSUPPORTED);
+
+  private static final System.Logger LOG = System.getLogger(RunningLease.class.getName());
 
   private final Kv kv;
+  private final @Nullable StoreLeases store;
   private final Platform platform;
   private final Consumer<Duration> pause;
   private final Duration time;
-  private final Map<LeasedEntry.Place, LeasedEntry> entries = new ConcurrentHashMap<>();
+  private final Map<Object, Renewable> byPlace = new ConcurrentHashMap<>();
+  private final Map<Claim, Watch> waiters = new ConcurrentHashMap<>();
 
   /** Why it has ended; null while it has not. */
   private final AtomicReference<@Nullable KvException> end = new AtomicReference<>();
@@ -52,32 +67,42 @@ final class RunningLease implements Lease {
   private volatile Scheduler.Cancellable next = () -> {};
   private volatile @Nullable Throwable setback;
 
-  /** How far the time of day was ahead of the clock that counts, when entries were last written. */
-  private volatile long aheadNanos;
-
-  RunningLease(Kv kv, Platform platform, Consumer<Duration> pause, Duration time) {
+  RunningLease(
+      Kv kv,
+      @Nullable TransactionalStore store,
+      Platform platform,
+      Consumer<Duration> pause,
+      Duration time) {
     this.kv = kv;
     this.platform = platform;
     this.pause = pause;
     this.time = time;
-    this.aheadNanos = aheadNow();
-  }
-
-  private long aheadNow() {
-    return platform.clock().wallMillis() * 1_000_000 - platform.clock().nanos();
+    this.store = store == null ? null : new StoreLeases(this, store);
   }
 
   Kv kv() {
     return kv;
   }
 
+  /** Returns null if the store is known not to keep leases. */
+  @Nullable StoreLeases store() {
+    return store;
+  }
+
   Platform platform() {
     return platform;
   }
 
-  /** Returns how a thread waits for something, for at most so long. */
+  long nanos() {
+    return platform.clock().nanos();
+  }
+
   Waiting waiting(Duration timeout) {
     return new Waiting(platform, pause, timeout);
+  }
+
+  Duration renewalTimeout() {
+    return time.dividedBy(RENEWALS);
   }
 
   @Override
@@ -96,16 +121,15 @@ final class RunningLease implements Lease {
   }
 
   private long leftNanos() {
-    long now = platform.clock().nanos();
+    long now = nanos();
     long left = time.toNanos();
-    for (LeasedEntry entry : entries.values()) {
-      if (entry.part() != LeasedEntry.Part.WAITING) {
-        left = Math.min(left, entry.leftNanos(now));
+    for (Renewable each : byPlace.values()) {
+      long its = each.leftNanos(now);
+      if (its < left && each.isEssential()) {
+        left = its;
       }
     }
-    // The clock that counts stands still while the machine sleeps, and the time of day does not.
-    long slept = aheadNow() - aheadNanos;
-    return Math.max(0, slept < SLEEP_NANOS ? left : left - slept);
+    return Math.max(0, left);
   }
 
   /** Returns whether it was closed or lost. */
@@ -124,7 +148,7 @@ final class RunningLease implements Lease {
     }
   }
 
-  /** Renews all there is, and sees to it that this happens again. */
+  /** Renews everything, and schedules the next renewal. */
   void renew() {
     if (hasEnded()) {
       return;
@@ -134,57 +158,114 @@ final class RunningLease implements Lease {
       lose("it was not renewed for " + time, setback);
       return;
     }
-    long sent = platform.clock().nanos();
-    long ahead = aheadNow();
-    Duration patience = Duration.ofNanos(Math.min(left, time.toNanos() / RENEWALS));
-    List<CompletableFuture<Boolean>> renewals =
-        entries.values().stream()
-            .map(
-                entry ->
-                    entry
-                        .renew(patience)
-                        .handle((isThere, failure) -> settle(entry, sent, isThere, failure)))
-            .toList();
-    var unused =
-        CompletableFuture.allOf(renewals.toArray(CompletableFuture[]::new))
-            .thenRun(
-                () -> renewAgain(sent, ahead, renewals.stream().allMatch(CompletableFuture::join)));
-  }
-
-  private void renewAgain(long sent, long ahead, boolean isWhole) {
-    aheadNanos = isWhole ? ahead : aheadNanos;
-    long passed = platform.clock().nanos() - sent;
-    long pause = isWhole ? time.toNanos() / RENEWALS - passed : time.toNanos() / RETRIES;
-    Duration delay = Duration.ofNanos(Math.max(1, Math.min(pause, leftNanos())));
-    next = platform.scheduler().schedule(this::renew, delay);
-  }
-
-  /** Takes note of what became of an entry, and returns whether that is known. */
-  private boolean settle(
-      LeasedEntry entry, long sent, @Nullable Boolean isThere, @Nullable Throwable failure) {
-    if (isThere == null) {
-      setback = failure;
-      return false;
+    Duration timeout = Duration.ofNanos(Math.min(left, renewalTimeout().toNanos()));
+    if (store != null) {
+      store.releaseOrphans(timeout);
     }
-    if (isThere) {
-      // An answer that comes too late does not revive what others were told is over.
-      if (leftNanos() > 0) {
-        entry.written(sent);
+    new Round(timeout).start();
+  }
+
+  /** One renewal of everything. */
+  private final class Round {
+    private final Queue<Map.Entry<Object, Renewable>> todo =
+        new ConcurrentLinkedQueue<>(byPlace.entrySet());
+    private final AtomicInteger lanes = new AtomicInteger(LANES);
+    private final long beganNanos = nanos();
+    private final Duration timeout;
+    private volatile boolean hasFailed;
+
+    Round(Duration timeout) {
+      this.timeout = timeout;
+    }
+
+    void start() {
+      for (int i = 0; i < LANES; i++) {
+        work();
       }
-    } else if (entries.remove(entry.place(), entry) && entry.part() == LeasedEntry.Part.HOLD) {
-      lose("somebody has removed " + entry.place(), null);
     }
-    return true;
+
+    private void work() {
+      for (var each = todo.poll(); each != null && !hasEnded(); each = todo.poll()) {
+        CompletableFuture<?> done = renew(each.getKey(), each.getValue());
+        if (!done.isDone()) {
+          var unused = done.thenRun(this::work);
+          return;
+        }
+      }
+      if (lanes.decrementAndGet() == 0 && !hasEnded()) {
+        long wait =
+            hasFailed
+                ? time.toNanos() / RETRIES
+                : renewalTimeout().toNanos() - (nanos() - beganNanos);
+        next =
+            platform
+                .scheduler()
+                .schedule(
+                    RunningLease.this::renew,
+                    Duration.ofNanos(Math.max(1, Math.min(wait, leftNanos()))));
+      }
+    }
+
+    private CompletableFuture<?> renew(Object place, Renewable each) {
+      long sent = nanos();
+      return CompletableFuture.completedFuture(timeout)
+          .thenCompose(each::renew)
+          .handle(
+              (found, failure) -> {
+                if (found == Renewable.Found.RENEWED) {
+                  renewed(each, sent);
+                } else if (found == Renewable.Found.GONE) {
+                  byPlace.remove(place, each);
+                } else if (found == Renewable.Found.LOST) {
+                  if (each.equals(byPlace.get(place))) {
+                    lose(each.loss(), null);
+                  }
+                } else if (cause(failure) instanceof KvException why
+                    && PERMANENT.contains(why.code())
+                    && !each.isHeld()) {
+                  LOG.log(
+                      System.Logger.Level.WARNING,
+                      "entries of a lease cannot be renewed and will expire; the lease goes on without them",
+                      why);
+                  byPlace.remove(place, each);
+                } else {
+                  setback = failure;
+                  hasFailed = true;
+                }
+                return found;
+              });
+    }
+  }
+
+  private static @Nullable Throwable cause(@Nullable Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  /** Returns whether a failed write certainly had no effect. */
+  static boolean isCertain(Throwable failure) {
+    return cause(failure) instanceof KvException why && why.outcome() == Outcome.NOT_APPLIED;
+  }
+
+  /** Records a renewal, unless its answer came so late that callers were told the lease is over. */
+  void renewed(Renewable each, long sentNanos) {
+    if (!each.isEssential() || each.leftNanos(nanos()) > 0) {
+      each.written(sentNanos);
+    }
   }
 
   private void lose(String reason, @Nullable Throwable cause) {
-    KvException why =
+    if (end(
         new KvException(
-            ErrorCode.CLOSED, Outcome.NOT_APPLIED, "the lease is lost: " + reason, cause);
-    if (end.compareAndSet(null, why)) {
-      next.cancel();
+            ErrorCode.CLOSED, Outcome.NOT_APPLIED, "the lease is lost: " + reason, cause))) {
       lost.complete(true);
     }
+  }
+
+  private boolean end(KvException why) {
+    boolean isFirst = end.compareAndSet(null, why);
+    next.cancel();
+    waiters.keySet().forEach(this::wake);
+    return isFirst;
   }
 
   @Override
@@ -193,24 +274,60 @@ final class RunningLease implements Lease {
     var unused = lost.thenRunAsync(() -> guard.tell(listener), platform.scheduler()::execute);
   }
 
-  /** Keeps an entry alive that was written. */
+  /** Registers the watch that a waiter blocks on, so that {@link #wake} can close it. */
+  void waitsOn(Claim claim, Watch watch) {
+    waiters.put(claim, watch);
+  }
+
+  void wake(Claim claim) {
+    Watch watch = waiters.remove(claim);
+    if (watch != null) {
+      watch.close();
+    }
+  }
+
+  /** Returns the record of this lease in one shard, and starts renewing it if it is new. */
+  ShardLease shard(ShardLease.Place place, Supplier<ShardLease> maker) {
+    return (ShardLease) byPlace.computeIfAbsent(place, same -> maker.get());
+  }
+
+  /** Starts renewing an entry that was written. */
   void add(LeasedEntry entry) {
-    entries.put(entry.place(), entry);
+    byPlace.put(entry.place(), entry);
     if (hasEnded()) {
-      release(entry);
+      release(entry.place(), entry);
     }
     checkValid();
   }
 
-  /** Returns whether an entry is being kept alive. */
-  boolean has(LeasedEntry entry) {
-    return entries.get(entry.place()) == entry;
+  /** Cleans up after a write that has raced with the end of the lease, and then throws CLOSED. */
+  void removeIfEnded(ShardLease shard) {
+    if (hasEnded()) {
+      uninterrupted(shard::remove);
+    }
+    checkValid();
   }
 
-  /** Removes an entry, unless that was done. */
-  void release(LeasedEntry entry) {
-    if (entries.remove(entry.place(), entry)) {
-      entry.remove(platform.clock().nanos());
+  boolean has(LeasedEntry entry) {
+    return entry.equals(byPlace.get(entry.place()));
+  }
+
+  /** Removes something from the store, unless that was done. */
+  void release(Object place, Renewable each) {
+    if (byPlace.remove(place, each)) {
+      uninterrupted(each::remove);
+    }
+  }
+
+  /** Runs a clean-up even if the thread is interrupted, and keeps the interrupt. */
+  static void uninterrupted(Runnable cleanUp) {
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      cleanUp.run();
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -218,10 +335,17 @@ final class RunningLease implements Lease {
   public void put(String keyspace, Bytes key, Bytes value) {
     checkValid();
     Keyspace target = kv.keyspace(keyspace);
-    long sent = platform.clock().nanos();
-    target.put(key, value, PutOptions.ALWAYS.expiresAfter(time));
-    // Somebody who writes the very same value is not told apart.
-    add(new LeasedEntry(target, key, value::equals, LeasedEntry.Part.VALUE, time, sent));
+    if (store != null) {
+      try {
+        store.put(target, key, value);
+        return;
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.UNSUPPORTED) {
+          throw e;
+        }
+      }
+    }
+    add(LeasedEntry.put(this, target, key, value));
   }
 
   @Override
@@ -241,10 +365,9 @@ final class RunningLease implements Lease {
 
   @Override
   public void close() {
-    end.compareAndSet(null, KvException.notApplied(ErrorCode.CLOSED, "the lease is closed"));
-    next.cancel();
-    Closers all = new Closers();
-    entries.values().forEach(entry -> all.add(() -> release(entry)));
-    all.close();
+    end(KvException.notApplied(ErrorCode.CLOSED, "the lease is closed"));
+    try (Closers all = new Closers()) {
+      byPlace.forEach((place, each) -> all.add(() -> release(place, each)));
+    }
   }
 }

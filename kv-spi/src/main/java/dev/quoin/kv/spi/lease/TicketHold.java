@@ -3,14 +3,19 @@ package dev.quoin.kv.spi.lease;
 import dev.quoin.kv.Hold;
 
 /** A place among the first of a queue. */
-record TicketHold(RunningLease lease, LeasedEntry entry, long token) implements Hold {
+record TicketHold(RunningLease lease, Claim claim) implements Hold {
+  @Override
+  public long token() {
+    return claim.token();
+  }
+
   @Override
   public boolean isValid() {
-    return lease.has(entry) && lease.isValid();
+    return claim.isKept() && lease.isValid();
   }
 
   @Override
   public void close() {
-    lease.release(entry);
+    claim.release();
   }
 }

@@ -5,54 +5,45 @@ import static dev.quoin.kv.Bytes.utf8;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.Outcome;
-import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
-import dev.quoin.kv.Transaction;
-import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.Watch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds something and who waits for it, in the order in which they came: an entry for each,
- * under a number that is never given twice, of which the first few hold it.
+ * The holders of a lock, semaphore or election and those that wait for it: one ticket each, in the
+ * order of their arrival. The first few hold it.
  *
  * <pre>
- * lock:{billing}                     18
- * lock:{billing}/0000000000000017    holds 3f2a9c0011223344
- * lock:{billing}/0000000000000018    waits 77ab01d4c5e6f708
+ * lock:{billing}/+0000000000000001-3f2a9c0011223344    holds 3f2a9c0011223344
+ * lock:{billing}/+0000000000000002-77ab01d4c5e6f708    waits 77ab01d4c5e6f708
  * </pre>
  *
- * <p>The number is the fencing token. Whoever waits has to write, in one transaction with a look at
- * those before him, that it is his turn. So the order of the store's writes is that of the holders:
- * if there is one at a time, no smaller number ever holds it after a greater one, whatever the
- * clocks of nodes say. What stands between braces keeps a queue in one shard where the keyspace's
- * route is {@code tag}.
+ * <p>A waiter must write that it is its turn, in one transaction with a check of the tickets before
+ * it. The order of the store's writes is therefore the order of the holders, whatever the clocks of
+ * the nodes say. The braces keep a queue in one shard if the keyspace's route is {@code tag}.
  */
 final class TicketQueue {
   private static final int MOST_PLACES = 1_000;
   private static final int MOST_NAME_BYTES = 200;
 
-  /** One place in the queue. */
-  private record Drawn(Bytes key, long number, Ticket ticket, long sentNanos) {}
-
   private final RunningLease lease;
-  private final Clock clock;
+  private final boolean isCounted;
   private final Keyspace keyspace;
   private final String what;
   private final int places;
 
-  /** Has the number that was given last. */
-  private final Bytes last;
+  private final Bytes counter;
 
   private final Bytes prefix;
 
@@ -75,12 +66,12 @@ final class TicketQueue {
           "%s %s: %s permits (expected: 1 to %s)".formatted(kind, name, places, MOST_PLACES));
     }
     this.lease = lease;
-    this.clock = lease.platform().clock();
+    this.isCounted = kind.equals("election");
     this.keyspace = lease.kv().keyspace(Leases.KEYSPACE);
     this.what = kind + " " + name;
     this.places = places;
-    this.last = utf8(kind + ":{" + name + "}");
-    this.prefix = last.concat(utf8("/"));
+    this.counter = utf8(kind + ":{" + name + "}");
+    this.prefix = counter.concat(utf8("/"));
   }
 
   /** Returns a scan that reads the first of the queue. */
@@ -92,18 +83,57 @@ final class TicketQueue {
     return keyspace;
   }
 
-  /** Returns the fencing token of an entry of the queue. */
-  long number(Bytes key) {
-    return Long.parseLong(key.slice(prefix.length(), key.length()).toUtf8());
+  RunningLease lease() {
+    return lease;
   }
 
-  /** Takes a place if there is one. */
+  int places() {
+    return places;
+  }
+
+  Bytes prefix() {
+    return prefix;
+  }
+
+  /** Returns the key that holds the last number given, if tickets are counted. */
+  Bytes counter() {
+    return counter;
+  }
+
+  /** Returns whether tickets are always counted: observers read a leader's token from its key. */
+  boolean isCounted() {
+    return isCounted;
+  }
+
+  /** Returns the key of a counted ticket. */
+  Bytes key(long number) {
+    return prefix.concat(utf8(String.format(Locale.ROOT, "%016d", number)));
+  }
+
+  /** Returns the number of a counted ticket. */
+  long number(Bytes key) {
+    return Long.parseLong(suffix(key));
+  }
+
+  String suffix(Bytes key) {
+    return key.slice(prefix.length(), key.length()).toUtf8();
+  }
+
+  /** Returns the keys and versions of the last tickets in a range, the last one first. */
+  List<Entry> read(KeyRange range, int limit) {
+    List<Entry> entries = new ArrayList<>();
+    new ScanIterator(keyspace, Scan.range(range).reversed().limit(limit).keysOnly())
+        .forEachRemaining(entries::add);
+    return entries;
+  }
+
+  /** Takes a place if one is free. */
   Optional<Hold> tryTake(String text) {
     lease.checkValid();
-    Drawn drawn = draw(newTicket(text), false);
-    return drawn == null
+    Claim claim = draw(text, false);
+    return claim == null
         ? Optional.empty()
-        : Optional.ofNullable(hold(drawn, lease.waiting(Duration.ZERO)));
+        : Optional.ofNullable(hold(claim, lease.waiting(Duration.ZERO)));
   }
 
   /** Waits for a place. */
@@ -111,48 +141,56 @@ final class TicketQueue {
     Waiting waiting = lease.waiting(timeout);
     while (true) {
       lease.checkValid();
-      Ticket ticket = newTicket(text);
-      Hold hold = hold(waiting.insist(what, () -> draw(ticket, true)), waiting);
+      Hold hold =
+          hold(waiting.insist(what, () -> Objects.requireNonNull(draw(text, true))), waiting);
       if (hold != null) {
         return hold;
       }
     }
   }
 
-  private Ticket newTicket(String text) {
-    return new Ticket(false, "%016x".formatted(lease.platform().random().nextLong()), text);
+  private @Nullable Claim draw(String text, boolean waits) {
+    Ticket ticket =
+        new Ticket(false, "%016x".formatted(lease.platform().random().nextLong()), text);
+    StoreLeases store = lease.store();
+    if (store != null) {
+      try {
+        return OwnedTicket.draw(this, store, ticket, waits);
+      } catch (KvException e) {
+        if (e.code() != ErrorCode.UNSUPPORTED) {
+          throw e;
+        }
+      }
+    }
+    return CountedTicket.draw(this, ticket, waits);
   }
 
-  /** Waits for the turn of somebody in the queue; null if he is not in it any more. */
-  private @Nullable Hold hold(Drawn drawn, Waiting waiting) {
-    LeasedEntry entry =
-        new LeasedEntry(
-            keyspace,
-            drawn.key(),
-            drawn.ticket()::is,
-            LeasedEntry.Part.WAITING,
-            lease.time(),
-            drawn.sentNanos());
-    boolean isHolder = drawn.ticket().isHolder() && entry.held(drawn.sentNanos(), clock.nanos());
-    lease.add(entry);
+  /** Waits for a ticket's turn; returns null if it has left the queue. */
+  private @Nullable Hold hold(Claim claim, Waiting waiting) {
+    KeyRange upToOwn = KeyRange.of(prefix, KeyRange.after(claim.key()));
     try {
-      for (int looks = 0; !isHolder; looks++) {
+      for (int looks = 0; !claim.isHeld(); looks++) {
         lease.checkValid();
-        List<Entry> ahead = waiting.insist(what, () -> ahead(drawn));
-        if (ahead.isEmpty() || !ahead.get(0).key().equals(drawn.key())) {
-          lease.release(entry);
+        List<Entry> ahead =
+            waiting.insist(what, () -> read(upToOwn, places + Waiting.MOST_BEFORE + 1));
+        if (ahead.isEmpty() || !ahead.get(0).key().equals(claim.key()) || !claim.isKept()) {
+          claim.release();
           return null;
         }
         int before = ahead.size() - 1;
-        isHolder = before < places && waiting.insist(what, () -> confirm(drawn, entry));
-        if (!isHolder) {
-          waiting.pause(what, looks, Math.max(0, before - places));
+        if (before < places) {
+          waiting.insist(what, () -> confirm(claim, ahead));
+        } else if (claim instanceof OwnedTicket) {
+          waiting.insist(what, () -> awaitRemoval(claim, ahead.get(places).key(), waiting));
+        } else {
+          waiting.pause(what, looks, before - places);
         }
       }
-      return new TicketHold(lease, entry, drawn.number());
+      lease.checkValid();
+      return new TicketHold(lease, claim);
     } catch (RuntimeException e) {
       try {
-        lease.release(entry);
+        claim.release();
       } catch (KvException further) {
         e.addSuppressed(further);
       }
@@ -160,98 +198,38 @@ final class TicketQueue {
     }
   }
 
-  /**
-   * Returns somebody's own entry, if it is there, and those before it, the nearest first: as many
-   * as it takes to know whether it is his turn, and how soon it may be.
-   */
-  private List<Entry> ahead(Drawn drawn) {
-    KeyRange range = KeyRange.of(prefix, KeyRange.after(drawn.key()));
-    long most = (long) places + Waiting.MOST_BEFORE + 1;
-    return keyspace.scan(Scan.range(range).reversed().limit(most).keysOnly()).entries();
+  private static boolean confirm(Claim claim, List<Entry> ahead) {
+    claim.confirm(ahead);
+    return claim.isHeld();
   }
 
   /**
-   * Joins the queue, as a holder if there is a place; null if there is none and nobody waits for
-   * one.
+   * Waits until one of the {@code places} tickets just before a claim is gone: it cannot be the
+   * claim's turn before that. Each release thus wakes few waiters.
+   *
+   * @param farthest the first of those tickets
+   * @return whether a removal was seen, as opposed to another reason to look again
    */
-  private @Nullable Drawn draw(Ticket ticket, boolean waits) {
-    try {
-      return lease.kv().transact(tx -> draw(tx, ticket, waits));
-    } catch (KvException e) {
-      // A place that is found later than here is nobody's, and free again when its time is up.
-      Drawn found = e.outcome() == Outcome.NOT_APPLIED ? null : find(ticket, e);
-      if (found == null) {
-        throw e;
+  private boolean awaitRemoval(Claim claim, Bytes farthest, Waiting waiting) {
+    Duration left = waiting.left(what);
+    KeyRange range = places == 1 ? KeyRange.single(farthest) : KeyRange.of(farthest, claim.key());
+    try (Watch watch = keyspace.watch(range)) {
+      lease.waitsOn(claim, watch);
+      if (read(range, places).size() < places) {
+        return true;
       }
-      return found;
-    }
-  }
-
-  private @Nullable Drawn draw(Transaction tx, Ticket ticket, boolean waits) {
-    long sent = clock.nanos();
-    boolean isFree = count(tx, KeyRange.prefix(prefix)) < places;
-    if (!isFree && !waits) {
-      return null;
-    }
-    long number =
-        tx.get(Leases.KEYSPACE, last).map(it -> Long.parseLong(it.value().toUtf8())).orElse(0L) + 1;
-    Bytes key = prefix.concat(utf8(String.format(Locale.ROOT, "%016d", number)));
-    Ticket drawn = isFree ? ticket.holding() : ticket;
-    tx.put(Leases.KEYSPACE, last, utf8(Long.toString(number)));
-    tx.put(Leases.KEYSPACE, key, drawn.value(), Expiry.after(lease.time()));
-    return new Drawn(key, number, drawn, sent);
-  }
-
-  /** Looks whether a place was taken of which that is in doubt. */
-  private @Nullable Drawn find(Ticket ticket, KvException doubt) {
-    // An interrupt may be why it is in doubt, and must not keep the place from being found.
-    boolean wasInterrupted = Thread.interrupted();
-    try {
-      ScanIterator all = new ScanIterator(keyspace, Scan.prefix(prefix).reversed());
-      while (all.hasNext()) {
-        Entry entry = all.next();
-        if (ticket.is(entry.value())) {
-          // Not as a holder: how long it lasts is known when it was written once more.
-          return new Drawn(entry.key(), number(entry.key()), ticket, clock.nanos());
+      for (; claim.isKept() && !lease.hasEnded(); left = waiting.left(what)) {
+        if (watch.next(left).filter(change -> change.value().isEmpty()).isPresent()) {
+          return true;
         }
       }
     } catch (KvException e) {
-      doubt.addSuppressed(e);
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
+      if (e.code() != ErrorCode.HISTORY_GONE && e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
       }
+    } finally {
+      lease.wake(claim);
     }
-    return null;
-  }
-
-  /** Writes that it is somebody's turn, if it is. */
-  private boolean confirm(Drawn drawn, LeasedEntry entry) {
-    Long sent =
-        lease
-            .kv()
-            .transact(
-                tx -> {
-                  long now = clock.nanos();
-                  if (count(tx, KeyRange.of(prefix, drawn.key())) >= places
-                      || tx.get(Leases.KEYSPACE, drawn.key()).isEmpty()) {
-                    return null;
-                  }
-                  Bytes value = drawn.ticket().holding().value();
-                  tx.put(Leases.KEYSPACE, drawn.key(), value, Expiry.after(lease.time()));
-                  return now;
-                });
-    return sent != null && entry.held(sent, clock.nanos());
-  }
-
-  /** Counts the entries of a range, but not more than there are places. */
-  private long count(Transaction tx, KeyRange range) {
-    long count = 0;
-    for (Scan next = Scan.range(range).limit(places).keysOnly(); next != null; ) {
-      Page page = tx.scan(Leases.KEYSPACE, next);
-      count += page.entries().size();
-      next = page.next();
-    }
-    return count;
+    return false;
   }
 }

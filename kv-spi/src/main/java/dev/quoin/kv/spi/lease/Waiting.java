@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * How somebody waits for his turn: he looks now and then, less and less often, and the less often
- * the more are before him. For one thread.
+ * The deadline of a caller that waits for its turn, and its pauses between retries and polls. For
+ * one thread.
  */
 final class Waiting {
   private static final long FIRST_PAUSE_NANOS = 4_000_000;
@@ -39,14 +39,8 @@ final class Waiting {
     return end - platform.clock().nanos();
   }
 
-  /**
-   * Waits until it is time to look again.
-   *
-   * @param looks how often that was done
-   * @param before how many are before him who have no place yet
-   * @throws KvException DEADLINE_EXCEEDED, CANCELLED
-   */
-  void pause(String what, int looks, int before) {
+  /** Returns the time that is left; throws DEADLINE_EXCEEDED if there is none. */
+  Duration left(String what) {
     long left = leftNanos();
     if (left <= 0) {
       throw KvException.notApplied(
@@ -54,6 +48,16 @@ final class Waiting {
           "%s was held by others for %s (expected: free in that time; wait for longer)"
               .formatted(what, timeout));
     }
+    return Duration.ofNanos(left);
+  }
+
+  /**
+   * Waits until it is time to look again: longer each time, and longer the more waiters are ahead.
+   *
+   * @throws KvException DEADLINE_EXCEEDED, CANCELLED
+   */
+  void pause(String what, int looks, int before) {
+    long left = left(what).toNanos();
     long most =
         Math.min(
             FIRST_PAUSE_NANOS << Math.min(looks, MOST_DOUBLINGS),

@@ -22,6 +22,17 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   /** How many copies there should be. */
   public static final int COPIES = 3;
 
+  /** The prefix of the facts in which a node describes a problem, one sentence each. */
+  public static final String WARNING_FACT = "warning_";
+
+  /**
+   * The fact that lists the nodes that are joining or draining, as {@code n4=joining,n2=draining}.
+   */
+  public static final String NODE_STATES_FACT = "node_states";
+
+  /** The prefix of the facts that describe the move of a replica; the group's number follows. */
+  public static final String MOVE_FACT = "move_";
+
   /**
    * One group.
    *

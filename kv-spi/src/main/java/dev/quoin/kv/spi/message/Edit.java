@@ -84,6 +84,76 @@ public sealed interface Edit {
     }
   }
 
+  /**
+   * Acts on a lease in the keyspace and shard of the key. An entry that a lease owns is absent once
+   * the lease is over, so one write renews any number of entries. Allowed only as a part of {@link
+   * Request.Transact}; the result is the number of {@link Response.Updated}.
+   *
+   * @param id the lease: a positive number that its client draws at random
+   * @param millis how long the lease lasts from now; 0 ends it
+   */
+  record Lease(Action action, long id, long millis) implements Edit {
+    /** About 35 years, so that no sum of times overflows. */
+    private static final long MAX_MILLIS = 1L << 40;
+
+    /** What is done. */
+    public enum Action {
+      /**
+       * Makes the lease the owner of the entry, and starts or renews it. Returns a number that
+       * tells this shard's record of the lease from others; or 0, with the entry removed, if it is
+       * over.
+       */
+      ATTACH(0),
+      /**
+       * Renews or ends the lease. Returns the number as for {@link #ATTACH}, or 0 if it was over.
+       */
+      RENEW(1),
+      /** Removes the entry if the lease owns it. Returns 1 if it did, and otherwise 0. */
+      RELEASE(2),
+      /**
+       * Returns a fencing token: the store's time in microseconds since 1970, and greater than
+       * every earlier token of this keyspace and shard.
+       */
+      TOKEN(3);
+
+      private final int number;
+
+      Action(int number) {
+        this.number = number;
+      }
+
+      /** Returns the number that stands for it in protocols and logs. */
+      public int number() {
+        return number;
+      }
+
+      /** Returns the action of a number, or throws an IllegalArgumentException. */
+      public static Action of(int number) {
+        for (Action action : values()) {
+          if (action.number == number) {
+            return action;
+          }
+        }
+        throw new IllegalArgumentException("action on a lease: " + number + " (expected: 0 to 3)");
+      }
+    }
+
+    /** Rejects an id or a time out of range with an IllegalArgumentException. */
+    public Lease {
+      Objects.requireNonNull(action, "action");
+      if (id < 1 || millis < 0 || millis > MAX_MILLIS) {
+        throw new IllegalArgumentException(
+            "lease %s for %s ms (expected: an id >= 1, and 0 to %s ms)"
+                .formatted(id, millis, MAX_MILLIS));
+      }
+    }
+
+    /** Returns whether this starts something, as opposed to continuing or ending it. */
+    public boolean starts() {
+      return action == Action.ATTACH || action == Action.TOKEN;
+    }
+  }
+
   /** What must hold for the expiry that an entry has. The order is stable. */
   enum When {
     /** Nothing. */

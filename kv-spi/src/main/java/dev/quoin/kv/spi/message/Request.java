@@ -78,6 +78,11 @@ public sealed interface Request {
         || (this instanceof Delete delete && delete.options().acknowledgement() != null);
   }
 
+  /** Returns whether nodes before the release with {@link Edit.Lease} do not know it. */
+  default boolean needsLeases() {
+    return this instanceof Update update && update.edit() instanceof Edit.Lease;
+  }
+
   /** Returns how many bytes its keys and values have. */
   default long bytes() {
     KeyRange range = range();
@@ -203,7 +208,7 @@ public sealed interface Request {
     /** What only changes what is there makes none. */
     @Override
     public boolean makesKeyspace() {
-      return !(edit instanceof Edit.Expire);
+      return edit instanceof Edit.Lease lease ? lease.starts() : !(edit instanceof Edit.Expire);
     }
 
     @Override
@@ -465,6 +470,11 @@ public sealed interface Request {
     @Override
     public boolean needsTransactions() {
       return true;
+    }
+
+    @Override
+    public boolean needsLeases() {
+      return parts().stream().anyMatch(Request::needsLeases);
     }
 
     @Override

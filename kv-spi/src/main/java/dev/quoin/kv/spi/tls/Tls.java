@@ -1,16 +1,21 @@
 package dev.quoin.kv.spi.tls;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -29,6 +34,8 @@ public final class Tls {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration WARNING = Duration.ofDays(14);
   private static final Duration AGAIN = Duration.ofDays(1);
+  private static final int HANDSHAKE_BYTES = 128 << 10;
+  private static final int HANDSHAKE_FLIGHTS = 8;
 
   private final TlsFiles files;
   private final Platform platform;
@@ -112,6 +119,74 @@ public final class Tls {
           files.certificate(),
           end);
     }
+  }
+
+  /**
+   * Checks that the own certificate, if there is one, is valid now.
+   *
+   * @throws KvException INVALID_ARGUMENT if it has expired or is not valid yet
+   */
+  public void checkValidity() {
+    Path file = files.certificate();
+    if (file == null) {
+      return;
+    }
+    Instant now = Instant.ofEpochMilli(platform.clock().wallMillis());
+    X509Certificate own =
+        Pem.certificates(
+            file, TlsContent.read(files, platform.files()).certificate().toByteArray())[0];
+    if (now.isAfter(own.getNotAfter().toInstant())
+        || now.isBefore(own.getNotBefore().toInstant())) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the certificate in %s is not valid now, only from %s to %s; replace it"
+              .formatted(file, own.getNotBefore().toInstant(), own.getNotAfter().toInstant()));
+    }
+  }
+
+  /**
+   * Checks that a node with the same files would accept this one, both as its server and as its
+   * client. Runs a handshake in memory.
+   *
+   * @param host the name or address by which other nodes reach this one
+   * @throws KvException INVALID_ARGUMENT with the reason
+   */
+  public void checkAsPeer(String host) {
+    SSLEngine[] ends = {connecting(host, 0), accepting()};
+    ByteBuffer[] sent = {
+      ByteBuffer.allocate(HANDSHAKE_BYTES), ByteBuffer.allocate(HANDSHAKE_BYTES)
+    };
+    try {
+      ends[0].beginHandshake();
+      ends[1].beginHandshake();
+      for (int flight = 0; flight < HANDSHAKE_FLIGHTS; flight++) {
+        advance(ends[flight % 2], sent[1 - flight % 2], sent[flight % 2]);
+      }
+    } catch (SSLException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "other nodes would reject the certificate in %s: %s. It must be issued by the CA in %s for %s, and allow both serverAuth and clientAuth"
+              .formatted(files.certificate(), e.getMessage(), files.authority(), host),
+          e);
+    }
+  }
+
+  /** Continues a handshake until the engine needs more input than there is. */
+  private static void advance(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
+    ByteBuffer nothing = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
+    in.flip();
+    for (boolean more = true; more; ) {
+      switch (engine.getHandshakeStatus()) {
+        case NEED_TASK -> engine.getDelegatedTask().run();
+        case NEED_WRAP ->
+            more =
+                engine.wrap(ByteBuffer.allocate(0), out).getStatus() == SSLEngineResult.Status.OK;
+        case NEED_UNWRAP ->
+            more = engine.unwrap(in, nothing).getStatus() == SSLEngineResult.Status.OK;
+        default -> more = false;
+      }
+    }
+    in.compact();
   }
 
   /** Returns what connections made now go by; another one after a change of the files. */

@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.transaction;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,15 @@ public interface TransactionalStore {
    * @param nanos how long it may take
    */
   Response.Transacted commit(Request.Transact request, long nanos);
+
+  /**
+   * As {@link #commit}, without blocking the caller. By default a thread of {@code scheduler}
+   * blocks.
+   */
+  default CompletableFuture<Response.Transacted> commitAsync(
+      Request.Transact request, long nanos, Scheduler scheduler) {
+    return CompletableFuture.supplyAsync(() -> commit(request, nanos), scheduler::execute);
+  }
 
   /** Waits so long, or less if the store is closed. */
   void pause(Duration time);

@@ -1,6 +1,7 @@
 package dev.quoin.kv.spi.transport;
 
 import dev.quoin.kv.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A way to another node for messages of one kind; heartbeats and bulk have a link each. Messages
@@ -20,6 +21,14 @@ public interface PeerLink extends AutoCloseable {
   /** Returns whether there is a connection now, as far as that can be told at once. */
   default boolean isConnected() {
     return true;
+  }
+
+  /**
+   * Returns why the last handshake failed, for example because of a certificate; null if it did
+   * not, or if the other node was merely unreachable.
+   */
+  default @Nullable String problem() {
+    return null;
   }
 
   /** Ends the link; what was not sent is dropped. May be called twice; does not block. */

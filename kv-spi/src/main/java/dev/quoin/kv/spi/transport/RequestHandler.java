@@ -1,10 +1,12 @@
 package dev.quoin.kv.spi.transport;
 
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Who answers requests. Thread-safe. */
 @FunctionalInterface
@@ -63,4 +65,22 @@ public interface RequestHandler {
   default Identity identifyCertificate(X509Certificate certificate, String client) {
     return Identity.NOBODY;
   }
+
+  /**
+   * Returns why a caller may not make a request, without making it, or null if it may. A command
+   * that takes several requests asks first, so that it is never rejected halfway. A rejection is
+   * audited.
+   *
+   * @param client where the caller comes from, as {@link Responder#client}
+   */
+  default @Nullable KvException authorize(Identity who, String client, Request request) {
+    return null;
+  }
+
+  /**
+   * Is told that a transport has rejected a command because the caller is not authenticated.
+   *
+   * @param command the command's name in the transport's protocol
+   */
+  default void rejected(String command, String keyspace, String client) {}
 }

@@ -298,6 +298,8 @@ final class Store {
         0,
         freePages * pageBytes,
         Map.of(
+            "reusable_bytes",
+            freePages * pageBytes,
             "map_bytes",
             environment.mapBytes(),
             "map_growths",

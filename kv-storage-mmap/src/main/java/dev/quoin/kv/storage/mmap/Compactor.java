@@ -195,6 +195,33 @@ final class Compactor {
    * @param ticket of the caller, who is within the engine's gate
    */
   void compact(int ticket) throws IOException {
+    sealOpenSegment();
+    long lastId = context.manifest().current().nextSegment() - 1;
+    while (step(plan -> plan.byAnything(lastId))) {
+      if (closed) {
+        return;
+      }
+    }
+    emptySpares(0, ticket);
+  }
+
+  /**
+   * Only sealed segments are compacted, so on a full disk a dropped table may be stuck in the open
+   * one.
+   */
+  void tableDropped() throws IOException {
+    if (usableBytes() < 2L * context.segmentBytes()) {
+      try {
+        sealOpenSegment();
+      } catch (KvException e) {
+        listener.backgroundFailed(e);
+      }
+      settling = true;
+    }
+    consider();
+  }
+
+  private void sealOpenSegment() throws IOException {
     context.writeLock().lock();
     try {
       context.log().checkWritable();
@@ -203,13 +230,6 @@ final class Compactor {
       context.writeLock().unlock();
     }
     context.roller().sealAll();
-    long lastId = context.manifest().current().nextSegment() - 1;
-    while (step(plan -> plan.byAnything(lastId))) {
-      if (closed) {
-        return;
-      }
-    }
-    emptySpares(0, ticket);
   }
 
   /** Does one step of the round under way, or of a new one; false if there is nothing to do. */

@@ -21,7 +21,7 @@ final class TableDrop {
   /** While compaction stands still: it would miss the live bytes of a table half taken out. */
   void drop(MmapTable table) throws IOException {
     parts.compactor().whileStill(() -> dropNow(table));
-    parts.compactor().consider();
+    parts.compactor().tableDropped();
   }
 
   private void dropNow(MmapTable table) {

@@ -25,6 +25,7 @@ import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.transaction.TransactionalStore;
 import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.spi.watch.StoreWatch;
@@ -74,12 +75,18 @@ final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
 
   @Override
   public Lease lease(Duration time) {
-    return Leases.begin(this, platform, this::pause, time);
+    return Leases.begin(this, this, platform, time);
   }
 
   @Override
   public Response.Transacted commit(Request.Transact request, long nanos) {
     return cluster.await(client.commit(request, Duration.ofNanos(Math.max(1, nanos))));
+  }
+
+  @Override
+  public CompletableFuture<Response.Transacted> commitAsync(
+      Request.Transact request, long nanos, Scheduler scheduler) {
+    return client.commit(request, Duration.ofNanos(Math.max(1, nanos)));
   }
 
   @Override

@@ -51,6 +51,7 @@ final class SimulatedNode {
   final Endpoint endpoint;
   private final SimulationOptions options;
   private final LogLimits logLimits;
+  private Duration clockErrorAtStart = Duration.ZERO;
   private final World world;
   private final Map<String, Endpoint> founders;
   private final SplittableRandom random;
@@ -103,6 +104,7 @@ final class SimulatedNode {
 
   private void startOnDisk() {
     Life life = new Life(world.time(), random.split(), world::defect);
+    life.setClock(clockErrorAtStart);
     FaultyFiles files = new FaultyFiles(disk);
     SplittableRandom own = random.split();
     Platform platform = new Platform(life, life, own::nextLong, files);
@@ -295,6 +297,11 @@ final class SimulatedNode {
       world.trace().say("the clock of " + name + " is off by " + error);
       running.life.setClock(error);
     }
+  }
+
+  /** Sets the wall clock off by {@code error} at every later start. */
+  void setClockAtStart(Duration error) {
+    clockErrorAtStart = error;
   }
 
   /** Has every sync of the log take so much longer. */

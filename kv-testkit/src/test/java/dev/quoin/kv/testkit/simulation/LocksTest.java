@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Hold;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -30,14 +31,16 @@ class LocksTest {
         }
       };
 
+  private static Platform held(VirtualCluster cluster) {
+    World world = cluster.world();
+    return new Platform(
+        world.time(), STILL, world.random().split()::nextLong, Platform.system().files());
+  }
+
   /** Has the lock, is held up, and goes on as if it still had it. */
   private static void useLate(VirtualCluster cluster, Kv kv, LockHolder.Register register) {
-    World world = cluster.world();
-    Platform platform =
-        new Platform(
-            world.time(), STILL, world.random().split()::nextLong, Platform.system().files());
     Hold hold =
-        Leases.begin(kv, platform, cluster::run, LockHolder.LEASE)
+        Leases.begin(kv, held(cluster), cluster::run, LockHolder.LEASE)
             .lock("register")
             .lock(Duration.ofMinutes(10));
     register.got(hold.token());
@@ -46,16 +49,22 @@ class LocksTest {
     register.write(hold.token());
   }
 
-  private static LockHolder.Register check(long seed) {
+  private static LockHolder.Register check(long seed, boolean withEarlierClient) {
     Random random = new Random(seed);
     VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed);
     LockHolder.Register register = new LockHolder.Register();
+    if (withEarlierClient) {
+      Kv slow = cluster.client();
+      // Tokens of both protocols are ordered from the first time an earlier client takes the lock.
+      try (Lease first = Leases.begin(slow, held(cluster), cluster::run, LockHolder.LEASE)) {
+        first.lock("register").lock(Duration.ofMinutes(10)).close();
+      }
+      cluster.thread("slow client", () -> useLate(cluster, slow, register));
+    }
     for (int client = 0; client < CLIENTS; client++) {
       SplittableRandom its = new SplittableRandom(random.nextLong());
       cluster.thread("client " + client, new LockHolder(cluster, register, its, TIMES));
     }
-    Kv slow = cluster.client();
-    cluster.thread("slow client", () -> useLate(cluster, slow, register));
     for (int i = 0; i < 8; i++) {
       String node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
       if (random.nextBoolean()) {
@@ -79,7 +88,8 @@ class LocksTest {
     long seed = Seeds.next("locks");
     int refused = 0;
     for (int i = 0; i < Seeds.rounds(3); i++) {
-      refused += check(seed + i).refused();
+      check(seed + i, false);
+      refused += check(seed + i, true).refused();
     }
     assertThat(refused).isPositive();
   }

@@ -91,6 +91,21 @@ class PartialFailuresTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n3"})
+  void aNodeThatStartsWithAWrongClockLeavesHybridTimeAlone(String node) {
+    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
+      Kv kv = cluster.client();
+      transfer(kv);
+      cluster.kill(node);
+      cluster.node(node).setClockAtStart(DAY);
+      cluster.restart(node);
+      cluster.run(Duration.ofSeconds(8));
+      assertNoStall(cluster, kv);
+      assertThat(warnings(cluster, node)).containsKey("clock").doesNotContainKey("time");
+    }
+  }
+
   @Test
   void aClusterWhoseTimeIsADayAheadKeepsWorking() {
     try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {

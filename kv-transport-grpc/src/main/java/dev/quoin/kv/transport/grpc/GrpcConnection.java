@@ -49,6 +49,7 @@ final class GrpcConnection implements Connection {
   private final boolean knowsUpdates;
   private final boolean knowsTransactions;
   private final boolean knowsEventualPools;
+  private final boolean knowsLeases;
   private final boolean knowsWatches;
   private final AtomicInteger underWay = new AtomicInteger();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
@@ -68,6 +69,7 @@ final class GrpcConnection implements Connection {
     this.knowsUpdates = node.getUpdates();
     this.knowsTransactions = node.getTransactions();
     this.knowsEventualPools = node.getEventualPools();
+    this.knowsLeases = node.getLeases();
     this.knowsWatches = node.getWatches();
   }
 
@@ -131,6 +133,11 @@ final class GrpcConnection implements Connection {
       return refusal(
           ErrorCode.UNSUPPORTED,
           "the node does not know expiry and updates (expected: one of a later release)");
+    }
+    if (!knowsLeases && request.needsLeases()) {
+      return refusal(
+          ErrorCode.UNSUPPORTED,
+          "the node does not know leases (expected: one of a later release)");
     }
     if (!knowsTransactions && request.needsTransactions()) {
       return refusal(

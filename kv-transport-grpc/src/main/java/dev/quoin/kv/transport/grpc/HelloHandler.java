@@ -39,6 +39,7 @@ final class HelloHandler implements ServerCallHandler<HelloRequest, HelloRespons
             .setTransactions(true)
             .setWatches(true)
             .setEventualPools(true)
+            .setLeases(true)
             .build();
   }
 

@@ -57,6 +57,12 @@ final class Updates {
       sent.setIncrement(increment.delta());
     } else if (request.edit() instanceof Edit.Append append) {
       sent.setAppend(Values.bytes(append.suffix()));
+    } else if (request.edit() instanceof Edit.Lease lease) {
+      sent.setLease(
+          UpdateRequest.Lease.newBuilder()
+              .setActionValue(lease.action().number())
+              .setId(lease.id())
+              .setMillis(lease.millis()));
     } else if (request.edit() instanceof Edit.Expire expire) {
       sent.setExpire(
           Expire.newBuilder().setExpiry(expiry(expire.expiry())).setWhen(when(expire.when())));
@@ -72,6 +78,7 @@ final class Updates {
           case EXPIRE ->
               new Edit.Expire(
                   expiry(request.getExpire().getExpiry()), when(request.getExpire().getWhen()));
+          case LEASE -> lease(request.getLease());
           case EDIT_NOT_SET ->
               throw new IllegalArgumentException(
                   "edit: nothing (expected: increment, append or expire)");
@@ -80,6 +87,14 @@ final class Updates {
         Requests.keyspace(request.hasKeyspace(), request.getKeyspace()),
         Values.bytes(request.getKey()),
         edit);
+  }
+
+  private static Edit lease(UpdateRequest.Lease lease) {
+    if (lease.getAction() == UpdateRequest.Lease.Action.UNRECOGNIZED) {
+      throw new IllegalArgumentException("action: unknown (expected: one of the .proto)");
+    }
+    return new Edit.Lease(
+        Edit.Lease.Action.of(lease.getActionValue()), lease.getId(), lease.getMillis());
   }
 
   private static Expire.When when(Edit.When when) {

@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
@@ -37,7 +38,7 @@ final class DifferenceTransfer extends Transfer {
     ReplicaEngine.Opener opener = parts.engine().opener();
     StorageEngine own = opener.open(directory);
     incoming = own;
-    long since = KeyspaceStateMachine.open(own, opener.durability()).appliedIndex();
+    long since = KeyspaceStateMachine.open(own, StoreLayout.unlogged(own)).appliedIndex();
     open(
         () -> parts.peer().compare(parts.index()),
         difference -> {
@@ -71,7 +72,7 @@ final class DifferenceTransfer extends Transfer {
       this.own = own;
       this.difference = difference;
       this.since = since;
-      this.writer = new DifferenceWriter(own, parts.engine().opener().durability());
+      this.writer = new DifferenceWriter(own, StoreLayout.unlogged(own));
       this.tables = difference.tables().iterator();
     }
 

@@ -67,6 +67,13 @@ public final class EngineHome {
     return root.resolve(ENGINE + number);
   }
 
+  /**
+   * Returns the file of the saved history. Earlier releases delete it with the home, by its prefix.
+   */
+  public Path history() {
+    return root.resolve(CURRENT.toUtf8() + "-history");
+  }
+
   /** Returns the directory of a checkpoint to be sent. */
   Path snapshot(long id) {
     return root.resolve(SNAPSHOT + Long.toUnsignedString(id));

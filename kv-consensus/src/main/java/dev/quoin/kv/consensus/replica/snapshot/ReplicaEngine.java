@@ -2,8 +2,8 @@ package dev.quoin.kv.consensus.replica.snapshot;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
-import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
@@ -21,11 +21,6 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
      * @throws dev.quoin.kv.KvException as the factory of the engine says
      */
     StorageEngine open(Path directory);
-
-    /** Returns what its writes take: NONE where the engine leaves the log to others. */
-    default Durability durability() {
-      return Durability.BUFFERED;
-    }
   }
 
   private final EngineHome home;
@@ -56,7 +51,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   private KeyspaceStateMachine machineOf(StorageEngine opened) {
     boolean usable = false;
     try {
-      KeyspaceStateMachine made = KeyspaceStateMachine.open(opened, opener.durability());
+      KeyspaceStateMachine made = KeyspaceStateMachine.open(opened, StoreLayout.unlogged(opened));
       usable = true;
       return made;
     } finally {

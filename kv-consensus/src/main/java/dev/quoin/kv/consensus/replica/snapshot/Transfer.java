@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.replica.snapshot;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -181,7 +182,7 @@ abstract class Transfer {
     long applied;
     try (StorageEngine engine = opener.open(parts.engine().home().incoming())) {
       engine.verify();
-      applied = KeyspaceStateMachine.open(engine, opener.durability()).appliedIndex();
+      applied = KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine)).appliedIndex();
       engine.sync();
     }
     if (applied < parts.index()) {

@@ -20,6 +20,8 @@ import java.time.Instant;
  *                       2 append     bytes
  *                       3 expire     form of the expiry, its value,
  *                                    0 always, 1 if none, 2 if any, 3 if later, 4 if earlier
+ *                       4 lease      0 attach, 1 renew, 2 release, 3 token;
+ *                                    id (8 bytes), ms (varint)
  *
  *  response
  *  17 lifetime          0 no entry, 1 it stays, 2 and from when on it is absent
@@ -48,6 +50,7 @@ final class UpdateCodec {
   private static final int INCREMENT = 1;
   private static final int APPEND = 2;
   private static final int EXPIRE = 3;
+  private static final int LEASE = 4;
 
   private static final int NO_ENTRY = 0;
   private static final int STAYS = 1;
@@ -76,6 +79,11 @@ final class UpdateCodec {
     } else if (request.edit() instanceof Edit.Append append) {
       out.unsignedByte(APPEND);
       out.bytes(append.suffix());
+    } else if (request.edit() instanceof Edit.Lease lease) {
+      out.unsignedByte(LEASE);
+      out.unsignedByte(lease.action().number());
+      out.fixedLong(lease.id());
+      out.varLong(lease.millis());
     } else if (request.edit() instanceof Edit.Expire expire) {
       out.unsignedByte(EXPIRE);
       out.unsignedByte(form(expire.expiry()));
@@ -101,8 +109,18 @@ final class UpdateCodec {
       case INCREMENT -> new Edit.Increment(in.fixedLong());
       case APPEND -> new Edit.Append(in.bytes());
       case EXPIRE -> new Edit.Expire(expiry(in, in.unsignedByte()), when(in));
-      default -> throw Frame.malformed("edit of an update: " + edit + " (expected: 1 to 3)");
+      case LEASE -> lease(in);
+      default -> throw Frame.malformed("edit of an update: " + edit + " (expected: 1 to 4)");
     };
+  }
+
+  private static Edit lease(FrameReader in) {
+    int action = in.unsignedByte();
+    try {
+      return new Edit.Lease(Edit.Lease.Action.of(action), in.fixedLong(), in.varLong());
+    } catch (IllegalArgumentException e) {
+      throw Frame.malformed(String.valueOf(e.getMessage()));
+    }
   }
 
   private static Edit.When when(FrameReader in) {

@@ -53,8 +53,11 @@ public record Welcome(
   /** The node reads the stamp of a context. */
   public static final int STAMPS = 32;
 
+  /** The node knows the edit of a lease. */
+  public static final int LEASES = 64;
+
   private static final int ALL =
-      UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS | EXPORTS | STAMPS;
+      UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS | EXPORTS | STAMPS | LEASES;
 
   /** Returns the welcome of this version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
@@ -86,6 +89,7 @@ public record Welcome(
         && ((features & TRANSACTIONS) != 0 || !request.needsTransactions())
         && ((features & WATCHES) != 0 || !(request instanceof Request.Watch))
         && ((features & EVENTUAL_POOLS) != 0 || !request.needsEventualPools())
+        && ((features & LEASES) != 0 || !request.needsLeases())
         && ((features & EXPORTS) != 0 || !(request instanceof Request.Export));
   }
 

@@ -3,20 +3,19 @@ package dev.quoin.kv.transport.netty.loop;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** A number of event loops, each a daemon thread that starts when it is first used. Thread-safe. */
@@ -35,11 +34,13 @@ public final class EventLoops implements AutoCloseable {
    * @param name what their threads are called, with a number behind it
    * @param epollWanted whether native epoll is used where there is one
    */
+  @SuppressWarnings(
+      "deprecation") // Their successors do not exist in Netty 4.1, which Spring Boot 3 selects.
   public static EventLoops open(String name, int threads, boolean epollWanted) {
     boolean epoll = epollWanted && Epoll.isAvailable();
-    IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    ThreadFactory factory = new DefaultThreadFactory(name, true);
     return new EventLoops(
-        new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers),
+        epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory),
         epoll);
   }
 

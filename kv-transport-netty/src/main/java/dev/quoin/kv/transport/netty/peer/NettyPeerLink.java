@@ -1,6 +1,7 @@
 package dev.quoin.kv.transport.netty.peer;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;
@@ -52,6 +53,8 @@ final class NettyPeerLink implements PeerLink {
   /** Changed by the loop only, but for CLOSED. */
   private volatile State state = State.UNUSED;
 
+  private volatile @Nullable String problem;
+
   // For the loop only.
   private final Queue<Message> waiting = new ArrayDeque<>();
   private @Nullable PeerClientHandler connection;
@@ -96,6 +99,11 @@ final class NettyPeerLink implements PeerLink {
   @Override
   public boolean isConnected() {
     return state == State.CONNECTED;
+  }
+
+  @Override
+  public @Nullable String problem() {
+    return problem;
   }
 
   @Override
@@ -165,6 +173,7 @@ final class NettyPeerLink implements PeerLink {
             settings.tls(),
             welcome -> {
               dial = null;
+              problem = null;
               pauseMillis = SHORTEST_PAUSE_MILLIS;
               PeerClientHandler made =
                   new PeerClientHandler(
@@ -176,9 +185,18 @@ final class NettyPeerLink implements PeerLink {
               loop.execute(() -> connected(made));
               return made;
             },
-            why -> disconnected(String.valueOf(why.getMessage())));
+            this::notConnected);
     dial = attempt;
     attempt.start(settings.platform().scheduler());
+  }
+
+  private void notConnected(KvException why) {
+    String message = String.valueOf(why.getMessage());
+    if (!why.code().isRetryable() && why.code() != ErrorCode.CLOSED && !message.equals(problem)) {
+      problem = message;
+      LOG.log(Level.WARNING, "cannot connect to another node: {0}", message);
+    }
+    disconnected(message);
   }
 
   private void connected(PeerClientHandler made) {

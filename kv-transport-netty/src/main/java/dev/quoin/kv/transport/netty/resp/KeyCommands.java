@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -60,19 +61,25 @@ final class KeyCommands {
   }
 
   private static Step del(RespArguments arguments, RespSession session) {
-    return arguments.count() == 2
-        ? counted(new Request.Delete(session.keyspace(), arguments.bytes(1), DeleteOptions.ALWAYS))
-        : del(session.keyspace(), arguments.bytes(1, arguments.count()), 0, 0);
+    List<Request> deletes =
+        arguments.bytes(1, arguments.count()).stream()
+            .<Request>map(key -> new Request.Delete(session.keyspace(), key, DeleteOptions.ALWAYS))
+            .toList();
+    return deletes.size() == 1
+        ? counted(deletes.get(0))
+        : ifAllowed(deletes, session, del(deletes, 0, 0));
   }
 
-  private static Step.Ask del(String keyspace, List<Bytes> keys, int from, long before) {
-    int to = Math.min(keys.size(), from + DELETES_AT_A_TIME);
-    List<Request> deletes =
-        keys.subList(from, to).stream()
-            .<Request>map(key -> new Request.Delete(keyspace, key, DeleteOptions.ALWAYS))
-            .toList();
+  /** Rejects a command of several requests as a whole if the caller may not make one of them. */
+  private static Step ifAllowed(List<Request> requests, RespSession session, Step first) {
+    KvException why = session.connection.authorize(requests);
+    return why == null ? first : ServerCommands.refuse(RespErrors.of(Response.Failed.of(why)));
+  }
+
+  private static Step.Ask del(List<Request> deletes, int from, long before) {
+    int to = Math.min(deletes.size(), from + DELETES_AT_A_TIME);
     return new RespAsk<>(
-        new Request.Many(deletes),
+        new Request.Many(deletes.subList(from, to)),
         Response.Many.class,
         (many, out) -> {
           long removed = before;
@@ -87,8 +94,8 @@ final class KeyCommands {
           if (wrong != null) {
             return refuse(wrong, removed, out);
           }
-          if (to < keys.size()) {
-            return del(keyspace, keys, to, removed);
+          if (to < deletes.size()) {
+            return del(deletes, to, removed);
           }
           RespWriter.integer(out, removed);
           return null;
@@ -126,7 +133,7 @@ final class KeyCommands {
 
   private static Step flush(RespArguments arguments, RespSession session) {
     return isFlush(arguments)
-        ? flush(List.of(session.keyspace()), 0)
+        ? flush(List.of(session.keyspace()), session)
         : ServerCommands.refuse(RespErrors.SYNTAX);
   }
 
@@ -138,18 +145,26 @@ final class KeyCommands {
             (names, out) ->
                 flush(
                     names.names().stream().filter(name -> !name.equals(Identity.ACCOUNTS)).toList(),
-                    0))
+                    session))
         : ServerCommands.refuse(RespErrors.SYNTAX);
   }
 
-  /** Removes all entries step by step, from this keyspace on; others may write meanwhile. */
-  private static Step flush(List<String> keyspaces, int at) {
-    return at == keyspaces.size()
+  private static Step flush(List<String> keyspaces, RespSession session) {
+    List<Request> removals =
+        keyspaces.stream()
+            .<Request>map(name -> new Request.DeleteRange(name, KeyRange.all()))
+            .toList();
+    return ifAllowed(removals, session, flush(removals, 0));
+  }
+
+  /** Removes all entries step by step, from one keyspace on; others may write meanwhile. */
+  private static Step flush(List<Request> removals, int at) {
+    return at == removals.size()
         ? (Step.Reply) RespWriter::ok
         : new RespAsk<>(
-            new Request.DeleteRange(keyspaces.get(at), KeyRange.all()),
+            removals.get(at),
             Response.Removed.class,
-            (removed, out) -> flush(keyspaces, removed.more() ? at : at + 1));
+            (removed, out) -> flush(removals, removed.more() ? at : at + 1));
   }
 
   private static Step exists(RespArguments arguments, RespSession session) {

@@ -8,11 +8,14 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.netty.text.Step;
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An entry under another key, with its expiry: COPY, RENAME, RENAMENX. */
@@ -127,8 +130,7 @@ final class MoveCommands {
   }
 
   /**
-   * Writes the entry under its new name and then removes the old one, if that is still what was
-   * read; if not, what it is by then is moved.
+   * Moves an entry in one transaction, if it is still what was read; if not, reads it again.
    *
    * @param absent the reply if there is no entry
    */
@@ -143,19 +145,43 @@ final class MoveCommands {
                 ? (Step.Reply) rest -> RespWriter.integer(rest, 0)
                 : reply;
           }
-          return RespAsk.alone(
-              new Request.Put(way.target(), way.to(), entry.value(), condition.expires(expiry)),
-              Response.class,
-              (written, rest) -> {
-                if (written instanceof Response.Written) {
-                  return remove(way, entry, reply);
-                } else if (written instanceof Response.Failed failed) {
-                  RespWriter.error(rest, RespErrors.of(failed));
-                } else {
-                  RespWriter.integer(rest, 0);
-                }
-                return null;
-              });
+          List<Check> checks =
+              new ArrayList<>(
+                  List.of(new Check.Unchanged(way.keyspace(), way.from(), entry.version())));
+          if (condition.mustBeAbsent()) {
+            checks.add(new Check.Unchanged(way.target(), way.to(), null));
+          }
+          List<Request> move =
+              List.of(
+                  new Request.Put(
+                      way.target(), way.to(), entry.value(), PutOptions.ALWAYS.expires(expiry)),
+                  new Request.Delete(way.keyspace(), way.from(), DeleteOptions.ALWAYS));
+          return RespAsk.transact(
+              new Request.Transact(checks, move, List.of()),
+              () -> writeThenRemove(way, entry, condition.expires(expiry), reply),
+              (done, unused) ->
+                  switch (done.failedCheck()) {
+                    case Response.Transacted.SUCCEEDED -> reply;
+                    case 0 -> rename(way, condition, absent, reply);
+                    default -> (Step.Reply) rest -> RespWriter.integer(rest, 0);
+                  });
+        });
+  }
+
+  /** For eventual pools, which have no transactions: the entry has both names for a moment. */
+  private static Step writeThenRemove(Way way, Entry entry, PutOptions options, Step.Reply reply) {
+    return RespAsk.alone(
+        new Request.Put(way.target(), way.to(), entry.value(), options),
+        Response.class,
+        (written, rest) -> {
+          if (written instanceof Response.Written) {
+            return remove(way, entry, reply);
+          } else if (written instanceof Response.Failed failed) {
+            RespWriter.error(rest, RespErrors.of(failed));
+          } else {
+            RespWriter.integer(rest, 0);
+          }
+          return null;
         });
   }
 

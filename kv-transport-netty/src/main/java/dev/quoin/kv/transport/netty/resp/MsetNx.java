@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.netty.text.Step;
@@ -14,10 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code MSETNX key value…}: each key is written if it has no value, one after the other in their
- * order, so that of two clients who want the same keys one gets them; if a key has a value, those
- * written before it are taken back. Others may see some of the keys for a moment, but nobody's
- * value is overwritten.
+ * {@code MSETNX key value…}, as one transaction. A cluster whose upgrade is not finished may have
+ * no transactions. Its keys are then written one after the other, and taken back if one has a
+ * value.
  */
 final class MsetNx {
   private final String keyspace;
@@ -37,7 +37,23 @@ final class MsetNx {
     for (int i = 1; i < arguments.count(); i += 2) {
       pairs.put(arguments.bytes(i), arguments.bytes(i + 1));
     }
-    return new MsetNx(session.keyspace(), List.copyOf(pairs.entrySet())).write();
+    return new MsetNx(session.keyspace(), List.copyOf(pairs.entrySet())).transact();
+  }
+
+  private Step transact() {
+    List<Check> absent = new ArrayList<>();
+    List<Request> puts = new ArrayList<>();
+    for (Map.Entry<Bytes, Bytes> pair : pairs) {
+      absent.add(new Check.Unchanged(keyspace, pair.getKey(), null));
+      puts.add(new Request.Put(keyspace, pair.getKey(), pair.getValue(), PutOptions.ALWAYS));
+    }
+    return RespAsk.transact(
+        new Request.Transact(absent, puts, List.of()),
+        this::write,
+        (done, out) -> {
+          RespWriter.integer(out, done.failedCheck() == Response.Transacted.SUCCEEDED ? 1 : 0);
+          return null;
+        });
   }
 
   private Step write() {

@@ -1,9 +1,11 @@
 package dev.quoin.kv.transport.netty.resp;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.netty.text.Step;
 import io.netty.buffer.ByteBuf;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,23 @@ record RespAsk<R extends Response>(
   /** Returns a step of a command that goes on to other keys. */
   static <R extends Response> RespAsk<R> alone(Request request, Class<R> expected, Then<R> then) {
     return new RespAsk<>(request, expected, true, then);
+  }
+
+  /**
+   * Returns a step that makes a transaction.
+   *
+   * @param fallback what to do instead where there are no transactions
+   */
+  static Step transact(
+      Request.Transact request, Supplier<Step> fallback, Then<Response.Transacted> then) {
+    RespAsk<Response.Transacted> plain = alone(request, Response.Transacted.class, then);
+    return alone(
+        request,
+        Response.class,
+        (response, out) ->
+            response instanceof Response.Failed failed && failed.code() == ErrorCode.UNSUPPORTED
+                ? fallback.get()
+                : plain.answered(response, out));
   }
 
   /** What follows from an answer. */

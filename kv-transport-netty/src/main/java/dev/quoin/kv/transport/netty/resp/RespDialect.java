@@ -60,6 +60,10 @@ final class RespDialect implements Dialect {
       return ServerCommands.refuse(unknown(arguments));
     }
     if (session.connection.isStranger() && !ConnectionCommands.isForStrangers(command)) {
+      session
+          .connection
+          .handler()
+          .rejected(command.name(), session.keyspace(), session.connection.client());
       return ServerCommands.refuse(RespErrors.NO_AUTH);
     }
     if (!command.takes(arguments.count())) {

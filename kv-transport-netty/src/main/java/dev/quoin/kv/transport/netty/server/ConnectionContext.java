@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.tls.Tls;
@@ -15,6 +16,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +127,17 @@ public final class ConnectionContext {
   /** Returns whether nothing is done for him before he has said who he is. */
   public boolean isStranger() {
     return identity() == Identity.NOBODY && handler().asksForIdentity();
+  }
+
+  /** Returns why the peer may not make one of some requests, or null if it may make them all. */
+  public @Nullable KvException authorize(List<Request> all) {
+    for (Request request : all) {
+      KvException why = handler().authorize(identity(), client(), request);
+      if (why != null) {
+        return why;
+      }
+    }
+    return null;
   }
 
   /** Returns the address from which the connection comes, or an empty text. For any thread. */

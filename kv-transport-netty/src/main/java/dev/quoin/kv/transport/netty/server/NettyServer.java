@@ -57,6 +57,8 @@ public final class NettyServer {
     }
   }
 
+  // Netty 4.1, which Spring Boot 3 selects, has only the old name of RCVBUF_ALLOCATOR.
+  @SuppressWarnings("deprecation")
   private Listener bind(EventLoops loops, Service service) {
     ListenOptions options = service.options();
     Endpoint wanted = options.endpoint();
@@ -85,7 +87,7 @@ public final class NettyServer {
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             .childOption(
-                ChannelOption.RECVBUF_ALLOCATOR,
+                ChannelOption.RCVBUF_ALLOCATOR,
                 // One buffer a turn: whoever sends much takes turns with those who send little.
                 new AdaptiveRecvByteBufAllocator(64, 1 << 10, 64 << 10).maxMessagesPerRead(1))
             .childHandler(

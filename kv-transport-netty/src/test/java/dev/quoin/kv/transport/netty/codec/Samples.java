@@ -60,7 +60,10 @@ final class Samples {
     all.put(
         "welcome-eventual-pools",
         new Welcome(0, Hello.VERSION, eventual, 20 << 20, "cluster-7", "", ""));
-    all.put("welcome-exports", Welcome.of(20 << 20, "cluster-7"));
+    all.put(
+        "welcome-exports",
+        new Welcome(0, Hello.VERSION, eventual | Welcome.EXPORTS, 20 << 20, "cluster-7", "", ""));
+    all.put("welcome-stamps-and-leases", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",
         Welcome.refusal(KvException.notApplied(ErrorCode.OVERLOADED, "too many connections")));

@@ -17,6 +17,8 @@ import dev.quoin.kv.transport.netty.text.LaterExecutor;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
 import dev.quoin.kv.transport.netty.text.TextConnection;
 import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +126,7 @@ final class SeveralKeysTest {
               if (request instanceof Request.Delete) {
                 responder.fail(KvException.notApplied(ErrorCode.OVERLOADED, "too much to do"));
               } else {
-                node.handle(context, request, responder);
+                withoutTransactions(node).handle(context, request, responder);
               }
             })) {
       assertThat(client.ask("SET a 1\r\nRENAMENX a b\r\nEXISTS a b\r\n"))
@@ -142,13 +144,52 @@ final class SeveralKeysTest {
               if (request instanceof Request.Delete) {
                 node.execute(new Request.Put("default", A, Bytes.utf8("2"), PutOptions.ALWAYS));
               }
-              node.handle(context, request, responder);
+              withoutTransactions(node).handle(context, request, responder);
               if (request instanceof Request.Delete) {
                 node.execute(new Request.Delete("default", A, DeleteOptions.ALWAYS));
               }
             })) {
       assertThat(client.ask("SET a 1\r\nRENAME a b\r\nMGET a b\r\n"))
           .isEqualTo("+OK\r\n+OK\r\n*2\r\n$-1\r\n$1\r\n1\r\n");
+    }
+  }
+
+  /** Stands for an eventual pool, or a cluster whose upgrade is not finished. */
+  private static RequestHandler withoutTransactions(RequestHandler node) {
+    return (context, request, responder) -> {
+      if (request instanceof Request.Transact) {
+        responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "no transactions"));
+      } else {
+        node.handle(context, request, responder);
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MSETNX x 1 y 2, x y, 0, 2", "RENAME a b, a b, 1, 1", "RENAMENX a b, a b, 1, 1"})
+  void anotherClientNeverSeesHalfOfACommand(String command, String keys, int before, int after) {
+    MemoryHandler node = new MemoryHandler();
+    Set<String> seen = new TreeSet<>();
+    try (Conversation observer = with(node);
+        Conversation client =
+            with(
+                (context, request, responder) -> {
+                  node.handle(context, request, responder);
+                  seen.add(observer.ask("EXISTS " + keys + "\r\n").strip());
+                })) {
+      observer.ask("SET a 1\r\n");
+      assertThat(client.ask(command + "\r\n")).isIn(":1\r\n", "+OK\r\n");
+    }
+    assertThat(seen).isSubsetOf(":" + before, ":" + after).contains(":" + after);
+  }
+
+  @Test
+  void msetnxWithoutTransactionsTakesBackWhatItWrote() {
+    try (Conversation client = with(withoutTransactions(new MemoryHandler()))) {
+      assertThat(
+              client.ask(
+                  "SET c 0\r\nMSETNX a 1 b 2 c 3\r\nEXISTS a b\r\nMSETNX a 1 b 2\r\nEXISTS a b\r\n"))
+          .isEqualTo("+OK\r\n:0\r\n:0\r\n:1\r\n:2\r\n");
     }
   }
 }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 
 /**
  * A node in memory: a sorted map for each keyspace, and an executor that decides when and where a
@@ -178,12 +179,17 @@ public final class MemoryHandler implements RequestHandler {
 
   /** All or nothing, as of every node. */
   private Response transact(Request.Transact transact) {
-    boolean holds = transact.checks().stream().allMatch(this::holds);
+    int failed =
+        IntStream.range(0, transact.checks().size())
+            .filter(i -> !holds(transact.checks().get(i)))
+            .findFirst()
+            .orElse(Response.Transacted.SUCCEEDED);
+    boolean holds = failed == Response.Transacted.SUCCEEDED;
     Map<String, NavigableMap<Bytes, Entry>> before = new HashMap<>();
     keyspaces.forEach((name, entries) -> before.put(name, new TreeMap<>(entries)));
     try {
       return new Response.Transacted(
-          holds ? Response.Transacted.SUCCEEDED : 0,
+          failed,
           (holds ? transact.then() : transact.otherwise())
               .stream().map(this::execute).map(MemoryHandler::withoutVersion).toList());
     } catch (KvException e) {

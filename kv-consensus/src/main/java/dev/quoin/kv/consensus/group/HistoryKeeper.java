@@ -1,0 +1,176 @@
+package dev.quoin.kv.consensus.group;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.core.entry.MetaRecord;
+import dev.quoin.kv.core.history.ChangeHistory;
+import dev.quoin.kv.core.history.HistoryPage;
+import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.StorageFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a replica's history of changes across restarts. A clean stop saves it in a file. After a
+ * crash, a move or a snapshot, the other replicas are asked for what is missing.
+ *
+ * <p>The log cannot serve for this: what a conditional command changed depends on the state before
+ * it, which the engine no longer has. Failures only leave the history shorter, and are not fatal.
+ */
+final class HistoryKeeper {
+  private static final Bytes RECORD = Bytes.utf8("history");
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** How many calls may fail before the history is left as it is. */
+  private static final int MAX_FAILURES = 40;
+
+  private static final System.Logger LOG = System.getLogger(HistoryKeeper.class.getName());
+
+  private final long group;
+  private final ChangeHistory history;
+  private final GroupParts parts;
+  private final Path file;
+  private final Clock clock;
+
+  // Guarded by this.
+  /** The nodes that have no older changes. */
+  private final Set<String> exhausted = new HashSet<>();
+
+  private long restarts = -1;
+  private int failures;
+  private long nextNanos;
+  private boolean isAsking;
+
+  HistoryKeeper(long group, ChangeHistory history, GroupParts parts, Path file) {
+    this.group = group;
+    this.history = history;
+    this.parts = parts;
+    this.file = file;
+    this.clock = parts.platform().clock();
+    this.nextNanos = clock.nanos();
+  }
+
+  /** Reads the file of the last clean stop, if there is one, and deletes it. Blocks. */
+  void load() {
+    FileStore files = parts.platform().files();
+    if (!files.exists(file)) {
+      return;
+    }
+    try {
+      try (StorageFile saved = files.open(file, FileStore.OpenMode.WRITE)) {
+        long offset = 0;
+        for (boolean more = true; more && offset < saved.size(); ) {
+          int length = read(saved, offset, Integer.BYTES).getInt();
+          ByteBuffer record =
+              MetaRecord.open(RECORD, Bytes.copyOf(read(saved, offset + Integer.BYTES, length)));
+          more = history.prepend(HistoryPage.decode(Bytes.copyOf(record)));
+          offset += Integer.BYTES + length;
+        }
+      } finally {
+        files.delete(file);
+      }
+    } catch (IOException | KvException e) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "the saved history of group {0} is incomplete: {1}",
+          group,
+          e.getMessage());
+    }
+  }
+
+  private static ByteBuffer read(StorageFile saved, long offset, int length) throws IOException {
+    if (length < 0 || offset + length > saved.size()) {
+      throw new EOFException("the file ends within a page");
+    }
+    ByteBuffer buffer = ByteBuffer.allocate(length);
+    saved.read(buffer, offset);
+    return buffer.flip();
+  }
+
+  /** Writes the history, newest page first. It is not synced: each page has a checksum. Blocks. */
+  void save() {
+    if (parts.room().isShort()) {
+      return;
+    }
+    FileStore files = parts.platform().files();
+    try {
+      HistoryPage page = history.before(history.end());
+      files.delete(file);
+      try (StorageFile saved = files.open(file, FileStore.OpenMode.CREATE)) {
+        for (long offset = 0; !page.isEmpty(); page = history.before(page.from())) {
+          Bytes encoded = page.encode();
+          Bytes record =
+              MetaRecord.seal(
+                  RECORD, ByteBuffer.allocate(encoded.length()).put(encoded.asByteBuffer()));
+          saved.write(
+              ByteBuffer.allocate(Integer.BYTES + record.length())
+                  .putInt(record.length())
+                  .put(record.asByteBuffer())
+                  .flip(),
+              offset);
+          offset += Integer.BYTES + record.length();
+        }
+      }
+    } catch (IOException | KvException e) {
+      LOG.log(System.Logger.Level.DEBUG, "the history of group " + group + " is not saved", e);
+    }
+  }
+
+  /** Asks another member for older changes, if one may have some. */
+  void tick(GroupMember member) {
+    String node;
+    synchronized (this) {
+      if (isAsking || clock.nanos() - nextNanos < 0) {
+        return;
+      }
+      nextNanos = clock.nanos() + PAUSE.toNanos();
+      if (history.restarts() != restarts) {
+        restarts = history.restarts();
+        exhausted.clear();
+        boolean isComplete = history.begin() <= StoredChange.endOf(0);
+        failures = isComplete ? MAX_FAILURES : 0;
+      }
+      if (failures >= MAX_FAILURES) {
+        return;
+      }
+      List<String> others =
+          member.members().stream()
+              .filter(id -> !id.equals(member.self()))
+              .map(NodeId::name)
+              .filter(name -> !exhausted.contains(name))
+              .toList();
+      if (others.isEmpty()) {
+        return;
+      }
+      node = others.get(failures % others.size());
+      isAsking = true;
+    }
+    var unused =
+        parts
+            .peers()
+            .history(node, group, history.begin(), clock.nanos() + TIMEOUT.toNanos())
+            .whenComplete((page, failure) -> answered(node, page));
+  }
+
+  private synchronized void answered(String node, @Nullable HistoryPage page) {
+    isAsking = false;
+    if (page == null) {
+      failures++;
+    } else if (history.prepend(page)) {
+      nextNanos = clock.nanos();
+    } else {
+      exhausted.add(node);
+    }
+  }
+}
