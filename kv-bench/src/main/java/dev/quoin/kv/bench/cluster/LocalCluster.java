@@ -77,7 +77,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns the words that start {@code kv} in a process of its own. */
-  static List<String> java(String heap) {
+  public static List<String> java(String heap) {
     List<String> java = new ArrayList<>();
     java.add(ChildProcess.java());
     java.addAll(ChildProcess.flags(heap));

@@ -1,12 +1,17 @@
 package dev.quoin.kv.bench.torture;
 
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.cluster.LocalCluster;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,6 +27,9 @@ import picocli.CommandLine.Option;
       "Exit code 5 if an answer cannot be true; what led to it is kept."
     })
 final class TortureCommand extends BenchCommand {
+  /** Set in the process that runs inside the private network namespace. */
+  private static final String ISOLATED = "quoin.torture.isolated";
+
   private static final int VIOLATED = 5;
 
   @Option(names = "--minutes", description = "How long processes suffer (default: 20).")
@@ -34,6 +42,12 @@ final class TortureCommand extends BenchCommand {
         "still: the sum must be right at all times."
       })
   boolean bank;
+
+  @Option(
+      names = "--namespaces",
+      description =
+          "Run nodes and clients in network namespaces, and silently drop packets between them. Needs Linux with unshare, nsenter, ip and nft, and the right to create user namespaces.")
+  boolean namespaces;
 
   @Option(names = "--simulated", description = "Simulate everything, a seed after the other.")
   boolean simulated;
@@ -87,12 +101,39 @@ final class TortureCommand extends BenchCommand {
     within("--threads", threads, 1, 1024);
     checkHeap(heap);
     check(!bank || !simulated, "--bank: %s (expected: no --simulated)", bank);
+    check(
+        !namespaces || !(bank || simulated || smallDisk != null),
+        "--namespaces: %s (expected: none of --bank, --simulated and --small-disk)",
+        namespaces);
     try {
+      if (namespaces && !Boolean.getBoolean(ISOLATED)) {
+        return rerunIsolated();
+      }
       boolean sound = simulated ? simulate() : torture();
       return sound ? OK : VIOLATED;
     } catch (IOException e) {
       progress("error: " + e.getMessage());
       return UNAVAILABLE;
+    }
+  }
+
+  private int rerunIsolated() throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(Namespaces.isolated());
+    List<String> probe = new ArrayList<>(command);
+    probe.add("true");
+    if (new ProcessBuilder(probe).inheritIO().start().waitFor() != 0) {
+      throw new IOException("this user may not create network namespaces; leave out --namespaces");
+    }
+    List<String> java = new ArrayList<>(LocalCluster.java(heap));
+    java.add(1, "-D" + ISOLATED + "=true");
+    command.addAll(java);
+    command.addAll(spec.root().commandLine().getParseResult().originalArgs());
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+      lines.lines().forEach(spec.commandLine().getOut()::println);
+      return process.waitFor();
+    } finally {
+      process.destroy();
     }
   }
 
@@ -106,9 +147,13 @@ final class TortureCommand extends BenchCommand {
   private boolean torture() throws IOException, InterruptedException {
     SmallDisk disk = smallDisk == null ? null : new SmallDisk(smallDisk);
     long first = seed == null ? System.nanoTime() : seed;
-    Torture torture = new Torture(engine, heap, data, disk, first, this::progress);
+
     Duration time = Duration.ofMillis((long) (minutes * 60_000));
     PrintWriter out = spec.commandLine().getOut();
+    if (namespaces) {
+      return new PacketLoss(first, this::progress).run(engine, heap, data, time, out);
+    }
+    Torture torture = new Torture(engine, heap, data, disk, first, this::progress);
     return bank ? torture.runBank(time, out) : torture.run(time, out);
   }
 }
