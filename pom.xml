@@ -948,6 +948,10 @@
     <profile>
       <!-- Adds the tests tagged "campaign", all rounds of random tests and the coverage floors. -->
       <id>full</id>
+      <modules>
+        <module>kv-architecture/spring/boot3</module>
+        <module>kv-architecture/spring/boot4</module>
+      </modules>
       <properties>
         <excludedGroups/>
         <quoin.tck.scale>1</quoin.tck.scale>

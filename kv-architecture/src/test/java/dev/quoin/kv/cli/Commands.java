@@ -1,6 +1,12 @@
 package dev.quoin.kv.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.List;
 import picocli.CommandLine;
 
 /** The door to the commands of {@code kv}, which are internals of their module. */
@@ -12,5 +18,23 @@ public final class Commands {
     Terminal terminal =
         new Terminal(InputStream.nullInputStream(), System.out, System.err, false, false);
     return Main.prepared(CommandTree.whole(terminal), terminal);
+  }
+
+  /** The exit code of a command, and its standard output followed by its standard error. */
+  public record Result(int code, String text) {}
+
+  /** Runs a command in this process, with {@code input} as its standard input. */
+  public static Result run(String input, List<String> arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Terminal terminal =
+        new Terminal(
+            new ByteArrayInputStream(input.getBytes(UTF_8)),
+            new PrintStream(out, true, UTF_8),
+            new PrintStream(err, true, UTF_8),
+            false,
+            false);
+    int code = Main.run(terminal, arguments.toArray(String[]::new));
+    return new Result(code, out.toString(UTF_8) + err.toString(UTF_8));
   }
 }

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.FreePorts;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -30,20 +34,26 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Nodes of an earlier build and of this one are one cluster, for clients of both, while one node
  * after another is brought to this build.
  */
 @Tag("campaign")
+@ParameterizedClass
+@EnumSource(Release.class)
 final class MixedClusterTest {
-  private static final Release RELEASE = new Release("3dce908");
+
   private static final int NODES = 3;
   private static final int ENTRIES = 50;
 
   /** How many nodes are upgraded and rolled back under load; all three take twice as long. */
   private static final int REPLACED = Integer.getInteger("quoin.upgrade.nodes", 1);
 
+  @Parameter Release release;
   @TempDir Path directory;
 
   private final int port = FreePorts.next(2 * NODES);
@@ -91,10 +101,10 @@ final class MixedClusterTest {
       startOld(node);
     }
     try (KvClient kv = connect()) {
-      assertThat(await(kv, UpgradeStatus::canStop).canFinish()).isFalse();
+      assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isLessThan(FeatureLevel.LATEST);
       Path said = directory.resolve("load.log");
       Process oldLoad =
-          RELEASE.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
+          release.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
       try (UpgradeLoad load = new UpgradeLoad(endpoints(), "new", UpgradeLoad.PACE_MILLIS)) {
         awaitFirstWrites(kv.keyspace("default"));
 
@@ -102,14 +112,11 @@ final class MixedClusterTest {
         assertThat(
                 await(kv, now -> now.featureLevel() > 0 && now.canFinish() == (REPLACED == NODES))
                     .featureLevel())
-            .isEqualTo(FeatureLevel.FIRST);
-        // Refused, or the log would hold a command that the earlier build cannot read.
-        assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
-            .isInstanceOfSatisfying(
-                KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-
+            .isEqualTo(release == Release.FIRST ? FeatureLevel.FIRST : FeatureLevel.POINT_IN_TIME);
+        useNewerFeatures(kv);
         replaceNodes(kv, load);
-        assertThat(await(kv, UpgradeStatus::canStop).canFinish()).isFalse();
+        assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
+            .isLessThan(FeatureLevel.LATEST);
 
         end(oldLoad);
         assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();
@@ -118,6 +125,26 @@ final class MixedClusterTest {
         oldLoad.destroyForcibly();
       }
     }
+  }
+
+  /** Nothing here may put a command into the log that the earlier build cannot read. */
+  private void useNewerFeatures(KvClient kv) throws InterruptedException {
+    if (release == Release.FIRST) {
+      assertThatThrownBy(() -> kv.keyspace("default").increment(utf8("n"), 1))
+          .isInstanceOfSatisfying(
+              KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+      return;
+    }
+    try (Lease lease = kv.lease(Duration.ofSeconds(30));
+        Hold hold = lease.lock("upgrade").lock(Duration.ofSeconds(30))) {
+      lease.put("default", utf8("leased"), utf8("1"));
+      assertThat(hold.token()).isPositive();
+    }
+    assertThat(kv.keyspace("default").get(utf8("leased"))).isEmpty();
+    kv.admin().createPool("loose", PoolMode.EVENTUAL, 1, "");
+    kv.admin().createKeyspace("carts", "loose", RouteRule.whole());
+    kv.keyspace("carts").put(utf8("a"), utf8("1"));
+    poll(() -> kv.keyspace("carts").get(utf8("a")), Optional::isPresent);
   }
 
   /** Restarts nodes on the build that they do not run now, as docs/upgrade.md describes. */
@@ -133,7 +160,7 @@ final class MixedClusterTest {
       }
       long writes = load.writes() + UpgradeLoad.CLIENTS / 5;
       UpgradeStatus status = await(kv, now -> now.canStop() && load.writes() >= writes);
-      if (node < NODES - 1) {
+      if (!today.isEmpty() && today.size() < NODES) {
         assertThat(status.canFinish()).as("%s", status).isFalse();
       }
     }
@@ -186,7 +213,7 @@ final class MixedClusterTest {
     }
     Path said = directory.resolve("client.log");
     Process client =
-        RELEASE.run(
+        release.run(
             OldClient.class, said, endpoints(), "old-" + prefix, "new-" + prefix, "" + ENTRIES);
     assertThat(client.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(client.exitValue()).as(Files.readString(said)).isZero();
@@ -201,7 +228,7 @@ final class MixedClusterTest {
 
   private void startOld(int node) throws IOException {
     old[node] =
-        RELEASE.run(OldNode.class, directory.resolve(node + ".log"), config(node).toString());
+        release.run(OldNode.class, directory.resolve(node + ".log"), config(node).toString());
   }
 
   private void startToday(int node) throws IOException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node of an earlier build does not know is refused, and never done by half. */
 final class OldNodeTest {
-  private static final Release RELEASE = new Release("3dce908");
+  private static final Release RELEASE = Release.FIRST;
 
   @TempDir Path directory;
 

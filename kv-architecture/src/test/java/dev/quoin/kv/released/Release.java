@@ -7,6 +7,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.tck.FreePorts;
+import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,12 +20,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.tukaani.xz.XZInputStream;
 
 /** One earlier build: the stores it wrote, what its {@code kv dump} said of them, and its jars. */
-final class Release {
+public enum Release {
+  /** Feature level 1. */
+  FIRST("3dce908"),
+  /** Feature level 5. */
+  SECOND("6e9beaff");
+
   private final Path home;
 
   Release(String commit) {
@@ -32,16 +41,38 @@ final class Release {
 
   /** Unpacks the files whose names begin with {@code name}. */
   void unpack(String name, Path into) throws IOException {
-    try (InputStream file = Files.newInputStream(home.resolve("stores.zip"));
-        ZipInputStream zip = new ZipInputStream(file)) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        if (entry.getName().startsWith(name) && !entry.isDirectory()) {
-          Path target = into.resolve(entry.getName());
+    try (InputStream file =
+            new BufferedInputStream(Files.newInputStream(home.resolve("stores.tar.xz")));
+        TarArchiveInputStream tar = new TarArchiveInputStream(new XZInputStream(file))) {
+      for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        Path relative = Path.of(entry.getName()).normalize();
+        if (relative.toString().startsWith(name) && entry.isFile()) {
+          Path target = into.resolve(relative);
           Files.createDirectories(target.getParent());
-          Files.copy(zip, target);
+          Files.copy(tar, target);
         }
       }
     }
+  }
+
+  /**
+   * Unpacks the cluster of {@link #SECOND}, moves it to free ports, and returns its nodes' files.
+   */
+  public List<Path> unpackCluster(Path into) throws IOException {
+    unpack("", into);
+    int port = FreePorts.next(24);
+    List<Path> configs = new ArrayList<>();
+    for (int node = 1; node <= 3; node++) {
+      Path config = into.resolve("cluster/node-" + node + ".conf");
+      String text = Files.readString(config).replace("cluster/n", into + "/cluster/n");
+      configs.add(
+          Files.writeString(
+              config,
+              Pattern.compile(":226(\\d\\d)")
+                  .matcher(text)
+                  .replaceAll(found -> ":" + (port + Integer.parseInt(found.group(1))))));
+    }
+    return configs;
   }
 
   /** Returns what {@code kv dump -w json} wrote, by key. */
@@ -61,7 +92,7 @@ final class Release {
                   : Bytes.utf8(text);
           if (name.startsWith("key")) {
             key = bytes;
-          } else {
+          } else if (name.startsWith("value")) {
             value = bytes;
           }
         }

@@ -4,7 +4,9 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.server.Node;
@@ -12,6 +14,8 @@ import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores that earlier builds wrote open whole, and take writes. */
 final class ReleasedStoresTest {
-  private static final Release RELEASE = new Release("3dce908");
+  private static final Release RELEASE = Release.FIRST;
 
   @TempDir Path directory;
 
@@ -34,16 +39,8 @@ final class ReleasedStoresTest {
   @ValueSource(strings = {"mmap", "rocks", "lmdb"})
   void anEmbeddedStore(String engine) throws Exception {
     Map<Bytes, Bytes> expected = unpack("embedded-" + engine);
-    StorageEngineFactory factory =
-        ServiceLoader.load(StorageEngineFactory.class).stream()
-            .map(ServiceLoader.Provider::get)
-            .filter(one -> one.name().equals(engine))
-            .findFirst()
-            .orElseThrow();
     for (int opened = 0; opened < 2; opened++) {
-      Path data = directory.resolve("embedded-" + engine);
-      try (Kv kv =
-          EmbeddedKv.open(factory.open(data, Platform.system(), StorageListener.NONE, Map.of()))) {
+      try (Kv kv = embedded(engine)) {
         check(kv, expected);
         assertThat(Release.contents(kv.keyspace("other"))).isEqualTo(Map.of(utf8("a"), utf8("2")));
       }
@@ -88,6 +85,69 @@ final class ReleasedStoresTest {
     } finally {
       nodes.forEach(Node::close);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mmap", "rocks", "lmdb"})
+  @Tag("campaign")
+  void anEmbeddedStoreWithExpiries(String engine) throws Exception {
+    Release.SECOND.unpack("embedded-" + engine, directory);
+    Path dump = directory.resolve("embedded-" + engine + ".default.jsonl");
+    Map<Bytes, Bytes> expected = Release.dump(dump);
+    for (int opened = 0; opened < 2; opened++) {
+      try (Kv kv = embedded(engine)) {
+        checkExpiries(kv.keyspace("default"), dump);
+        check(kv, expected);
+      }
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void aClusterWithAnEventualPoolAndItsBackup() throws Exception {
+    List<Path> configs = Release.SECOND.unpackCluster(directory);
+    List<Node> nodes = new ArrayList<>();
+    try (Backups backups = Backups.open(directory.resolve("backup"));
+        Kv restored =
+            EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory.resolve("restored"))))) {
+      assertThat(backups.verify().problems()).isEmpty();
+      configs.forEach(config -> nodes.add(Node.start(NodeConfig.read(config, Map.of()))));
+      try (Kv kv = client(nodes.get(0).endpoints().get("main").toString())) {
+        for (String name : List.of("default", "orders", "carts")) {
+          Path dump = directory.resolve("cluster." + name + ".jsonl");
+          Map<Bytes, Bytes> expected = Release.dump(dump);
+          assertThat(expected).hasSizeGreaterThan(300);
+          assertThat(Release.contents(kv.keyspace(name))).as(name).isEqualTo(expected);
+          checkExpiries(kv.keyspace(name), dump);
+          kv.keyspace(name).put(utf8("new"), utf8("1"));
+          backups.at(backups.windows().get(0).last()).into(restored.keyspace(name), name);
+          assertThat(Release.contents(restored.keyspace(name)))
+              .as("backup of " + name)
+              .isEqualTo(expected);
+        }
+      }
+    } finally {
+      nodes.parallelStream().forEach(Node::close);
+    }
+  }
+
+  private static void checkExpiries(Keyspace keyspace, Path dump) throws Exception {
+    long expiring =
+        Files.readAllLines(dump).stream().filter(line -> line.contains("\"expires\"")).count();
+    assertThat(Release.dump(dump).keySet())
+        .filteredOn(key -> keyspace.expiry(key).isPresent())
+        .hasSize((int) expiring);
+  }
+
+  private Kv embedded(String engine) {
+    StorageEngineFactory factory =
+        ServiceLoader.load(StorageEngineFactory.class).stream()
+            .map(ServiceLoader.Provider::get)
+            .filter(one -> one.name().equals(engine))
+            .findFirst()
+            .orElseThrow();
+    Path data = directory.resolve("embedded-" + engine);
+    return EmbeddedKv.open(factory.open(data, Platform.system(), StorageListener.NONE, Map.of()));
   }
 
   private Map<Bytes, Bytes> unpack(String store) throws Exception {

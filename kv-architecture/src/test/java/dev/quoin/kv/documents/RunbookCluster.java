@@ -1,0 +1,136 @@
+package dev.quoin.kv.documents;
+
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.ForwardingFiles;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Three founders and later nodes in this process, with a clock and a disk that a test controls. */
+final class RunbookCluster implements AutoCloseable {
+  /** Added to the wall clock of every node. */
+  volatile long clockOffsetMillis;
+
+  volatile boolean diskFull;
+
+  private final Path directory;
+  private final int port = FreePorts.next(8);
+  private final Map<Integer, Node> running = new TreeMap<>();
+
+  RunbookCluster(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Starts n1 to n3 with their data in {@code parent}, and further settings. */
+  void found(String parent, String settings) throws IOException {
+    for (int node = 1; node <= 3; node++) {
+      start(node, configure(node, parent, settings));
+    }
+  }
+
+  Path configure(int node, String parent, String settings) throws IOException {
+    String text =
+        """
+        quoin {
+          node.name = n%s
+          store.data = "%s"
+          listeners.main.endpoint = "localhost:%s"
+          cluster.peer.endpoint = "localhost:%s"
+          cluster.founders { n1 = "localhost:%s", n2 = "localhost:%s", n3 = "localhost:%s" }
+          cluster.shards = 2
+          %s
+        }
+        """
+            .formatted(
+                node,
+                directory.resolve(parent).resolve("n" + node),
+                port + node - 1,
+                port + 3 + node,
+                port + 4,
+                port + 5,
+                port + 6,
+                settings);
+    return Files.writeString(config(node), text);
+  }
+
+  Path config(int node) {
+    return directory.resolve("n" + node + ".conf");
+  }
+
+  void start(int node, Path config) {
+    Clock clock =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public long wallMillis() {
+            return System.currentTimeMillis() + clockOffsetMillis;
+          }
+        };
+    ForwardingFiles disk =
+        new ForwardingFiles(Platform.system().files()) {
+          @Override
+          public long usableBytes(Path path) throws IOException {
+            return diskFull ? 32 << 20 : super.usableBytes(path);
+          }
+        };
+    Platform platform = Platform.system().withClock(clock).withFiles(disk);
+    NodeParts parts =
+        NodeParts.discovered(platform, List.of(), List.of(), List.of(), StorageListener.NONE);
+    running.put(node, Node.start(NodeConfig.read(config, Map.of()), parts));
+  }
+
+  void stop(int node) {
+    running.remove(node).close();
+  }
+
+  /** Returns what the running nodes report under a name. */
+  List<String> facts(String name) {
+    return running.values().stream()
+        .flatMap(node -> Stream.ofNullable(node.facts().get(name)))
+        .toList();
+  }
+
+  String endpoints() {
+    return running.values().stream()
+        .map(node -> node.endpoints().get("main").toString())
+        .collect(Collectors.joining(","));
+  }
+
+  KvClient client() {
+    return KvClient.builder()
+        .transport(NettyTransport.client())
+        .endpoints(endpoints().split(",", -1))
+        .timeout(Duration.ofSeconds(30))
+        .build();
+  }
+
+  /** Stops all nodes. They can be started again. */
+  @Override
+  public void close() {
+    running.values().stream()
+        .map(
+            node -> CompletableFuture.runAsync(node::close, Platform.system().scheduler()::execute))
+        .toList()
+        .forEach(CompletableFuture::join);
+    running.clear();
+  }
+}

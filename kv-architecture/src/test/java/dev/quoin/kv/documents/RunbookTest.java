@@ -1,0 +1,299 @@
+package dev.quoin.kv.documents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.Commands;
+import dev.quoin.kv.cli.Commands.Result;
+import dev.quoin.kv.released.Release;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Causes each failure of the runbook, runs the commands of its entry as they stand there, and
+ * checks the promised result. Only file names and endpoints are replaced.
+ */
+@Tag("campaign")
+final class RunbookTest {
+  private static final Path RUNBOOK = Path.of("docs/operations.md");
+  private static final List<String> PATHS =
+      List.of("/backups/shop", "old/n1", "recovered", "restored", "certs/ca.pem");
+  private static final String ASKS_NODES =
+      "(status|node|scan|keyspace|upgrade|put|get|backup create|restore .*--keyspace).*";
+
+  @TempDir Path directory;
+  private RunbookCluster cluster;
+
+  /** The commands of the current entry that have not run yet. */
+  private final Deque<String> remaining = new ArrayDeque<>();
+
+  @BeforeEach
+  void createCluster() {
+    cluster = new RunbookCluster(directory);
+  }
+
+  @AfterEach
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void everyEntryHasATest() {
+    assertThat(Block.lines(RUNBOOK)).filteredOn(line -> line.matches("## \\d+\\. .*")).hasSize(10);
+  }
+
+  @Test
+  void aNodeIsDown() throws Exception {
+    open(1, "");
+    cluster.stop(2);
+    succeed("put later 2");
+    assertThat(type("status").text()).contains("node n2 does not answer");
+    next();
+    assertThat(remaining.remove()).isEqualTo("server --config quoin.conf");
+    cluster.start(2, cluster.config(2));
+    repeatNext(result -> result.code() == 0 && !result.text().contains("does not answer"));
+    cluster.stop(1);
+    assertThat(succeed("get later")).isEqualTo("2\n");
+    assertDone();
+  }
+
+  @Test
+  void aDiskIsLost() throws Exception {
+    open(2, "");
+    cluster.stop(3);
+    Files.move(directory.resolve("old/n3"), directory.resolve("lost"));
+    cluster.start(3, cluster.config(3));
+    repeat("upgrade check", result -> result.code() == 0);
+    cluster.stop(2);
+    cluster.start(4, cluster.configure(4, "old", ""));
+    repeatNext(result -> result.code() == 0);
+    next();
+    repeatNext(result -> result.code() == 0);
+    cluster.stop(1);
+    assertDone();
+  }
+
+  @Test
+  void aMajorityIsLost() throws Exception {
+    open(3, "");
+    // The entry is on n1 once a majority that includes n1 has acknowledged a later write.
+    cluster.stop(2);
+    succeed("put user:1 Alice --keyspace users");
+    cluster.stop(3);
+    assertThat(type("status --timeout 2").code()).isEqualTo(3);
+    cluster.close();
+    assertThat(next()).contains("(yes/no)");
+    cluster.found("recovered", "");
+    assertDone();
+  }
+
+  @Test
+  void dataWasOverwritten() throws Exception {
+    cluster.clockOffsetMillis = -Duration.ofMinutes(15).toMillis();
+    open(4, backups());
+    awaitArchive();
+    cluster.clockOffsetMillis = 0;
+    awaitArchive();
+    succeed("put user:1 mistake --keyspace users");
+    next();
+    assertThat(next()).contains("Alice").doesNotContain("mistake");
+    assertThat(remaining).isEmpty();
+  }
+
+  @Test
+  void everythingIsGone() throws Exception {
+    open(5, backups());
+    awaitArchive();
+    cluster.close();
+    Files.move(directory.resolve("old"), directory.resolve("lost"));
+    next();
+    next();
+    cluster.found("restored", "");
+    assertDone();
+  }
+
+  @Test
+  void theDisksAreFull() throws Exception {
+    open(6, "");
+    succeed("put a 1 --keyspace old-events");
+    cluster.diskFull = true;
+    repeat("put b 1 --timeout 1", result -> result.text().contains("disk"));
+    assertThat(succeed("get user:1 --keyspace users")).isEqualTo("Alice\n");
+    next();
+    next();
+    assertThat(succeed("keyspace list")).doesNotContain("old-events");
+    cluster.diskFull = false;
+    repeat("put b 1", result -> result.code() == 0);
+    assertDone();
+  }
+
+  @Test
+  void backupsFail() throws Exception {
+    Path blocker = Files.writeString(directory.resolve("backups"), "not a directory");
+    open(7, backups());
+    repeat("status", result -> result.text().contains("backup problem"));
+    Files.delete(blocker);
+    awaitArchive();
+    next();
+    next();
+    next();
+    repeat("status", result -> !result.text().contains("backup problem"));
+    assertDone();
+  }
+
+  @Test
+  void callsAreSlow() throws Exception {
+    open(8, "");
+    succeed("keyspace create hot --route single");
+    assertThat(next()).containsPattern("hot.*single");
+    assertThat(next()).contains("rate");
+    assertDone();
+  }
+
+  @Test
+  void aCertificateHasExpired() throws Exception {
+    Path certs = directory.resolve("certs");
+    succeed("certs create --days 1 --dir " + certs);
+    String tls = "{ certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(certs);
+    read(9);
+    cluster.found("old", "listeners.main.tls " + tls + " }");
+    repeat("status --ca certs/ca.pem", result -> result.code() == 0);
+    replaceWithExpired(certs);
+    repeat(
+        "status --ca certs/ca.pem --timeout 2",
+        result -> result.code() != 0 && result.text().contains("certificate"));
+    assertThat(type(remaining.element()).text()).contains("not valid now");
+    succeed("certs create --force --dir " + certs);
+    next();
+    repeatNext(result -> result.code() == 0 && !result.text().contains("does not answer"));
+    assertThat(remaining).isEmpty();
+  }
+
+  /** Issues a certificate whose one day of validity ended yesterday. */
+  private void replaceWithExpired(Path certs) throws Exception {
+    Path store = Files.copy(certs.resolve("ca.p12"), directory.resolve("expired.p12"));
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(
+        List.of(
+            "-genkeypair -storepass changeit -alias old -dname CN=node -keyalg EC -signer ca -startdate -2d -validity 1 -ext san=dns:localhost -keystore"
+                .split(" ")));
+    command.add(store.toString());
+    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    char[] password = "changeit".toCharArray();
+    KeyStore keys = KeyStore.getInstance(store.toFile(), password);
+    writePem(certs.resolve("node.key"), "PRIVATE KEY", keys.getKey("old", password).getEncoded());
+    writePem(certs.resolve("node.pem"), "CERTIFICATE", keys.getCertificate("old").getEncoded());
+  }
+
+  private static void writePem(Path file, String label, byte[] content) throws IOException {
+    Files.writeString(
+        file,
+        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+            .formatted(label, Base64.getMimeEncoder().encodeToString(content)));
+  }
+
+  @Test
+  void anUpgradeIsStuck() throws Exception {
+    read(10);
+    List<Path> configs = Release.SECOND.unpackCluster(directory);
+    for (int node = 1; node <= 3; node++) {
+      cluster.start(node, configs.get(node - 1));
+    }
+    repeatNext(
+        result -> result.code() == 0 && result.text().matches("(?s).*ready to finish: +yes.*"));
+    next();
+    Awaits.until(
+        () -> cluster.facts("cluster_feature_level").equals(cluster.facts("feature_level")));
+    assertThat(remaining).isEmpty();
+  }
+
+  /** Reads an entry, starts a cluster, and writes the entry that {@link #assertDone} expects. */
+  private void open(int entry, String settings) throws Exception {
+    read(entry);
+    cluster.found("old", settings);
+    repeat("put user:1 Alice --keyspace users", result -> result.code() == 0);
+  }
+
+  private void read(int entry) {
+    Block.lines(RUNBOOK).stream()
+        .dropWhile(line -> !line.startsWith("## " + entry + ". "))
+        .skip(1)
+        .takeWhile(line -> !line.startsWith("## "))
+        .filter(line -> line.startsWith("kv "))
+        .forEach(line -> remaining.add(line.substring(3).replaceFirst("#.*", "").strip()));
+  }
+
+  private void assertDone() throws Exception {
+    assertThat(remaining).as("commands that the test left out").isEmpty();
+    repeat("get user:1 --keyspace users", result -> result.text().equals("Alice\n"));
+  }
+
+  private String backups() {
+    return "backup { to = \"%s\", log.interval = 200ms }"
+        .formatted(directory.resolve("backups/shop"));
+  }
+
+  private void awaitArchive() throws Exception {
+    Instant now = Instant.now().plusMillis(cluster.clockOffsetMillis);
+    Awaits.until("a backup", () -> !cluster.facts("backup_latest").isEmpty());
+    Awaits.until(
+        "the archive",
+        () ->
+            cluster.facts("backup_archived_until").stream()
+                .map(Instant::parse)
+                .anyMatch(now::isBefore));
+  }
+
+  private String next() {
+    return succeed(remaining.remove());
+  }
+
+  private void repeatNext(Predicate<Result> condition) throws Exception {
+    repeat(remaining.remove(), condition);
+  }
+
+  private void repeat(String command, Predicate<Result> condition) throws Exception {
+    long deadline = System.nanoTime() + Duration.ofSeconds(40).toNanos();
+    for (Result result = type(command); !condition.test(result); result = type(command)) {
+      assertThat(System.nanoTime() - deadline).as("kv %s: %s", command, result).isNegative();
+      Thread.sleep(100);
+    }
+  }
+
+  private String succeed(String command) {
+    Result result = type(command);
+    assertThat(result.code()).as("kv %s: %s", command, result.text()).isZero();
+    return result.text();
+  }
+
+  private Result type(String command) {
+    List<String> words = new ArrayList<>();
+    for (String word : command.split(" +", -1)) {
+      if (word.equals("quoin.conf")) {
+        words.add(cluster.config(2).toString());
+      } else {
+        words.add(PATHS.contains(word) ? directory + "/" + word : word);
+      }
+    }
+    if (command.matches(ASKS_NODES)) {
+      words.addAll(List.of("--endpoints", cluster.endpoints()));
+    }
+    return Commands.run("yes\n", words);
+  }
+}
