@@ -91,6 +91,8 @@ class PlainCallersTest {
       under = CALLERS;
       done = 0;
       try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed + run)) {
+        // The first elections may overlap, and a deposed leader's own writes are rightly in doubt.
+        cluster.run(Duration.ofSeconds(1));
         Connection n1 = connect(cluster, "n1");
         for (int caller = 0; caller < CALLERS; caller++) {
           go(cluster, n1, caller, 0);
