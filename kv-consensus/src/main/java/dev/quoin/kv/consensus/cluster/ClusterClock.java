@@ -149,7 +149,7 @@ final class ClusterClock implements Clock {
     leadMillis = lead;
     isAlone = members.equals(Set.of(node));
     agree(offsets, members.size());
-    long others = offsets.size() - (members.contains(node) ? 1 : 0);
+    int others = offsets.size() - (members.contains(node) ? 1 : 0);
     if (isAlone || others > 0 || now - startNanos > SETTLING_NANOS) {
       isSettled = true;
     }
