@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Sends writes and local reads of eventual pools to whichever replica answers, and passes all other
@@ -53,19 +54,22 @@ final class EventualCalls implements Step {
     if (!(request instanceof Request.Get)) {
       return strict.call(context, request, reply);
     }
+    Reply observing = new OnAnswer(reply, response -> observeAndAnswer(response, reply));
     return request.consistency() == Consistency.QUORUM
-        ? strict.call(context, request, new Read(reply))
-        : retry.call(this::race, context, request, new Read(reply));
+        ? strict.call(context, request, observing)
+        : retry.call(this::race, context, request, observing);
   }
 
   /** Makes this client's later writes beat the value that it has read. */
-  private final class Read implements Reply {
-    private final Reply reply;
-
-    Read(Reply reply) {
-      this.reply = reply;
+  private void observeAndAnswer(Response response, Reply reply) {
+    if (response instanceof Response.Found found && found.entry() != null) {
+      stamps.observe(found.entry().version().index());
     }
+    reply.answered(response);
+  }
 
+  /** Passes failures on to {@code reply}, and the answer to {@code then}. */
+  private record OnAnswer(Reply reply, Consumer<Response> then) implements Reply {
     @Override
     public void met(KvException failure) {
       reply.met(failure);
@@ -73,10 +77,7 @@ final class EventualCalls implements Step {
 
     @Override
     public void answered(Response response) {
-      if (response instanceof Response.Found found && found.entry() != null) {
-        stamps.observe(found.entry().version().index());
-      }
-      reply.answered(response);
+      then.accept(response);
     }
 
     @Override
@@ -114,23 +115,7 @@ final class EventualCalls implements Step {
 
     /** Only the map says whether a keyspace is eventual, and what time it is. */
     Pending afterRefresh() {
-      Reply then =
-          new Reply() {
-            @Override
-            public void met(KvException failure) {
-              reply.met(failure);
-            }
-
-            @Override
-            public void answered(Response response) {
-              send();
-            }
-
-            @Override
-            public void failed(KvException failure) {
-              reply.failed(failure);
-            }
-          };
+      Reply then = new OnAnswer(reply, done -> send());
       follow(begin(), retry.call(maps::await, context, request, then));
       return this;
     }

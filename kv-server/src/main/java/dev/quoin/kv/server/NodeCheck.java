@@ -3,6 +3,7 @@ package dev.quoin.kv.server;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.access.AccessControl;
+import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.ListenerConfig;
@@ -101,8 +102,7 @@ public final class NodeCheck {
     FileStore files = parts.platform().files();
     Path data = config.store().data();
     try {
-      return !files.exists(data)
-          || files.list(data).stream().allMatch(file -> file.endsWith("lost+found"));
+      return !files.exists(data) || NewDirectory.content(files, data).isEmpty();
     } catch (IOException e) {
       // Reported by the check of the directory.
       return false;

@@ -46,12 +46,7 @@ final class SpaceReclaimer {
     long reusable = 0;
     for (GroupReplica replica : groups.all()) {
       try {
-        long applied = replica.replica().appliedIndex();
-        Long before =
-            room.isShort()
-                ? compacted.put(replica.member().group().id(), applied)
-                : Long.valueOf(applied);
-        if (before == null || before != applied) {
+        if (room.isShort() && markIfChanged(replica)) {
           replica.engine().compact();
         }
         reusable += replica.engine().statistics().details().getOrDefault(REUSABLE, 0L);
@@ -62,5 +57,12 @@ final class SpaceReclaimer {
     }
     room.setReusable(reusable);
     return PERIOD.plusNanos(REST * (clock.nanos() - began));
+  }
+
+  /** Records a replica's applied index, and returns whether that differs from the last one. */
+  private boolean markIfChanged(GroupReplica replica) {
+    long applied = replica.replica().appliedIndex();
+    Long before = compacted.put(replica.member().group().id(), applied);
+    return before == null || before != applied;
   }
 }

@@ -199,7 +199,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   }
 
   /** As {@link #call}, on the direct link even if there is a detour. */
-  public CompletableFuture<Bytes> callDirectly(
+  private CompletableFuture<Bytes> callDirectly(
       String node, int kind, Bytes request, long deadlineNanos) {
     Peer peer = peers.get(node);
     long now = clock.nanos();

@@ -35,7 +35,7 @@ public final class NewDirectory implements AutoCloseable {
     this.existed = files.exists(path);
     try {
       files.createDirectories(path);
-      List<Path> found = content();
+      List<Path> found = content(files, path);
       if (!found.isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
@@ -89,7 +89,8 @@ public final class NewDirectory implements AutoCloseable {
     isKept = true;
   }
 
-  private List<Path> content() throws IOException {
+  /** Lists a directory, without what an empty file system has at its root. */
+  public static List<Path> content(FileStore files, Path path) throws IOException {
     return files.list(path).stream().filter(file -> !file.endsWith(LOST_AND_FOUND)).toList();
   }
 
@@ -110,7 +111,7 @@ public final class NewDirectory implements AutoCloseable {
       return;
     }
     try {
-      for (Path file : existed ? content() : List.of(path)) {
+      for (Path file : existed ? content(files, path) : List.of(path)) {
         remove(files, file);
       }
     } catch (IOException e) {
