@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -269,10 +270,16 @@ final class RunbookTest {
   }
 
   private void repeat(String command, Predicate<Result> condition) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofSeconds(40).toNanos();
-    for (Result result = type(command); !condition.test(result); result = type(command)) {
-      assertThat(System.nanoTime() - deadline).as("kv %s: %s", command, result).isNegative();
-      Thread.sleep(100);
+    AtomicReference<Result> last = new AtomicReference<>();
+    try {
+      Awaits.until(
+          "kv " + command,
+          () -> {
+            last.set(type(command));
+            return condition.test(last.get());
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError("kv %s: %s".formatted(command, last.get()), e);
     }
   }
 

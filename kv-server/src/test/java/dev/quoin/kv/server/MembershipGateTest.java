@@ -11,12 +11,15 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.tck.Awaits;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +37,28 @@ class MembershipGateTest {
 
   @TempDir Path directory;
   private final Nodes nodes = new Nodes();
+  private final Closers opened = new Closers();
+  private Connection member;
+  private Connection stranger;
+
+  @BeforeEach
+  void startAFounderAndAJoiningNode() throws Exception {
+    Node founder = start(1);
+    opened.add(founder::close);
+    Node joining = start(2);
+    opened.add(joining::close);
+    ClientTransport client = nodes.network.client();
+    opened.add(client::close);
+    member = nodes.connect(client, founder);
+    stranger = nodes.connect(client, joining);
+    Awaits.until(() -> ClusterNodesTest.isReady(member));
+    Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
+  }
+
+  @AfterEach
+  void stop() {
+    opened.close();
+  }
 
   private Node start(int number) {
     return Node.start(
@@ -42,49 +67,33 @@ class MembershipGateTest {
 
   @Test
   void aNodeServesNothingUntilAnotherNodeAdmitsIt() throws Exception {
-    try (Node founder = start(1);
-        Node joining = start(2);
-        ClientTransport client = nodes.network.client()) {
-      Connection member = nodes.connect(client, founder);
-      Connection stranger = nodes.connect(client, joining);
-      Awaits.until(() -> ClusterNodesTest.isReady(member));
-      Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
 
-      Nodes.call(
-          member, new Request.Put(Identity.ACCOUNTS, utf8("user"), utf8("1"), PutOptions.ALWAYS));
-      Awaits.until(() -> isRejected(stranger, new Request.GetShardMap(0)));
-      Request admit = new Request.ChangeNode("n2", Request.NodeChange.ADD, false);
-      for (Request request :
-          List.of(
-              new Request.Get("default", utf8("ready"), ReadOptions.DEFAULT),
-              new Request.Put("default", utf8("ready"), utf8("2"), PutOptions.ALWAYS),
-              new Request.Scan("default", Scan.all(), 1),
-              new Request.ListKeyspaces(),
-              admit)) {
-        assertThatThrownBy(() -> Nodes.call(stranger, request))
-            .isInstanceOf(KvException.class)
-            .hasMessageContaining("kv node add n2");
-      }
-      assertThat(Nodes.call(stranger, new Request.Describe())).hasSize(1);
-
-      Nodes.call(member, admit);
-      Awaits.until(() -> ClusterNodesTest.isReady(stranger));
+    Nodes.call(
+        member, new Request.Put(Identity.ACCOUNTS, utf8("user"), utf8("1"), PutOptions.ALWAYS));
+    Awaits.until(() -> isRejected(stranger, new Request.GetShardMap(0)));
+    Request admit = new Request.ChangeNode("n2", Request.NodeChange.ADD, false);
+    for (Request request :
+        List.of(
+            new Request.Get("default", utf8("ready"), ReadOptions.DEFAULT),
+            new Request.Put("default", utf8("ready"), utf8("2"), PutOptions.ALWAYS),
+            new Request.Scan("default", Scan.all(), 1),
+            new Request.ListKeyspaces(),
+            admit)) {
+      assertThatThrownBy(() -> Nodes.call(stranger, request))
+          .isInstanceOf(KvException.class)
+          .hasMessageContaining("kv node add n2");
     }
+    assertThat(Nodes.call(stranger, new Request.Describe())).hasSize(1);
+
+    Nodes.call(member, admit);
+    Awaits.until(() -> ClusterNodesTest.isReady(stranger));
   }
 
   @Test
   void aNodeOfAClusterWithoutUsersAcceptsItsOwnAdmission() throws Exception {
-    try (Node founder = start(1);
-        Node joining = start(2);
-        ClientTransport client = nodes.network.client()) {
-      Connection member = nodes.connect(client, founder);
-      Connection stranger = nodes.connect(client, joining);
-      Awaits.until(() -> ClusterNodesTest.isReady(member));
-      Awaits.until(() -> joining.facts().get("node_feature_levels").contains("n2="));
-      assertThat(isRejected(stranger, new Request.ListKeyspaces())).isTrue();
-      Nodes.call(stranger, new Request.ChangeNode("n2", Request.NodeChange.ADD, false));
-      Awaits.until(() -> ClusterNodesTest.isReady(stranger));
-    }
+    assertThat(isRejected(stranger, new Request.ListKeyspaces())).isTrue();
+    Nodes.call(stranger, new Request.ChangeNode("n2", Request.NodeChange.ADD, false));
+    Awaits.until(() -> ClusterNodesTest.isReady(stranger));
   }
 
   private static boolean isRejected(Connection connection, Request request) {
