@@ -5,7 +5,7 @@ public interface Hold extends AutoCloseable {
   /**
    * Returns the fencing token: greater than that of every earlier holder, but not consecutive. Send
    * it along with what you write elsewhere, and have it refused there once a greater one was seen.
-   * Of a semaphore, which several hold at once, it tells the order in which they came.
+   * For a semaphore, it gives the order in which the holders arrived.
    */
   long token();
 
