@@ -153,6 +153,12 @@ public record UpgradeStatus(
     Map<String, Integer> counts = new TreeMap<>();
     for (ClusterStatus.Group group : groups) {
       String obstacle = obstacle(group);
+      // Until a move ends, the replica that it replaces counts towards the majority, even if it is
+      // lost.
+      String move = ClusterStatus.MOVE_FACT + group.number();
+      if (obstacle == null && facts.values().stream().anyMatch(each -> each.containsKey(move))) {
+        obstacle = "a replica is moving";
+      }
       if (obstacle != null) {
         counts.merge(obstacle, 1, Integer::sum);
       }

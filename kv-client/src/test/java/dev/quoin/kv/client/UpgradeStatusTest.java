@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,14 @@ class UpgradeStatusTest {
       assertThat(status(behind, facts(ALL_NEW), ALL_NEW).stopObstacles())
           .containsExactly("node c is catching up in 1 of 2 groups");
     }
+  }
+
+  @Test
+  void aMoveThatHasNotEndedPreventsAStop() {
+    Map<String, String> moving = new HashMap<>(facts(ALL_NEW));
+    moving.put("move_1", "removing from c#1");
+    assertThat(status(FOLLOWING, moving, ALL_NEW).stopObstacles())
+        .containsExactly("a replica is moving in 2 of 2 groups");
   }
 
   @Test
