@@ -134,6 +134,8 @@ final class ArchiveTest extends Fixture {
   void aScheduleOutlivesAnOutageAndArchivesTheLastChangesWhenClosed() throws Exception {
     try (ScheduledBackups scheduled = ScheduledBackups.start(kv, backups(), DAILY)) {
       Awaits.until(() -> scheduled.status().backup() != null);
+      // An archive without a segment cannot be resumed, and begins again after a gap.
+      Awaits.until(() -> scheduled.status().archived() != null);
       beforeWrite =
           name -> {
             throw KvException.notApplied(ErrorCode.NO_SPACE, "the disk is full");
