@@ -41,6 +41,10 @@ final class EventualCalls implements Step {
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
     String keyspace = request.keyspace();
+    if (request instanceof Request.CreateKeyspace) {
+      return strict.call(
+          context, request, new OnAnswer(reply, made -> expireAndAnswer(made, reply)));
+    }
     if (keyspace == null || request instanceof Request.Transact || maps.isAlone()) {
       return strict.call(context, request, reply);
     }
@@ -58,6 +62,12 @@ final class EventualCalls implements Step {
     return request.consistency() == Consistency.QUORUM
         ? strict.call(context, request, observing)
         : retry.call(this::race, context, request, observing);
+  }
+
+  /** Makes the first write to a new keyspace ask whether it is eventual. */
+  private void expireAndAnswer(Response response, Reply reply) {
+    maps.expire();
+    reply.answered(response);
   }
 
   /** Makes this client's later writes beat the value that it has read. */

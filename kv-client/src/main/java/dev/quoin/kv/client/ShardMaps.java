@@ -101,6 +101,11 @@ final class ShardMaps {
         && (known.has(keyspace) || platform.clock().nanos() - adoptedNanos < FRESH.toNanos());
   }
 
+  /** Stops trusting that the keyspaces which the map lacks do not exist. */
+  void expire() {
+    adoptedNanos = platform.clock().nanos() - FRESH.toNanos();
+  }
+
   /** Returns whether a keyspace is eventual, and if so keeps the map and its time up to date. */
   boolean isEventual(String keyspace) {
     RoutingTable known = table;

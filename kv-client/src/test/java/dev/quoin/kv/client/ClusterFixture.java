@@ -39,6 +39,10 @@ final class ClusterFixture {
   final KvClientBuilder builder =
       KvClient.builder().transport(transport).endpoints("n1:7400").platform(time.platform());
   long epoch = 7;
+
+  /** The hybrid time of the pool if it is eventual, or else 0. */
+  long poolTime;
+
   private long index = 100;
   private @Nullable KvClient client;
 
@@ -98,7 +102,7 @@ final class ClusterFixture {
         "cluster-7",
         epoch,
         nodes,
-        Map.of("default", new ShardMap.Pool("default", shards)),
+        Map.of("default", new ShardMap.Pool("default", shards, poolTime)),
         Map.of(
             "users",
             new ShardMap.KeyspaceRoute("users", 1, "default", RouteRule.whole(), 480, 1 << 20)));
