@@ -94,6 +94,7 @@ final class EmbeddedTransactions implements TransactionalStore {
         Command step = TransactionTranslator.step(view.keyspace(), part);
         steps.add(step);
         if (step instanceof Command.Lease lease) {
+          store.expiries.protectLeases();
           stripes.set(StripedLocks.stripe(ExpiryIndex.KEYSPACE, LeaseIndex.lockedBy(lease)));
         }
         Bytes key = Objects.requireNonNull(part.key());

@@ -61,6 +61,7 @@ final class Expiries {
   private final ReentrantLock making = new ReentrantLock();
   private volatile @Nullable Table index;
   private volatile boolean closed;
+  private volatile boolean hasLeases;
 
   /** Where the search begins, in milliseconds since 1970; for the thread that removes. */
   private long from;
@@ -117,6 +118,36 @@ final class Expiries {
     }
   }
 
+  /** Protects leases from forward jumps of the wall clock from now on. */
+  void protectLeases() {
+    if (!hasLeases) {
+      hasLeases = true;
+      time.holdBackJumps();
+    }
+  }
+
+  /** Lets the store's time follow a jump of the wall clock, once the leases are extended. */
+  private void followJump() {
+    long to = hasLeases ? time.holdBackJumps() : 0;
+    if (to == 0) {
+      return;
+    }
+    locks.lock(locks.all(), new Deadline(platform.clock(), PATIENCE));
+    try (WriteBatch batch = engine.newBatch()) {
+      long from = time.now();
+      ValueHeader stamp = new ValueHeader(0, 0, Math.max(from, to), ValueHeader.NEVER);
+      IndexView view = new IndexView(engine, this::index, batch, () -> stamp);
+      LeaseIndex.extend(from, stamp.timestamp(), Integer.MAX_VALUE, view);
+      if (batch.count() > 0) {
+        engine.write(batch, Durability.BUFFERED);
+      }
+      time.observe(to);
+      time.holdBackJumps();
+    } finally {
+      locks.unlock(locks.all());
+    }
+  }
+
   private void later(Duration delay) {
     var unused = platform.scheduler().schedule(this::remove, delay);
   }
@@ -128,6 +159,7 @@ final class Expiries {
     Duration delay = PERIOD;
     try {
       delay = removeSome(index()) ? PAUSE : PERIOD;
+      followJump();
     } catch (RuntimeException e) {
       if (!closed) {
         LOG.log(System.Logger.Level.WARNING, "the space of expired entries comes back later", e);

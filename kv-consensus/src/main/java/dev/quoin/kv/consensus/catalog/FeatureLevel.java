@@ -27,8 +27,11 @@ public final class FeatureLevel {
    */
   public static final int IDENTITIES = 6;
 
+  /** Leases that outlast a forward jump of the cluster's time. */
+  public static final int TIME_JUMPS = 7;
+
   /** The highest level that this software understands. */
-  public static final int LATEST = IDENTITIES;
+  public static final int LATEST = TIME_JUMPS;
 
   private FeatureLevel() {}
 }

@@ -184,6 +184,9 @@ public final class ClusterNode implements Cluster {
     membership.tick();
     Replication own = membership.replication();
     clock.update(timekeepers(), own == null ? 0 : own.hybridMillis());
+    if (own != null && view.state().featureLevel() >= FeatureLevel.TIME_JUMPS) {
+      own.protectLeases();
+    }
     return TICK;
   }
 

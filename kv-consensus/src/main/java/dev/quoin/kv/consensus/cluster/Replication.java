@@ -388,6 +388,10 @@ final class Replication implements AutoCloseable {
     return HybridLogicalClock.millis(latest);
   }
 
+  void protectLeases() {
+    groups.all().forEach(replica -> replica.replica().protectLeases());
+  }
+
   long logBytes() {
     return parts.log().bytes();
   }

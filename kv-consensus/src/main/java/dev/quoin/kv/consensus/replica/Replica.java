@@ -47,6 +47,7 @@ public final class Replica implements AutoCloseable {
   private final EntryTraces traces;
   private final SessionKeeper sessions;
   private final ExpiryKeeper expiries;
+  private final TimeJumps jumps;
   private final BoundedExecutor lane;
   private final ChangeHistory history;
   private final AtomicBoolean failed = new AtomicBoolean();
@@ -66,6 +67,7 @@ public final class Replica implements AutoCloseable {
         new ReadBatcher(parts.readIndex(), waiters, parts.loop(), clock, options.reads(), listener);
     this.sessions = new SessionKeeper(proposals, stamps, clock, options);
     this.expiries = new ExpiryKeeper(proposals, stamps, clock);
+    this.jumps = new TimeJumps(proposals, stamps, clock);
     this.lane = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.history =
         new ChangeHistory(
@@ -114,9 +116,11 @@ public final class Replica implements AutoCloseable {
     }
     KeyspaceStateMachine machine = applier.machine();
     KvException refusal = machine == null ? null : sessions.refusal(submission, machine);
-    return refusal == null
-        ? proposals.submit(submission, deadlineNanos)
-        : CompletableFuture.failedFuture(refusal);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    jumps.prepareFor(submission.command(), deadlineNanos);
+    return proposals.submit(submission, deadlineNanos);
   }
 
   /**
@@ -218,7 +222,11 @@ public final class Replica implements AutoCloseable {
    * @param reachedMillis the latest time that any group of the cluster is known to have reached
    */
   public CompletableFuture<Applied> advance(long millis, long reachedMillis, long deadlineNanos) {
-    EngineExport.advance(stamps, millis, reachedMillis);
+    long time = EngineExport.timeAfter(stamps, millis, reachedMillis);
+    if (jumps.isJump(time)) {
+      return submit(Submission.of(new Command.Advance(time)), deadlineNanos);
+    }
+    stamps.observe(time);
     return submit(Submission.of(new Command.ExpireSessions(0)), deadlineNanos);
   }
 
@@ -278,6 +286,17 @@ public final class Replica implements AutoCloseable {
     if (machine != null) {
       sessions.tick(machine);
       expiries.tick(machine);
+    }
+  }
+
+  /**
+   * Protects leases from forward jumps of the group's time. Call it every 10-50 ms, once the
+   * cluster has feature level 7.
+   */
+  public void protectLeases() {
+    KeyspaceStateMachine machine = applier.machine();
+    if (machine != null && machine.hasExpiring()) {
+      jumps.tick(leading);
     }
   }
 

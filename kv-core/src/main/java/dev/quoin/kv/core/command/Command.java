@@ -18,6 +18,11 @@ public sealed interface Command {
     return false;
   }
 
+  /** Returns the hybrid time that the group must have reached when it runs, or 0. */
+  default long notBefore() {
+    return 0;
+  }
+
   /** Returns how many bytes it may write of what is there already, besides its own. */
   default int rewrittenBytes() {
     return 0;
@@ -49,6 +54,11 @@ public sealed interface Command {
     @Override
     public int rewrittenBytes() {
       return command.rewrittenBytes();
+    }
+
+    @Override
+    public long notBefore() {
+      return command.notBefore();
     }
   }
 
@@ -145,6 +155,27 @@ public sealed interface Command {
    * @param from the millisecond since 1970 before which none expired that is still there
    */
   record RemoveExpired(long from) implements Command {}
+
+  /**
+   * Brings the group's time up to a hybrid time. If the time of its log entry jumps, leases are
+   * extended by as much before any command of that entry runs. Needs feature level 7.
+   */
+  record Advance(long time) implements Command {
+    /** The most leases that a jump extends. */
+    public static final int MAX_LEASES = 10_000;
+
+    private static final int MAX_BYTES_PER_LEASE = 800;
+
+    @Override
+    public int rewrittenBytes() {
+      return MAX_LEASES * MAX_BYTES_PER_LEASE;
+    }
+
+    @Override
+    public long notBefore() {
+      return time;
+    }
+  }
 
   /**
    * Removes a key if the condition holds.
@@ -313,7 +344,12 @@ public sealed interface Command {
    * @param id the transaction
    * @param time the hybrid time at which it was decided, or 0 if it was given up
    */
-  record Resolve(TransactionId id, long time) implements OfTransaction {}
+  record Resolve(TransactionId id, long time) implements OfTransaction {
+    @Override
+    public long notBefore() {
+      return time;
+    }
+  }
 
   /**
    * Lets go of a decision that all groups have heard of.

@@ -45,6 +45,7 @@ public final class CommandCodec {
   private static final int REMOVE_EXPIRED = 10;
   static final int PURGE = 21;
   private static final int LEASE = 22;
+  private static final int ADVANCE = 23;
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
   private static final int VERSION_IS = 2;
@@ -138,6 +139,8 @@ public final class CommandCodec {
           .number(lease.edit().millis());
     } else if (command instanceof Command.RemoveExpired expired) {
       out.octet(REMOVE_EXPIRED).number(expired.from());
+    } else if (command instanceof Command.Advance advance) {
+      out.octet(ADVANCE).number(advance.time());
     }
   }
 
@@ -170,6 +173,7 @@ public final class CommandCodec {
               in.number("limit", 0, MAX_VALUE_BYTES));
       case LEASE -> new Command.Lease(keyspace(in), key(in), lease(in));
       case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
+      case ADVANCE -> new Command.Advance(in.number());
       case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
       default -> TransactionCodec.decode(kind, in);
     };

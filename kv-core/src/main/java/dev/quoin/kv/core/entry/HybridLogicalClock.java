@@ -12,13 +12,24 @@ import java.util.concurrent.atomic.AtomicLong;
  * further behind, because some clock was wrong, hybrid time runs on at 7/8 of the speed of
  * monotonic time. Entries and leases then still expire, a little late, until the wall clock has
  * caught up.
+ *
+ * <p>A forward jump would end leases early. An owner that keeps leases therefore calls {@link
+ * #holdBackJumps}, and lets a jump happen with {@link #observe} once it has extended them.
  */
 public final class HybridLogicalClock {
   private static final int COUNTER_BITS = 16;
   private static final long MAX_STANDSTILL = at(1_000);
 
+  /** The largest step forward that does not count as a jump. */
+  private static final long MAX_STEP = at(250);
+
+  private static final long NOT_HOLDING = Long.MIN_VALUE;
+
   private final Clock clock;
   private final AtomicLong last;
+
+  /** Hybrid time minus monotonic time at the last {@link #holdBackJumps}. */
+  private volatile long offset = NOT_HOLDING;
 
   // While the wall clock is behind, hybrid time runs on from this point. Guarded by this.
   private long anchor;
@@ -59,7 +70,37 @@ public final class HybridLogicalClock {
 
   private long physical() {
     long wall = at(clock.wallMillis());
+    long known = offset;
+    if (known != NOT_HOLDING) {
+      long steady = monotonic() + known;
+      wall = isJump(steady, wall) ? steady : wall;
+    }
     return last.get() - wall > MAX_STANDSTILL ? runOn() : wall;
+  }
+
+  private long monotonic() {
+    return at(TimeUnit.NANOSECONDS.toMillis(clock.nanos()));
+  }
+
+  /**
+   * Makes this clock ignore forward jumps of the wall clock from now on. Call it regularly.
+   *
+   * @return the wall clock's time if it has jumped ahead of this clock, or else 0
+   */
+  public long holdBackJumps() {
+    if (!clock.isSettled()) {
+      return 0;
+    }
+    long wall = at(clock.wallMillis());
+    long monotonic = monotonic();
+    long now = now();
+    offset = at(millis(now)) - monotonic;
+    return isJump(now, wall) ? wall : 0;
+  }
+
+  /** Returns whether going from one hybrid time to another at once is a jump forward. */
+  public static boolean isJump(long from, long to) {
+    return to - from > MAX_STEP;
   }
 
   private synchronized long runOn() {

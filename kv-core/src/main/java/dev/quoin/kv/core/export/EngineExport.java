@@ -50,18 +50,18 @@ public final class EngineExport {
     return new Export.Entries(entries, null, bytes);
   }
 
-  /** As {@link #advance(HybridLogicalClock, long, long)}, for a store with only one clock. */
+  /** Makes a store's only clock stamp nothing at or before a millisecond from now on. */
   public static void advance(HybridLogicalClock stamps, long millis) {
-    advance(stamps, millis, 0);
+    stamps.observe(timeAfter(stamps, millis, 0));
   }
 
   /**
-   * Makes a clock stamp nothing at or before a millisecond from now on.
+   * Returns the first hybrid time after a millisecond, to which a clock may be advanced.
    *
    * @param reachedMillis a time that other clocks of the same store are known to have reached
    * @throws KvException CONDITION_FAILED if that is far ahead, so that entries would expire early
    */
-  public static void advance(HybridLogicalClock stamps, long millis, long reachedMillis) {
+  public static long timeAfter(HybridLogicalClock stamps, long millis, long reachedMillis) {
     long now = Math.max(reachedMillis, HybridLogicalClock.millis(stamps.now()));
     if (millis < 0 || millis - now > MOST_SKEW_MILLIS) {
       throw KvException.notApplied(
@@ -69,6 +69,6 @@ public final class EngineExport {
           "clocks disagree: one shows %s, another %s (expected: less than a minute apart); synchronize the clocks of the nodes"
               .formatted(Instant.ofEpochMilli(millis), Instant.ofEpochMilli(now)));
     }
-    stamps.observe(HybridLogicalClock.at(millis + 1));
+    return HybridLogicalClock.at(millis + 1);
   }
 }

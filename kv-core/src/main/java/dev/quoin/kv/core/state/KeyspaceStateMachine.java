@@ -11,6 +11,7 @@ import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
@@ -122,6 +123,11 @@ public final class KeyspaceStateMachine {
     return appliedTimestamp;
   }
 
+  /** Returns whether an entry has ever had an expiry or a lease here. */
+  public boolean hasExpiring() {
+    return tables.hasExpiring();
+  }
+
   /** Returns how many sessions there are. */
   public int sessions() {
     return sessions.count();
@@ -188,7 +194,13 @@ public final class KeyspaceStateMachine {
           overlay = new Overlay(engine, tables, told);
         }
         index = entry.index();
-        now = Math.max(entry.notBefore(), Math.max(entry.timestamp(), now));
+        long stamped = Math.max(entry.timestamp(), now);
+        now = Math.max(entry.notBefore(), stamped);
+        overlay.beginEntry(index);
+        if (HybridLogicalClock.isJump(stamped, now) && entry.extendsLeases()) {
+          overlay.beginCommand(new ValueHeader(index, 0, now, ValueHeader.NEVER));
+          overlay.extendLeases(stamped);
+        }
         results.add(apply(entry, now, overlay));
       }
       if (index > appliedIndex) {
@@ -216,7 +228,7 @@ public final class KeyspaceStateMachine {
   }
 
   private List<Result> apply(LogEntry entry, long now, Overlay overlay) {
-    overlay.beginEntry(entry.index());
+
     List<Submission> submissions = entry.submissions();
     List<Result> results = new ArrayList<>(submissions.size());
     for (int ordinal = 0; ordinal < submissions.size(); ordinal++) {
@@ -354,6 +366,8 @@ public final class KeyspaceStateMachine {
       return sessions.expire(expire.idleSince(), overlay);
     } else if (command instanceof Command.RemoveExpired expired) {
       return overlay.removeExpired(expired.from(), transactions);
+    } else if (command instanceof Command.Advance) {
+      return new Result.Done();
     } else if (command instanceof Command.Purge purge) {
       overlay.mute();
       return execute(purge.removal(), now, overlay);

@@ -211,6 +211,34 @@ public final class LeaseIndex {
     return REAPED_PER_STEP * 4L * EngineLimits.GUARANTEED_KEY_BYTES;
   }
 
+  /**
+   * Extends the leases that are alive at one hybrid time by a jump to another, so that each keeps
+   * the time that it has left.
+   *
+   * @param view only its index is used
+   * @param limit the most leases to extend
+   */
+  public static void extend(long from, long to, int limit, WriteView view) {
+    long before = HybridLogicalClock.millis(from);
+    long jump = HybridLogicalClock.millis(to) - before;
+    Bytes next = Bytes.copyOf(new byte[] {LEASE});
+    for (int extended = 0; next != null && extended < limit; ) {
+      Bytes lease;
+      try (WriteView.Keys keys = view.keys(INDEX, new KeyRange(next, null))) {
+        if (!keys.next()) {
+          return;
+        }
+        lease = keys.key().slice(0, LEASE_KEY_BYTES);
+      }
+      State state = state(lease, view);
+      if (state != null && state.endMillis() > before) {
+        save(lease, new State(state.endMillis() + jump, state.number(), state.pruneFrom()), view);
+        extended++;
+      }
+      next = KeyRange.prefix(lease).to();
+    }
+  }
+
   private static long now(WriteView view) {
     return HybridLogicalClock.millis(view.stamp().timestamp());
   }

@@ -17,16 +17,16 @@ public record LogEntry(long index, long timestamp, List<Submission> submissions)
     submissions = List.copyOf(submissions);
   }
 
-  /** Returns the latest time that its transactions have reached in other groups, or 0. */
+  /** Returns the time that the group must have reached for its commands, or 0. */
   long notBefore() {
     long latest = 0;
     for (Submission submission : submissions) {
-      if (submission.command() instanceof Command.Resolve resolve) {
-        latest = Math.max(latest, resolve.time());
-      } else if (submission.command() instanceof Command.Decide decide) {
-        latest = Math.max(latest, decide.notBefore());
-      }
+      latest = Math.max(latest, submission.command().notBefore());
     }
     return latest;
+  }
+
+  boolean extendsLeases() {
+    return submissions.stream().anyMatch(each -> each.command() instanceof Command.Advance);
   }
 }

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -186,6 +187,13 @@ final class Overlay implements WriteView {
       }
     }
     return new Result.Deleted(count, more);
+  }
+
+  /** Extends leases by the jump from a hybrid time to that of the present command. */
+  void extendLeases(long from) {
+    if (tables.has(ExpiryIndex.KEYSPACE) || changes.containsKey(ExpiryIndex.KEYSPACE)) {
+      LeaseIndex.extend(from, stamp.timestamp(), Command.Advance.MAX_LEASES, this);
+    }
   }
 
   @Override

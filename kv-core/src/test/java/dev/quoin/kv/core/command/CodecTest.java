@@ -65,6 +65,7 @@ class CodecTest {
         "0100" + "0907016b" + "8001" + "03" + "05",
         of(new Command.Expire(7, K, 128, Edit.When.IF_LATER, 5)));
     golden.put("0100" + "0a8001", of(new Command.RemoveExpired(128)));
+    golden.put("0100" + "178001", of(new Command.Advance(128)));
     golden.put(
         "01" + "0a0503" + "0207016b00",
         new Submission(10, 5, 3, new Command.Delete(7, K, Condition.ALWAYS)));
@@ -236,7 +237,7 @@ class CodecTest {
             Map.entry("", "malformed command at byte 0: it ends here"),
             Map.entry("0000", "format: 0"),
             Map.entry("010000", "kind: 0 (expected: 1 to 21)"),
-            Map.entry("010017", "kind: 23"),
+            Map.entry("010018", "kind: 24"),
             Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483647)"),
             Map.entry("010002070000", "empty key"),
             Map.entry("01000207e103", "key of 481 bytes (expected: <= 480)"),

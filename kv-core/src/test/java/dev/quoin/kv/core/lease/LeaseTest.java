@@ -10,6 +10,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
+import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.core.Stores.FakeClock;
 import dev.quoin.kv.spi.lease.Leases;
@@ -114,6 +115,24 @@ class LeaseTest {
     assertThat(services.get(utf8("a"))).isEmpty();
     world.time.advance(World.TIME);
     assertThat(world.lease().lock("billing").tryLock()).isPresent();
+  }
+
+  @Test
+  void settingTheClockForwardDoesNotEndALease() {
+    Lease lease = world.lease();
+    Hold hold = lease.lock("billing").tryLock().orElseThrow();
+    lease.put("services", utf8("leased"), utf8("v"));
+    services.put(utf8("timed"), utf8("v"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));
+
+    world.ahead = Duration.ofDays(1);
+    assertThat(world.lease().lock("billing").tryLock()).isEmpty();
+    world.time.advance(Duration.ofSeconds(2));
+    assertThat(services.get(utf8("timed"))).isEmpty();
+
+    world.time.advance(World.TIME);
+    assertThat(services.get(utf8("leased"))).isPresent();
+    assertThat(hold.isValid()).isTrue();
+    assertThat(world.lease().lock("billing").tryLock()).isEmpty();
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.spi.lease.Leases;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -36,11 +37,29 @@ final class World implements AutoCloseable {
 
   final VirtualTime time = new VirtualTime(1);
   final EmbeddedKv kv;
+
+  /** How far the store's time of day is ahead. */
+  volatile Duration ahead = Duration.ZERO;
+
   private final StorageEngine engine;
 
   World(Path directory) {
     engine = Stores.engine(directory);
-    kv = EmbeddedKv.open(engine, EmbeddedOptions.defaults().platform(time.platform()));
+    Clock clock =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return time.nanos();
+          }
+
+          @Override
+          public long wallMillis() {
+            return time.wallMillis() + ahead.toMillis();
+          }
+        };
+    kv =
+        EmbeddedKv.open(
+            engine, EmbeddedOptions.defaults().platform(time.platform().withClock(clock)));
   }
 
   Lease lease() {

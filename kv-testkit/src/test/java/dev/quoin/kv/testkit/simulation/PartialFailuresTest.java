@@ -3,9 +3,11 @@ package dev.quoin.kv.testkit.simulation;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Hold;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.Lease;
 import dev.quoin.kv.PutOptions;
 import java.time.Duration;
 import java.util.Map;
@@ -127,6 +129,27 @@ class PartialFailuresTest {
       assertThat(keyspace.get(utf8("brief"))).isPresent();
       cluster.run(Duration.ofSeconds(2));
       assertThat(keyspace.get(utf8("brief"))).isEmpty();
+    }
+  }
+
+  @Test
+  void aLockOutlastsAForwardJumpOfAllClocks() {
+    try (VirtualCluster cluster = VirtualCluster.start(OPTIONS, 1)) {
+      cluster.run(Duration.ofSeconds(8));
+      Kv kv = cluster.client();
+      Keyspace keyspace = kv.keyspace(Kv.DEFAULT_KEYSPACE);
+      keyspace.put(utf8("timed"), utf8("v"), PutOptions.ALWAYS.expiresAfter(Duration.ofHours(1)));
+      Hold hold = kv.lease(Duration.ofSeconds(10)).lock("billing").tryLock().orElseThrow();
+      Lease rival = cluster.client().lease(Duration.ofSeconds(10));
+      cluster.run(Duration.ofSeconds(1));
+
+      cluster.nodes().forEach(node -> cluster.node(node).setClock(DAY));
+      for (int i = 0; i < 60; i++) {
+        cluster.run(Duration.ofMillis(200));
+        assertThat(rival.lock("billing").tryLock()).isEmpty();
+      }
+      assertThat(hold.isValid()).isTrue();
+      assertThat(keyspace.get(utf8("timed"))).isEmpty();
     }
   }
 }

@@ -1,0 +1,85 @@
+package dev.quoin.kv.consensus.replica;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A lease keeps the time that it has left when another group brings its group's time forward. */
+class TimeJumpsTest {
+  private static final long DAY_MILLIS = 86_400_000;
+
+  private StorageEngine engine;
+  private TestGroup group;
+  private long tomorrow;
+
+  @BeforeEach
+  void startThreeLeases(@TempDir Path directory) {
+    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
+    group = TestGroup.of(engine, ReplicaOptions.defaults());
+    lease("over", 1, 1_000);
+    lease("short", 2, 5_000);
+    lease("long", 3, 10_000);
+    pass(2_000);
+    group.replica.protectLeases();
+    tomorrow = group.clock.wallMillis() + DAY_MILLIS;
+  }
+
+  @AfterEach
+  void close() {
+    group.replica.close();
+    engine.close();
+  }
+
+  private void lease(String key, long id, long millis) {
+    Command attach =
+        new Command.Lease(1, utf8(key), new Edit.Lease(Edit.Lease.Action.ATTACH, id, millis));
+    group.write(
+        new Command.Transact(List.of(), List.of(TestGroup.put(key, "v"), attach), List.of()));
+    group.run();
+  }
+
+  /** Writes afterwards, because reads here see the time of the last entry. */
+  private void pass(long millis) {
+    group.replica.now();
+    group.clock.forwardMillis(millis);
+    group.write(TestGroup.put("other", "v"));
+    group.run();
+  }
+
+  private void assertEachKeepsItsTime() {
+    group.run();
+    assertThat(HybridLogicalClock.millis(group.replica.now())).isGreaterThanOrEqualTo(tomorrow);
+    assertThat(group.value("over")).isNull();
+    assertThat(group.value("short")).isNotNull();
+    pass(5_000);
+    assertThat(group.value("short")).isNull();
+    assertThat(group.value("long")).isNotNull();
+    pass(5_000);
+    assertThat(group.value("long")).isNull();
+  }
+
+  @Test
+  void byATransaction() {
+    group.write(new Command.Resolve(new TransactionId(1, 1), HybridLogicalClock.at(tomorrow)));
+    group.write(TestGroup.put("other", "v"));
+    assertEachKeepsItsTime();
+  }
+
+  @Test
+  void byABackup() {
+    var unused = group.replica.advance(tomorrow, tomorrow, group.clock.nanos() + 1_000_000_000L);
+    assertEachKeepsItsTime();
+  }
+}
