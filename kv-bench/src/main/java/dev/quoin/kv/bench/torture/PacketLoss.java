@@ -32,7 +32,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -170,17 +172,21 @@ final class PacketLoss {
   private void applyFaults(Duration length, PrintWriter out)
       throws IOException, InterruptedException {
     ScheduledExecutorService load = Executors.newScheduledThreadPool(2 * clients.size());
+    List<Future<?>> tasks = new ArrayList<>();
     try {
       for (int i = 0; i < clients.size(); i++) {
-        repeat(load, writers.get(i)::writeNextKey);
+        tasks.add(repeat(load, writers.get(i)::writeNextKey));
         if (i % 2 == 0) {
           Keyspace keyspace = clients.get(i).keyspace(Kv.DEFAULT_KEYSPACE);
           SplittableRandom keys = random.split();
-          repeat(load, () -> probe(keyspace, utf8("probe-" + keys.nextInt(1_000))));
+          tasks.add(repeat(load, () -> probe(keyspace, utf8("probe-" + keys.nextInt(1_000)))));
         }
       }
       for (Fault fault : Fault.values()) {
         applyAndReport(fault, length, out);
+        for (Future<?> task : tasks) {
+          checkRunning(task);
+        }
       }
     } finally {
       load.shutdown();
@@ -193,8 +199,19 @@ final class PacketLoss {
     checkFastWrites();
   }
 
-  private static void repeat(ScheduledExecutorService load, Runnable task) {
-    var unused = load.scheduleWithFixedDelay(task, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  private static Future<?> repeat(ScheduledExecutorService load, Runnable task) {
+    return load.scheduleWithFixedDelay(task, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** A repeated task that throws stops silently, and the run would pass without its load. */
+  private static void checkRunning(Future<?> task) throws IOException, InterruptedException {
+    if (task.isDone()) {
+      try {
+        task.get();
+      } catch (ExecutionException e) {
+        throw new IOException("a client stopped unexpectedly: " + e.getCause(), e.getCause());
+      }
+    }
   }
 
   /** Measures how long a client that can reach a majority waits for a Raft pool. */
