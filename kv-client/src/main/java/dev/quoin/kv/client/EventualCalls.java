@@ -41,33 +41,21 @@ final class EventualCalls implements Step {
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
     String keyspace = request.keyspace();
-    if (request instanceof Request.CreateKeyspace) {
-      return strict.call(
-          context, request, new OnAnswer(reply, made -> expireAndAnswer(made, reply)));
-    }
+
     if (keyspace == null || request instanceof Request.Transact || maps.isAlone()) {
       return strict.call(context, request, reply);
     }
     if (request.isWrite() && !maps.isCurrentFor(keyspace)) {
       return new Write(context, request, reply).afterRefresh();
-    } else if (!maps.isEventual(keyspace)) {
-      return strict.call(context, request, reply);
-    } else if (request.isWrite()) {
+    } else if (request.isWrite() && (maps.isEventual(keyspace) || maps.lacks(keyspace))) {
       return new Write(context, request, reply).send();
-    }
-    if (!(request instanceof Request.Get)) {
+    } else if (!(request instanceof Request.Get) || !maps.isEventual(keyspace)) {
       return strict.call(context, request, reply);
     }
     Reply observing = new OnAnswer(reply, response -> observeAndAnswer(response, reply));
     return request.consistency() == Consistency.QUORUM
         ? strict.call(context, request, observing)
         : retry.call(this::race, context, request, observing);
-  }
-
-  /** Makes the first write to a new keyspace ask whether it is eventual. */
-  private void expireAndAnswer(Response response, Reply reply) {
-    maps.expire();
-    reply.answered(response);
   }
 
   /** Makes this client's later writes beat the value that it has read. */
@@ -105,6 +93,11 @@ final class EventualCalls implements Step {
     return Retry.isStrong(request) || request instanceof Request.DeleteRange;
   }
 
+  /** Returns whether the map, or the time in it, is out of date. */
+  private static boolean isStampRejected(KvException failure) {
+    return failure.code() == ErrorCode.SESSION_EXPIRED && failure.outcome() == Outcome.NOT_APPLIED;
+  }
+
   private final class Write extends Relay implements Reply {
     private final RequestContext context;
     private final Request request;
@@ -132,7 +125,12 @@ final class EventualCalls implements Step {
 
     Pending send() {
       int turn = begin();
-      if (!maps.isEventual(String.valueOf(request.keyspace()))) {
+      String keyspace = String.valueOf(request.keyspace());
+      if (maps.lacks(keyspace)) {
+        // The node may know it as eventual, and must then not accept a copy that has no identity.
+        RequestContext expired = context.withStamp(WriteClock.EXPIRED);
+        follow(turn, strict.call(expired, request, new Unrouted()));
+      } else if (!maps.isEventual(keyspace)) {
         follow(turn, strict.call(context, request, reply));
       } else if (isSentOnce(request)) {
         follow(turn, retry.call(this::sendOnce, context, request, this));
@@ -142,6 +140,28 @@ final class EventualCalls implements Step {
         follow(turn, retry.call(EventualCalls.this::race, context.withStamp(stamp), request, this));
       }
       return this;
+    }
+
+    /** The reply to a write whose keyspace the map lacks. */
+    private final class Unrouted implements Reply {
+      @Override
+      public void met(KvException failure) {
+        reply.met(failure);
+      }
+
+      @Override
+      public void answered(Response response) {
+        reply.answered(response);
+      }
+
+      @Override
+      public void failed(KvException failure) {
+        if (isStampRejected(failure)) {
+          afterRefresh();
+        } else {
+          reply.failed(failure);
+        }
+      }
     }
 
     /** Here the stamp only lets the node reject a copy that arrives after the timeout. */
@@ -188,12 +208,9 @@ final class EventualCalls implements Step {
       }
     }
 
-    /** SESSION_EXPIRED means that the map, or the time in it, is out of date. */
     @Override
     public void failed(KvException failure) {
-      if (failure.code() == ErrorCode.SESSION_EXPIRED
-          && failure.outcome() == Outcome.NOT_APPLIED
-          && !isRenewed) {
+      if (isStampRejected(failure) && !isRenewed) {
         isRenewed = true;
         stamps.reset();
         afterRefresh();

@@ -80,7 +80,7 @@ final class Retry implements Step {
       this.reply = reply;
       this.repeatable =
           request.isRepeatable()
-              || context.stamp() != RequestContext.NO_STAMP
+              || context.stamp() > WriteClock.EXPIRED
               || (context.session() != RequestContext.NO_SESSION && !isStrong(request));
     }
 

@@ -35,9 +35,6 @@ final class ShardMaps {
   /** A keyspace that so young a map lacks is taken not to exist. */
   private static final Duration FRESH = Duration.ofMillis(100);
 
-  /** Any stamp asks for the time of eventual pools. */
-  private static final long ASK_FOR_TIME = 1;
-
   private final Nodes nodes;
   private final String wire;
   private final Platform platform;
@@ -101,9 +98,10 @@ final class ShardMaps {
         && (known.has(keyspace) || platform.clock().nanos() - adoptedNanos < FRESH.toNanos());
   }
 
-  /** Stops trusting that the keyspaces which the map lacks do not exist. */
-  void expire() {
-    adoptedNanos = platform.clock().nanos() - FRESH.toNanos();
+  /** Returns whether there is a map and it lacks a keyspace. */
+  boolean lacks(String keyspace) {
+    RoutingTable known = table;
+    return known != null && !known.has(keyspace);
   }
 
   /** Returns whether a keyspace is eventual, and if so keeps the map and its time up to date. */
@@ -172,7 +170,8 @@ final class ShardMaps {
     Race.start(
         all,
         platform.scheduler(),
-        RequestContext.until(platform.clock().nanos() + timeoutNanos).withStamp(ASK_FOR_TIME),
+        // Any stamp asks for the time of eventual pools.
+        RequestContext.until(platform.clock().nanos() + timeoutNanos).withStamp(WriteClock.EXPIRED),
         new Request.GetShardMap(0),
         new Reply() {
           @Override

@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * of day does not matter.
  */
 final class WriteClock {
+  /** A stamp that eventual pools reject as too old, and that Raft pools ignore. */
+  static final long EXPIRED = 1;
+
   /** Hybrid time counts milliseconds in all but its low 16 bits. */
   private static final double TICKS_PER_NANO = (1 << 16) / 1e6;
 

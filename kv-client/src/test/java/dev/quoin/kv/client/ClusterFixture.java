@@ -43,6 +43,9 @@ final class ClusterFixture {
   /** The hybrid time of the pool if it is eventual, or else 0. */
   long poolTime;
 
+  /** The only keyspace in the map. */
+  String keyspace = "users";
+
   private long index = 100;
   private @Nullable KvClient client;
 
@@ -104,8 +107,8 @@ final class ClusterFixture {
         nodes,
         Map.of("default", new ShardMap.Pool("default", shards, poolTime)),
         Map.of(
-            "users",
-            new ShardMap.KeyspaceRoute("users", 1, "default", RouteRule.whole(), 480, 1 << 20)));
+            keyspace,
+            new ShardMap.KeyspaceRoute(keyspace, 1, "default", RouteRule.whole(), 480, 1 << 20)));
   }
 
   /** Returns a key of a group. */
@@ -119,7 +122,7 @@ final class ClusterFixture {
 
   long groupOf(Bytes key) {
     ShardMap map = map();
-    return map.shard(map.keyspace("users"), key).group();
+    return map.shard(map.keyspace(keyspace), key).group();
   }
 
   /** Answers as a node does that knows who leads. */

@@ -9,7 +9,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Response;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,5 +56,28 @@ class EventualCallsTest {
     second.fail(ErrorCode.INVALID_ARGUMENT, Outcome.NOT_APPLIED);
     cluster.pass(5);
     ClientFixture.assertFailed(batch, ErrorCode.INVALID_ARGUMENT, Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void aKeyspaceThatOnlyTheNodeKnowsGetsNoWriteWithoutAnIdentity() {
+    List<Long> accepted = new ArrayList<>();
+    Consumer<ScriptedCall> eventual =
+        call -> {
+          if (call.context.stamp() == WriteClock.EXPIRED) {
+            cluster.keyspace = "carts";
+            cluster.epoch++;
+            cluster.publish();
+            call.fail(ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
+          } else {
+            accepted.add(call.context.stamp());
+            call.answer(ClientFixture.WRITTEN);
+          }
+        };
+    cluster.members.forEach(name -> cluster.node(name).behaviour = eventual);
+
+    CompletableFuture<?> put = cluster.client().keyspace("carts").async().put(VALUE, VALUE);
+    cluster.pass(200);
+    ClientFixture.assertAnswered(put);
+    assertThat(accepted).hasSize(1).allMatch(stamp -> stamp >= NOW);
   }
 }
