@@ -133,7 +133,7 @@ public final class Coordinator {
     }
     return stored.thenApply(
         winner ->
-            reportsLoss && winner > stamp.index()
+            reportsLoss && winner != 0
                 ? new Applied(winner, new Result.ConditionFailed(new Version(winner, 0)))
                 : applied(change, stamp));
   }

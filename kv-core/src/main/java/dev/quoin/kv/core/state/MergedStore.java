@@ -120,7 +120,7 @@ public final class MergedStore {
    * Takes writes in. Those that were made together are seen together.
    *
    * @param winners receives, for each element of {@code writes}, the greatest hybrid time of a
-   *     stored write that beat one of its cells
+   *     stored write that beat one of its cells, also at an equal time
    * @return how many of them were newer than what was there
    * @throws KvException as the engine
    */
@@ -142,7 +142,8 @@ public final class MergedStore {
           ValueHeader header = ValueHeader.trusted(cell.stored());
           // What the engine has already may be later than the last mark.
           greatest = Math.max(greatest, header.index());
-          if (last == null || last.isBefore(header, cell.stored())) {
+          int order = last == null ? -1 : last.compareTo(header, cell.stored());
+          if (last == null || order < 0) {
             long weight = weight(hash, header, cell.stored());
             if (table == null || keyspace != cell.keyspace()) {
               keyspace = cell.keyspace();
@@ -153,7 +154,7 @@ public final class MergedStore {
             changes.add(hash, weight - (last == null ? 0 : last.weight()));
             recent.put(hash, Last.of(cell, header, weight, number));
             taken++;
-          } else {
+          } else if (order > 0) {
             winners[i] = Math.max(winners[i], last.index());
           }
         }

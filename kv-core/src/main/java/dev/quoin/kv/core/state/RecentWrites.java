@@ -38,11 +38,13 @@ final class RecentWrites {
       return keyspace == otherKeyspace && key.equals(otherKey);
     }
 
-    /** Returns whether another write is later; see {@link Cell#orNewer}. */
-    boolean isBefore(ValueHeader other, Bytes stored) {
+    /**
+     * Is negative if another write is later, and 0 for the same write; see {@link Cell#orNewer}.
+     */
+    int compareTo(ValueHeader other, Bytes stored) {
       int order = Long.compareUnsigned(index, other.index());
       order = order != 0 ? order : Integer.compareUnsigned(ordinal, other.ordinal());
-      return order != 0 ? order < 0 : rank < Cell.rank(other, stored);
+      return order != 0 ? order : Long.compare(rank, Cell.rank(other, stored));
     }
   }
 

@@ -178,4 +178,12 @@ class MergedStoreTest {
     assertThat(entries(one)).isEmpty();
     assertThat(one.pages().sums()).isEqualTo(other.pages().sums());
   }
+
+  @Test
+  void aWriteThatLosesATieIsReportedAndACopyIsNot() {
+    Cell put = put("k", SECOND, "v");
+    long[] winners = new long[3];
+    one.mergeAll(List.of(List.of(put), List.of(put), List.of(removal("k", SECOND))), winners);
+    assertThat(winners).containsExactly(0, 0, SECOND);
+  }
 }
