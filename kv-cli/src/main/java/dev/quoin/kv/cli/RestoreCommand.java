@@ -93,7 +93,7 @@ final class RestoreCommand extends AdminCommand {
               : "nowhere to restore to (expected: --data with a new directory, or --keyspace)");
     }
     try (Backups backups = BackupCommand.open(from, terminal())) {
-      Restore restore = at == null ? backups.latest() : backups.at(at);
+      Restore restore = at == null ? latest(backups, timeout) : backups.at(at);
       if (nodes != null && (keyspace != null || !restore.layout().isCluster())) {
         throw new UsageException("--nodes (expected: only when a whole cluster is restored)");
       }
@@ -114,7 +114,7 @@ final class RestoreCommand extends AdminCommand {
         terminal()
             .err()
             .printf(
-                "kv: the backups in %s end at %s. Later writes are not restored; nodes that still run archive them with a delay, so you can restore again in a minute%n",
+                "kv: the backups in %s end at %s. Later writes are not restored%n",
                 from, restore.moment());
       }
       answers()
@@ -130,6 +130,17 @@ final class RestoreCommand extends AdminCommand {
           ? e
           : new Failures.Advised(
               e, "choose another --at, or add --skip-damaged to restore the rest");
+    }
+  }
+
+  private Restore latest(Backups backups, Duration timeout) {
+    if (keyspace == null || store.data != null) {
+      return backups.latest();
+    }
+    try (OpenStore opened = store.open(terminal(), false, timeout)) {
+      return opened.kv() instanceof KvClient client
+          ? ArchiveLag.latest(backups, client, keyspace, terminal().err())
+          : backups.latest();
     }
   }
 

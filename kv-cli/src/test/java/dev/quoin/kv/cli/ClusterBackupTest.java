@@ -311,4 +311,43 @@ final class ClusterBackupTest {
     }
     assertThat(directory.resolve("trials")).isEmptyDirectory();
   }
+
+  @Test
+  void aRestoreRightAfterADropWaitsForTheArchive() throws Exception {
+    Map<String, String> slow =
+        Map.of("QUOIN_BACKUP_TO", place().toString(), "QUOIN_BACKUP_LOG_INTERVAL", "3s");
+    try (LocalNodes nodes = new LocalNodes(directory.resolve("nodes"), 1, 0, slow)) {
+      nodes.awaitAfter("backup_latest", Instant.EPOCH);
+      Keyspace users = nodes.client.keyspace("users");
+      users.put(utf8("early"), utf8("1"));
+      nodes.awaitAfter("backup_archived_until", Instant.now());
+      users.put(utf8("late"), utf8("2"));
+      nodes.client.admin().dropKeyspace("users");
+
+      String hint = "the last moment before it was dropped is ";
+      String err =
+          kv.run(
+                  "restore",
+                  "--from",
+                  place(),
+                  "--keyspace",
+                  "users",
+                  "--endpoints",
+                  nodes.endpoints())
+              .err();
+      assertThat(err).contains("waiting", hint);
+      String moment = err.substring(err.indexOf(hint) + hint.length(), err.lastIndexOf('Z') + 1);
+      succeed(
+          "restore",
+          "--from",
+          place(),
+          "--keyspace",
+          "users",
+          "--at",
+          moment,
+          "--endpoints",
+          nodes.endpoints());
+      assertThat(content(users)).containsOnlyKeys("early", "late");
+    }
+  }
 }
