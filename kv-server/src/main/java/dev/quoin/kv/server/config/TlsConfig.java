@@ -25,7 +25,8 @@ final class TlsConfig {
       return null;
     }
     throw settings.unexpected(
-        certificate == null ? "certificate" : "key", "a file, as others of this block are named");
+        certificate == null ? "certificate" : "key",
+        "a file; set both certificate and key, which may name the same PEM file");
   }
 
   private static @Nullable Path file(Settings settings, String name) {

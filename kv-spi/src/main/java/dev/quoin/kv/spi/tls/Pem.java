@@ -64,7 +64,8 @@ final class Pem {
 
   /** Returns the private key of a file, which is that of a certificate. */
   static PrivateKey key(Path file, byte[] content, PublicKey ofCertificate, Path certificate) {
-    Matcher block = BLOCK.matcher(new String(content, StandardCharsets.ISO_8859_1));
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    Matcher block = BLOCK.matcher(text);
     String kind = "no key";
     while (block.find()) {
       kind = block.group(1);
@@ -73,7 +74,11 @@ final class Pem {
         return fitting(file, block.group(2), isBare, ofCertificate, certificate);
       }
     }
-    throw refused(file, kind, EXPECTED_KEY, null);
+    throw refused(
+        file,
+        text.contains("Proc-Type: 4,ENCRYPTED") ? "an encrypted key" : kind,
+        EXPECTED_KEY,
+        null);
   }
 
   private static PrivateKey fitting(
@@ -89,7 +94,11 @@ final class Pem {
         return key;
       }
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw refused(file, "another kind of key, or a damaged one", expected, e);
+      throw refused(
+          file,
+          "a damaged key, a key of another algorithm, or a curve that Java does not support",
+          expected,
+          e);
     }
     throw refused(file, "the key of another certificate", expected, null);
   }

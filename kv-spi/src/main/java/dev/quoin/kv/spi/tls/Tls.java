@@ -115,7 +115,7 @@ public final class Tls {
       warnedMillis = now;
       LOG.log(
           Level.WARNING,
-          "the certificate in {0} ends at {1}; replace the file before, no restart is needed",
+          "the certificate in {0} is valid until {1}; replace the file, no restart is needed",
           files.certificate(),
           end);
     }

@@ -345,9 +345,9 @@ final class TlsTest {
     logger.addHandler(handler);
     try {
       Tls.open(authority.files("later", "localhost", Duration.ofDays(60)));
-      assertThat(told).noneMatch(line -> line.contains("ends at"));
+      assertThat(told).noneMatch(line -> line.contains("is valid until"));
       Tls.open(authority.files("soon", "localhost", DAY));
-      assertThat(told).filteredOn(line -> line.contains("ends at")).hasSize(1);
+      assertThat(told).filteredOn(line -> line.contains("is valid until")).hasSize(1);
     } finally {
       logger.removeHandler(handler);
     }
