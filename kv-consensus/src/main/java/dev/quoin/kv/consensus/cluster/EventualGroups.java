@@ -268,7 +268,7 @@ final class EventualGroups {
   /** Returns this node's replica of a shard, as clients and other nodes use it; or null. */
   @Nullable LocalShard get(long group) {
     EventualReplica replica = replicas.get(group);
-    return replica == null ? null : new Here(replica);
+    return replica == null || replica.isRetired() ? null : new Here(replica);
   }
 
   private final class Here implements LocalShard {

@@ -42,6 +42,7 @@ public final class EventualReplica implements AutoCloseable {
   private static final long ENTRY_BYTES = 4L << 20;
   private static final Duration SWEEPING = Duration.ofSeconds(1);
   private static final Duration TENDING = Duration.ofMillis(200);
+  private static final String RETIRED = "the replica on this node is being removed";
 
   private record Logged(long index, List<PendingWrites.Write> writes) {}
 
@@ -73,6 +74,7 @@ public final class EventualReplica implements AutoCloseable {
   private volatile long known;
   private volatile boolean lacksRoom;
   private volatile boolean distrusted;
+  private volatile boolean retired;
   private volatile boolean closing;
 
   private EventualReplica(
@@ -177,12 +179,15 @@ public final class EventualReplica implements AutoCloseable {
    * Takes writes in.
    *
    * @return completes when they are durable and visible, with the greatest hybrid time of a write
-   *     that beat one of them, or 0; fails NOT_APPLIED with OVERLOADED, NO_SPACE or CLOSED
+   *     that beat one of them, or 0; fails NOT_APPLIED with OVERLOADED, NO_SPACE, UNAVAILABLE or
+   *     CLOSED
    */
   public CompletableFuture<Long> store(List<Cell> cells) {
     long bytes = PendingWrites.bytes(cells);
     if (closing) {
       return refused(ErrorCode.CLOSED, "it is closed");
+    } else if (retired) {
+      return refused(ErrorCode.UNAVAILABLE, RETIRED);
     } else if (lacksRoom || !parts.room().hasRoom(bytes + pending.bytes())) {
       return refused(
           ErrorCode.NO_SPACE,
@@ -197,7 +202,23 @@ public final class EventualReplica implements AutoCloseable {
       pending.fail(closed());
     }
     logging.run();
-    return write.done();
+    // A handover that began in between may have missed this write.
+    return retired
+        ? CompletableFuture.failedFuture(
+            new KvException(
+                ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT, "group " + group() + ": " + RETIRED))
+        : write.done();
+  }
+
+  /** Rejects all further writes, and returns whether the earlier ones are in the engine. */
+  boolean retire() {
+    retired = true;
+    return pending.bytes() == 0;
+  }
+
+  /** Returns whether the replica is being handed over, and so must not serve requests. */
+  public boolean isRetired() {
+    return retired;
   }
 
   /** Returns whether the disk takes no data any more. */

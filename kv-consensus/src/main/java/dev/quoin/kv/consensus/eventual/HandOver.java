@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Place;
@@ -21,7 +22,7 @@ public final class HandOver {
   private final EventualCalls calls;
   private final Neighbourhood others;
   private final EventualReplica replica;
-  private final long told;
+  private final long since;
   private final Clock clock;
   private final Executor reading;
   private CompletableFuture<Boolean> underWay = CompletableFuture.completedFuture(false);
@@ -42,7 +43,8 @@ public final class HandOver {
     this.calls = calls;
     this.others = others;
     this.replica = replica;
-    this.told = told;
+    // A write may arrive long after its sender has stamped it.
+    this.since = Math.max(0, told - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
     this.clock = clock;
     this.reading = reading;
   }
@@ -51,7 +53,7 @@ public final class HandOver {
    * Returns whether a member has everything; begins, or begins anew, if none has and one is there.
    */
   public boolean isDone(CatalogState state) {
-    if (!underWay.isDone()) {
+    if (!replica.retire() || !underWay.isDone()) {
       return false;
     }
     if (!underWay.isCompletedExceptionally() && underWay.join()) {
@@ -70,7 +72,7 @@ public final class HandOver {
       return CompletableFuture.completedFuture(true);
     }
     return CompletableFuture.supplyAsync(
-            () -> replica.store().pages().since(told, from, PAGE_BYTES), reading)
+            () -> replica.store().pages().since(since, from, PAGE_BYTES), reading)
         .thenCompose(
             page -> store(node, epoch, page).thenCompose(done -> send(node, epoch, page.next())));
   }

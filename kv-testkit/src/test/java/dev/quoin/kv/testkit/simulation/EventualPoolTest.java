@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
@@ -20,15 +21,22 @@ import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.testkit.RandomCalls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -198,6 +206,58 @@ class EventualPoolTest {
     cluster.run(Duration.ofSeconds(8));
     assertThat(cluster.timeline()).contains("DrainNode");
     assertThat(cluster.isSettled()).isTrue();
+  }
+
+  /** Returns a node that knows that it no longer holds the eventual shard that it began with. */
+  private static Optional<String> leaving(VirtualCluster cluster) {
+    return Stream.of("n1", "n2", "n3")
+        .filter(
+            name -> {
+              Cluster node = Objects.requireNonNull(cluster.node(name).cluster());
+              ShardMap map = node.shardMap();
+              return map.pools().get(map.keyspace(EventualPool.FAST).pool()).shards().stream()
+                  .anyMatch(
+                      shard ->
+                          !Members.of(node.catalog(), shard.group()).all().contains(name + "#1"));
+            })
+        .findFirst();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20, 40, 60})
+  void aReplicaThatIsRemovedLosesNoWriteThatItAcknowledged(int millisUntilCut) {
+    VirtualCluster cluster = Growth.EXCHANGE.start(SimulationOptions.usual(), 2);
+    World world = cluster.world();
+    new EventualPool(
+        cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
+    cluster.run(Duration.ofSeconds(1));
+    Map<String, AsyncKeyspace> through = new TreeMap<>();
+    for (String node : List.of("n1", "n2", "n3")) {
+      through.put(node, cluster.connect(Set.of(node)).keyspace(EventualPool.FAST).async());
+      cluster.await(through.get(node).put(utf8(node), utf8(node)));
+    }
+    List<Bytes> acknowledged = new ArrayList<>();
+    Growth.EXCHANGE.begin(cluster);
+    cluster.until("a replica to be given up", () -> leaving(cluster).isPresent());
+    String node = leaving(cluster).orElseThrow();
+    cluster.run(Duration.ofMillis(millisUntilCut));
+    cluster.cut(node);
+    for (int i = 0; i < 100; i++) {
+      Bytes key = utf8("k" + i);
+      var unused = through.get(node).put(key, key).thenRun(() -> acknowledged.add(key));
+      cluster.run(Duration.ofMillis(1));
+    }
+    // Discards the messages that the network would deliver late.
+    cluster.losePower(node);
+    cluster.run(Duration.ofSeconds(3));
+    cluster.restart(node);
+    cluster.mend();
+    cluster.until("the moves to end", cluster::isSettled);
+    cluster.run(Duration.ofSeconds(25));
+
+    assertThat(acknowledged).isNotEmpty();
+    Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
+    assertThat(acknowledged).filteredOn(key -> keyspace.get(key, QUORUM).isEmpty()).isEmpty();
   }
 
   @Test
