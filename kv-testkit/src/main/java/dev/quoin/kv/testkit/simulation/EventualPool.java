@@ -70,6 +70,7 @@ final class EventualPool {
       VirtualCluster cluster, Function<Consumer<Operation>, RandomCalls.Surroundings> around) {
     this.cluster = cluster;
     this.around = around.apply(history::add);
+    cluster.until("the first node to know the catalog", () -> catalog().isBootstrapped());
     CatalogState state = catalog();
     List<PlacedGroup> groups = new ArrayList<>(state.placed());
     for (int i = 1; i <= SHARDS; i++) {
