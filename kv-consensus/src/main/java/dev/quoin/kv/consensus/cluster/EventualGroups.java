@@ -164,7 +164,7 @@ final class EventualGroups {
 
   /** Returns a new tracker for the move of one group. */
   EventualMoves newMove() {
-    return new EventualMoves(ring, repair, clock);
+    return new EventualMoves(ring, repair, replicas::get, clock);
   }
 
   boolean isEventual(long group) {

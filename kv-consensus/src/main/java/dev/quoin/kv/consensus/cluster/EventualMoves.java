@@ -6,11 +6,13 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
+import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.Repair;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ final class EventualMoves {
 
   private final EventualRing ring;
   private final Repair repair;
+  private final LongFunction<@Nullable EventualReplica> replicas;
   private final Clock clock;
   private @Nullable ActiveMove last;
 
@@ -33,7 +36,12 @@ final class EventualMoves {
   /** Since when the node that the step is about has not been there. */
   private long presentNanos;
 
-  EventualMoves(EventualRing ring, Repair repair, Clock clock) {
+  EventualMoves(
+      EventualRing ring,
+      Repair repair,
+      LongFunction<@Nullable EventualReplica> replicas,
+      Clock clock) {
+    this.replicas = replicas;
     this.ring = ring;
     this.repair = repair;
     this.clock = clock;
@@ -52,7 +60,9 @@ final class EventualMoves {
     String remove = active.move().remove();
     if (active.stage() == Stage.ADDING && add != null) {
       boolean isLost = isLost(add);
-      if (ring.self().equals(add) && hasHeardMajority(group, members.before(), active.number())) {
+      if (ring.self().equals(add)
+          && isCurrent(group, state)
+          && hasHeardMajority(group, members.before(), active.number())) {
         return new FinishStep(group, Stage.ADDING);
       }
       return isLost && isFirst(members.before()) ? new AbandonMove(group) : null;
@@ -62,6 +72,12 @@ final class EventualMoves {
     }
     boolean isOver = remove == null || isLost(remove) || hasHeard(group, remove, epoch);
     return isFirst(members.after()) && isOver ? new FinishStep(group, Stage.REMOVING) : null;
+  }
+
+  /** A replica from an earlier membership is about to be removed, with all that it has heard. */
+  private boolean isCurrent(long group, CatalogState state) {
+    EventualReplica replica = replicas.apply(group);
+    return replica != null && replica.member().equals(state.member(group, ring.self()));
   }
 
   private boolean isLost(String id) {

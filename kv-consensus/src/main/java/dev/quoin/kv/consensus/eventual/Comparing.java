@@ -47,6 +47,7 @@ final class Comparing {
   private final String id;
   private final Pair pair;
   private final Configuration by;
+  private final boolean isJoining;
   private final long beganNanos;
   private final long salt;
   private final BitSet buckets = new BitSet(ContentDigest.BUCKETS);
@@ -61,6 +62,7 @@ final class Comparing {
     this.id = id;
     this.pair = pair;
     this.by = replica.configuration();
+    this.isJoining = !by.members().before().contains(replica.member().node().text());
     this.beganNanos = tools.platform().clock().nanos();
     this.salt = tools.platform().random().nextLong();
   }
@@ -95,10 +97,16 @@ final class Comparing {
   private CompletableFuture<Boolean> compared(long[] own, Comparison answer) {
     comparison = answer;
     long[] its = answer.sums();
-    if (its == null) {
+    if (isJoining) {
+      // Sums leave out removals. Without them, this replica and one that was away would be a
+      // majority that returns deleted values.
+      buckets.set(0, ContentDigest.BUCKETS);
+      return fetch(ContentPages.BEGIN).thenApply(done -> true);
+    } else if (its == null) {
       return CompletableFuture.completedFuture(true);
     }
     bytes += (long) Long.BYTES * its.length;
+    boolean isUrgent = pair.isUrgent;
     long[] ownBefore = pair.own;
     long[] itsBefore = pair.its;
     for (int i = 0; i < own.length; i++) {
@@ -107,13 +115,13 @@ final class Comparing {
               && itsBefore != null
               && own[i] == ownBefore[i]
               && its[i] == itsBefore[i];
-      buckets.set(i, own[i] != its[i] && (pair.isUrgent || isStill));
+      buckets.set(i, own[i] != its[i] && (isUrgent || isStill));
     }
     pair.own = own;
     pair.its = its;
     return buckets.isEmpty()
         ? CompletableFuture.completedFuture(false)
-        : fetch(ContentPages.BEGIN).thenApply(done -> pair.isUrgent);
+        : fetch(ContentPages.BEGIN).thenApply(done -> isUrgent);
   }
 
   private CompletableFuture<Void> fetch(Place from) {
@@ -167,7 +175,7 @@ final class Comparing {
     if (entries > 0 || bytes > 0) {
       tools.listener().repaired(replica.group(), name(), entries, bytes);
     }
-    pair.vain = entries > 0 || buckets.isEmpty() ? 0 : pair.vain + 1;
+    pair.vain = entries > 0 || buckets.isEmpty() || isJoining ? 0 : pair.vain + 1;
     if (pair.vain == MOST_IN_VAIN) {
       replica.distrust();
       pair.vain = 0;
@@ -178,7 +186,7 @@ final class Comparing {
       pair.heardNanos = Math.max(1, beganNanos);
       pair.isUrgent = false;
     }
-    boolean isSettled = isComplete && comparison.sums() == null;
+    boolean isSettled = isComplete && (isJoining || comparison.sums() == null);
     Duration pause = isSettled ? PERIOD : pair.isUrgent ? Repair.PAUSE : Repair.SETTLING;
     pair.nextNanos = now + pause.toNanos();
     tools.busy().remove(pair);

@@ -9,6 +9,7 @@ import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.TrimMark;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -135,6 +136,11 @@ public final class EventualReplica implements AutoCloseable {
   /** Returns the number of the group. */
   public long group() {
     return spec.number();
+  }
+
+  /** Returns this node's identity in the group, which is a new one each time it joins. */
+  public NodeId member() {
+    return spec.self();
   }
 
   /** Returns the name of its pool. */

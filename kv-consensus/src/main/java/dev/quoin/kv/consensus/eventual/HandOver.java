@@ -60,7 +60,12 @@ public final class HandOver {
       return true;
     }
     Members members = Members.of(state, replica.group());
-    String heir = members.after().stream().filter(others::isThere).findFirst().orElse(null);
+    // This node may be joining again, but only with a new replica.
+    String heir =
+        members.after().stream()
+            .filter(id -> !id.equals(others.self()) && others.isThere(id))
+            .findFirst()
+            .orElse(null);
     if (heir != null) {
       underWay = send(Members.name(heir), state.epoch(), ContentPages.BEGIN);
     }

@@ -191,6 +191,9 @@ public final class Repair {
   public void tick(Collection<EventualReplica> replicas) {
     long now = clock.nanos();
     for (EventualReplica replica : replicas) {
+      if (replica.isRetired()) {
+        continue;
+      }
       Standing standing = standing(replica.group());
       Members members = replica.configuration().members();
       Set<String> there = new HashSet<>(Set.of(others.self()));

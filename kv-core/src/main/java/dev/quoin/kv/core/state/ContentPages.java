@@ -153,7 +153,7 @@ public final class ContentPages implements AutoCloseable {
         });
   }
 
-  /** Returns a page of what was written after a hybrid time. */
+  /** Returns a page of what was written after a hybrid time, and of all removals. */
   public Page since(long hybridTime, Place from, int most) {
     List<Cell> cells = new ArrayList<>();
     Place[] next = new Place[1];
@@ -162,7 +162,9 @@ public final class ContentPages implements AutoCloseable {
         from,
         cell -> {
           ValueHeader header = cell.intactHeader();
-          if (header != null && Long.compareUnsigned(header.index(), hybridTime) >= 0) {
+          if (header != null
+              && (Long.compareUnsigned(header.index(), hybridTime) >= 0
+                  || Cell.isRemoval(header))) {
             if (bytes[0] >= most) {
               next[0] = new Place(cell.keyspace(), cell.key());
               return false;

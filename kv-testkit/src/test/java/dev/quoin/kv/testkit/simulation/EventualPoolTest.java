@@ -9,6 +9,7 @@ import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
+import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
@@ -258,6 +259,41 @@ class EventualPoolTest {
     assertThat(acknowledged).isNotEmpty();
     Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
     assertThat(acknowledged).filteredOn(key -> keyspace.get(key, QUORUM).isEmpty()).isEmpty();
+  }
+
+  @Test
+  void aNewReplicaLearnsOfRemovals() {
+    VirtualCluster cluster = Growth.EXCHANGE.start(SimulationOptions.usual(), 2);
+    World world = cluster.world();
+    new EventualPool(
+        cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
+    cluster.run(Duration.ofSeconds(1));
+    Keyspace keyspace = cluster.client().keyspace(EventualPool.FAST);
+    putAll(keyspace, "deleted");
+    cluster.run(Duration.ofSeconds(1));
+    cluster.kill("n3");
+    cluster.run(Duration.ofSeconds(3));
+    for (int i = 0; i < KEYS; i++) {
+      keyspace.delete(utf8("k" + i), DeleteOptions.ALWAYS.acknowledged(Acknowledgement.STRONG));
+    }
+    Growth.EXCHANGE.begin(cluster);
+    cluster.run(Duration.ofSeconds(15));
+    assertThat(cluster.timeline()).contains("DrainNode[name=n1");
+
+    cluster.kill("n1");
+    cluster.kill("n2");
+    cluster.restart("n3");
+    cluster.until(
+        "leaders",
+        () ->
+            Objects.requireNonNull(cluster.node("n3").cluster())
+                .catalog()
+                .nodes()
+                .containsKey("n4"));
+    cluster.run(Duration.ofSeconds(5));
+    for (int i = 0; i < KEYS; i++) {
+      assertThat(value(keyspace, "k" + i, QUORUM)).isEmpty();
+    }
   }
 
   @Test
