@@ -424,4 +424,16 @@ final class RealClusterTest {
       assertThat(keyspace.count(KeyRange.all())).isEqualTo(entries);
     }
   }
+
+  @Test
+  void aChangeOfTheCatalogIsKnownOnEveryNodeWhenItReturns() throws Exception {
+    try (LocalNodes nodes = new LocalNodes(directory, 3, 0, Map.of())) {
+      for (int i = 0; i < 30; i++) {
+        nodes.client.admin().createKeyspace("k" + i, "", RouteRule.whole());
+        assertThat(nodes.client.admin().map().keyspaces()).containsKey("k" + i);
+        nodes.client.admin().dropKeyspace("k" + i);
+        assertThat(nodes.client.keyspaces()).doesNotContain("k" + i);
+      }
+    }
+  }
 }

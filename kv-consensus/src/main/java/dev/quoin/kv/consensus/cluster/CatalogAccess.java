@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogAccess {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration PAUSE = Duration.ofMillis(10);
   private static final String NO_LEADER = "nobody is known to lead the catalog";
 
   private final PeerCalls calls;
@@ -161,6 +162,21 @@ final class CatalogAccess {
       platform.scheduler().schedule(() -> reached.complete(null), left);
     }
     return reached.thenApply(done -> accepted);
+  }
+
+  /** Completes when a node knows an epoch, or does not answer, or the time is up. Never fails. */
+  CompletableFuture<Void> awaitKnown(String node, long epoch, long deadlineNanos) {
+    return read(node, deadlineNanos)
+        .handle((state, failure) -> state != null && state.epoch() < epoch)
+        .thenCompose(
+            isBehind -> {
+              if (!isBehind || deadlineNanos - platform.clock().nanos() <= PAUSE.toNanos()) {
+                return CompletableFuture.completedFuture(null);
+              }
+              CompletableFuture<Void> paused = new CompletableFuture<>();
+              var unused = platform.scheduler().schedule(() -> paused.complete(null), PAUSE);
+              return paused.thenCompose(over -> awaitKnown(node, epoch, deadlineNanos));
+            });
   }
 
   /** Learns what a node knows. */

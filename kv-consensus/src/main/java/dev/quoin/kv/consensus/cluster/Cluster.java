@@ -37,6 +37,14 @@ public interface Cluster extends AutoCloseable {
   CompletableFuture<CatalogResult.Accepted> change(CatalogCommand command, long deadlineNanos);
 
   /**
+   * Completes when the nodes that are present know an epoch of the catalog, or after a short
+   * timeout. Never fails.
+   */
+  default CompletableFuture<Void> spread(long epoch, long deadlineNanos) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
    * Returns a shard by the number of its group.
    *
    * @throws KvException NOT_FOUND if the catalog has none of this number

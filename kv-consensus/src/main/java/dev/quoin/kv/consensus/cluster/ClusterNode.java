@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 public final class ClusterNode implements Cluster {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration CHORES = Duration.ofMillis(50);
+  private static final Duration SPREADING = Duration.ofMillis(500);
 
   /** Between two attempts to hand over what a node leads whose disk is full. */
   private static final Duration HANDING_OVER = Duration.ofSeconds(2);
@@ -278,6 +279,21 @@ public final class ClusterNode implements Cluster {
     return calls == null
         ? Failure.unavailable(noMember())
         : calls.catalog().change(command, deadlineNanos);
+  }
+
+  @Override
+  public CompletableFuture<Void> spread(long epoch, long deadlineNanos) {
+    ClusterCalls calls = membership.calls();
+    if (calls == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long now = platform.clock().nanos();
+    // The change is made, so its answer must leave before the caller's deadline.
+    long until = now + Math.min(SPREADING.toNanos(), (deadlineNanos - now) / 2);
+    return CompletableFuture.allOf(
+        neighbours.present().keySet().stream()
+            .map(node -> calls.catalog().awaitKnown(node, epoch, until))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   @Override

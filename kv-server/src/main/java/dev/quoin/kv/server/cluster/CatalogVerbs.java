@@ -100,24 +100,28 @@ final class CatalogVerbs {
   }
 
   CompletableFuture<Answer> create(Inquiry asked, Request.CreateKeyspace create) {
-    return create(asked, create, CatalogCommand.CreateKeyspace.NO_LIMIT);
+    return change(asked, creation(asked, create, CatalogCommand.CreateKeyspace.NO_LIMIT));
   }
 
   /**
    * Creates a keyspace if there are fewer than {@code limit}. Only feature level 6 enforces that.
    */
   CompletableFuture<Answer> create(Inquiry asked, Request.CreateKeyspace create, int limit) {
+    return cluster
+        .change(creation(asked, create, limit), asked.deadlineNanos())
+        .thenApply(accepted -> Answer.of(Response.Done.INSTANCE));
+  }
+
+  private CatalogCommand creation(Inquiry asked, Request.CreateKeyspace create, int limit) {
     boolean isEnforced = cluster.catalog().featureLevel() >= FeatureLevel.IDENTITIES;
     String pool = create.pool().isEmpty() ? firstPool(asked.map()) : create.pool();
-    return change(
-        asked,
-        new CatalogCommand.CreateKeyspace(
-            create.name(),
-            pool,
-            create.rule(),
-            CommandCodec.MAX_KEY_BYTES,
-            valueLimitBytes,
-            isEnforced ? limit : CatalogCommand.CreateKeyspace.NO_LIMIT));
+    return new CatalogCommand.CreateKeyspace(
+        create.name(),
+        pool,
+        create.rule(),
+        CommandCodec.MAX_KEY_BYTES,
+        valueLimitBytes,
+        isEnforced ? limit : CatalogCommand.CreateKeyspace.NO_LIMIT);
   }
 
   /** The pool that was there first has the lowest groups. */
@@ -147,9 +151,11 @@ final class CatalogVerbs {
     return change(asked, new CatalogCommand.RaiseFeatureLevel(FeatureLevel.LATEST));
   }
 
+  /** The administrator's next request may go to another node, and should see the change. */
   private CompletableFuture<Answer> change(Inquiry asked, CatalogCommand command) {
     return cluster
         .change(command, asked.deadlineNanos())
-        .thenApply(accepted -> Answer.of(Response.Done.INSTANCE));
+        .thenCompose(accepted -> cluster.spread(accepted.epoch(), asked.deadlineNanos()))
+        .thenApply(known -> Answer.of(Response.Done.INSTANCE));
   }
 }
