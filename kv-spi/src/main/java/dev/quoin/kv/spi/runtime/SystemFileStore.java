@@ -62,7 +62,8 @@ final class SystemFileStore implements FileStore {
           null,
           "a link to " + Files.readSymbolicLink(absolute) + ", where no directory is");
     }
-    if (Files.exists(absolute)) {
+    // Another thread may have created the directory since the first look.
+    if (Files.exists(absolute) && !Files.isDirectory(absolute)) {
       throw new NotDirectoryException(absolute.toString());
     }
     Path parent = absolute.getParent();

@@ -13,8 +13,13 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -240,5 +245,26 @@ class SystemFileStoreTest {
         .isNotInstanceOf(FileInUseException.class);
     Files.delete(file);
     files.lock(file).close();
+  }
+
+  @Test
+  void threadsMayCreateTheSameDirectoryAtOnce(@TempDir Path parent) throws Exception {
+    FileStore store = Platform.system().files();
+    ExecutorService threads = Executors.newFixedThreadPool(4);
+    try {
+      for (int i = 0; i < 1_000; i++) {
+        Path shared = parent.resolve("d" + i);
+        Callable<Path> create =
+            () -> {
+              store.createDirectories(shared);
+              return shared;
+            };
+        for (Future<Path> created : threads.invokeAll(Collections.nCopies(4, create))) {
+          assertThat(created.get()).isDirectory();
+        }
+      }
+    } finally {
+      threads.shutdown();
+    }
   }
 }
