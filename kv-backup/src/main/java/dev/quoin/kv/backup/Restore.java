@@ -14,6 +14,7 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.time.Instant;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -243,13 +243,9 @@ public final class Restore implements Image {
     }
 
     void flush() {
-      try {
-        CompletableFuture.allOf(
-                pending.values().stream().map(this::write).toArray(CompletableFuture[]::new))
-            .join();
-      } catch (CompletionException e) {
-        throw e.getCause() instanceof KvException known ? known : e;
-      }
+      Futures.join(
+          CompletableFuture.allOf(
+              pending.values().stream().map(this::write).toArray(CompletableFuture[]::new)));
       pending.clear();
       bytes = 0;
     }

@@ -1,13 +1,12 @@
 package dev.quoin.kv.cli;
 
-import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Futures;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,11 +90,7 @@ final class RecordLoad {
   }
 
   private void acknowledge(Chunk oldest) {
-    try {
-      oldest.written.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof KvException failure ? failure : e;
-    }
+    Futures.join(oldest.written);
     acknowledged = oldest.end.records();
     if (bookmark != null && acknowledged - marked >= RECORDS_BETWEEN_BOOKMARKS) {
       bookmark.write(oldest.end);

@@ -16,6 +16,7 @@ import dev.quoin.kv.server.config.ListenerConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.Dispatcher;
 import dev.quoin.kv.server.overview.Overviews;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -31,7 +32,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -304,11 +304,7 @@ public final class Node implements AutoCloseable {
         stopped.complete(false);
       }
     }
-    try {
-      return stopped.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof KvException known ? known : e;
-    }
+    return Futures.join(stopped);
   }
 
   /** All at once, so that none takes calls while another one is drained. */

@@ -8,8 +8,8 @@ import dev.quoin.kv.bench.load.Lane;
 import dev.quoin.kv.bench.load.Load;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Subject;
+import dev.quoin.kv.spi.internal.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +53,7 @@ record StoreSubject(Store store) implements Subject, Caller {
   }
 
   private static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
+    return failure == null ? null : Futures.unwrap(failure);
   }
 
   @Override

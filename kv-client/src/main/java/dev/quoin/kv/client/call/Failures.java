@@ -2,7 +2,7 @@ package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import java.util.concurrent.CompletionException;
+import dev.quoin.kv.spi.internal.Futures;
 
 /** Failures as the futures of others tell of them. */
 public final class Failures {
@@ -10,10 +10,7 @@ public final class Failures {
 
   /** Returns the failure of an attempt that changed nothing. */
   public static KvException of(Throwable thrown) {
-    Throwable cause =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
+    Throwable cause = Futures.unwrap(thrown);
     return cause instanceof KvException failure
         ? failure
         : KvException.notApplied(

@@ -4,6 +4,7 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -237,11 +237,7 @@ public final class VirtualCluster implements AutoCloseable {
     } else if (!answer.isDone()) {
       thread.await(answer);
     }
-    try {
-      return answer.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
+    return Futures.join(answer);
   }
 
   /** Takes the power from a node: what it had not synced may be gone. */

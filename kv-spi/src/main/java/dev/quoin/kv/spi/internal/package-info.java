@@ -1,0 +1,8 @@
+/**
+ * Code that Quoin's own modules share. It is not part of the SPI and may change in any release.
+ * Depends on the API and on {@code spi.message}.
+ */
+@NullMarked
+package dev.quoin.kv.spi.internal;
+
+import org.jspecify.annotations.NullMarked;
