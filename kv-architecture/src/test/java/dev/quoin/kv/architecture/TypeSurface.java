@@ -58,7 +58,9 @@ final class TypeSurface {
   static List<Class<?>> types(JavaClasses classes) {
     List<Class<?>> types = new ArrayList<>();
     for (JavaClass type : classes) {
-      boolean counted = PACKAGES.stream().anyMatch(p -> Modules.matches(type.getPackageName(), p));
+      boolean counted =
+          PACKAGES.stream().anyMatch(p -> Modules.matches(type.getPackageName(), p))
+              && !type.getPackageName().equals("dev.quoin.kv.spi.internal");
       if (counted && !INTERNALS.contains(type.getName())) {
         Class<?> loaded = type.reflect();
         if (isReachable(loaded)) {

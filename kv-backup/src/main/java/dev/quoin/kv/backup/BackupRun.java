@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupRun {
   /** Bounds the work of a restore, and the index parts that are in memory at once. */
-  private static final int MOST_LAYERS = 32;
+  private static final int MAX_LAYERS = 32;
 
   private record Place(long group, int keyspace) {}
 
@@ -62,7 +62,8 @@ final class BackupRun {
           ? e
           : KvException.notApplied(
               ErrorCode.UNAVAILABLE,
-              "the nodes lost track of the changes made during the backup, because they restarted or were written to faster than it could follow; start it again",
+              "the nodes lost track of the changes made during the backup, because they restarted"
+                  + " or were written to faster than it could follow; start it again",
               e);
     }
     // From here on the parts stay: a write that fails may have taken effect.
@@ -113,7 +114,7 @@ final class BackupRun {
     for (Manifest.Slice slice : last.slices()) {
       List<Manifest.Layer> layers = slice.layers();
       long added = layers.stream().skip(1).mapToLong(Manifest.Layer::bytes).sum();
-      if (layers.size() < MOST_LAYERS
+      if (layers.size() < MAX_LAYERS
           && added <= layers.get(0).bytes()
           && slice.parts().allMatch(part -> isAmong(part, files))) {
         reusable.put(new Place(slice.group(), slice.keyspace()), layers);

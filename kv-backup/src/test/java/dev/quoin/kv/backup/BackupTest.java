@@ -218,7 +218,7 @@ final class BackupTest extends Fixture {
     Path notes = Files.writeString(data.resolve("notes.txt"), "mine");
     Path abandoned =
         Files.writeString(data.resolve(Name.stamp(0) + "_0123456789abcdef_0.rows"), "old");
-    Path underWay =
+    Path inFlight =
         Files.writeString(
             data.resolve(Name.stamp(System.currentTimeMillis()) + "_0123456789abcdef_0.rows"),
             "new");
@@ -227,7 +227,7 @@ final class BackupTest extends Fixture {
     assertThat(backups.prunable(one)).isEqualTo(backups.prune(one));
 
     assertThat(backups.list()).hasSize(1);
-    assertThat(files(Repository.DATA)).contains(notes, underWay).doesNotContain(abandoned);
+    assertThat(files(Repository.DATA)).contains(notes, inFlight).doesNotContain(abandoned);
     assertThat(content(backups.latest())).isEqualTo(content(kv));
   }
 

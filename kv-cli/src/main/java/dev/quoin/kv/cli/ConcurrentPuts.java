@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ConcurrentPuts implements LoadTarget {
   private final AsyncKeyspace keyspace;
-  private final Map<Bytes, CompletableFuture<Version>> underWay = new ConcurrentHashMap<>();
+  private final Map<Bytes, CompletableFuture<Version>> inFlight = new ConcurrentHashMap<>();
 
   ConcurrentPuts(AsyncKeyspace keyspace) {
     this.keyspace = keyspace;
@@ -29,11 +29,11 @@ final class ConcurrentPuts implements LoadTarget {
   }
 
   private CompletableFuture<Version> write(FileRecord record) {
-    CompletableFuture<Version> before = underWay.get(record.key());
+    CompletableFuture<Version> before = inFlight.get(record.key());
     CompletableFuture<Version> put =
         before == null ? put(record) : before.thenCompose(done -> put(record));
-    underWay.put(record.key(), put);
-    return put.whenComplete((version, failure) -> underWay.remove(record.key(), put));
+    inFlight.put(record.key(), put);
+    return put.whenComplete((version, failure) -> inFlight.remove(record.key(), put));
   }
 
   private CompletableFuture<Version> put(FileRecord record) {
@@ -41,7 +41,7 @@ final class ConcurrentPuts implements LoadTarget {
   }
 
   @Override
-  public int mostUnderWay() {
+  public int maxInFlight() {
     return 4;
   }
 }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     sortOptions = false)
 final class DevCommand extends TerminalCommand implements Callable<Integer> {
   private static final int LAST_PORT = 65_535;
-  private static final int MOST_NODES = 9;
+  private static final int MAX_NODES = 9;
   private static final long PAUSE_MILLIS = 100;
 
   /** How often the password is tried that the first user has unless somebody has changed it. */
@@ -71,7 +71,8 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
       defaultValue = "7400",
       description =
           "Where the first node speaks the native protocol, RESP and JSON lines; gRPC is one port"
-              + " higher, HTTP three, the next node ten; 0 for any that are free (default: ${DEFAULT-VALUE}).")
+              + " higher, HTTP three, the next node ten; 0 for any that are free (default:"
+              + " ${DEFAULT-VALUE}).")
   int port = 7400;
 
   @Option(names = "--in-process", description = "Runs all nodes in this process.")
@@ -97,8 +98,8 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (nodes < 1 || nodes > MOST_NODES) {
-      throw new UsageException("--nodes: " + nodes + " (expected: 1 to " + MOST_NODES + ")");
+    if (nodes < 1 || nodes > MAX_NODES) {
+      throw new UsageException("--nodes: " + nodes + " (expected: 1 to " + MAX_NODES + ")");
     }
     if (port < 0 || port >= LAST_PORT) {
       throw new UsageException("--port: " + port + " (expected: 0 to " + (LAST_PORT - 1) + ")");
@@ -212,7 +213,8 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
                   terminal()
                       .out()
                       .println(
-                          "admin has another password than the one above: it was changed, or came with a restore");
+                          "admin has another password than the one above: it was changed, or came"
+                              + " with a restore");
                 }
                 ready(endpoints, security.isOn() ? "https" : "http", http);
               } catch (InterruptedException e) {

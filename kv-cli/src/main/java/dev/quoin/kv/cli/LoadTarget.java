@@ -16,7 +16,7 @@ interface LoadTarget {
   CompletableFuture<?> write(List<FileRecord> records);
 
   /** Returns how many such writes may be under way while the next records are read. */
-  int mostUnderWay();
+  int maxInFlight();
 
   /**
    * Returns one that writes to a store in this process: atomic batches, one after the other, unless
@@ -36,7 +36,7 @@ interface LoadTarget {
       }
 
       @Override
-      public int mostUnderWay() {
+      public int maxInFlight() {
         return 0;
       }
     };

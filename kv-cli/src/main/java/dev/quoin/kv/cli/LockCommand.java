@@ -51,7 +51,7 @@ final class LockCommand extends TerminalCommand implements Callable<Integer> {
       defaultValue = "30s",
       converter = TimeLength.class,
       description = "How long to wait while others hold it (default: ${DEFAULT-VALUE}).")
-  Duration patience = Duration.ofSeconds(30);
+  Duration timeout = Duration.ofSeconds(30);
 
   LockCommand(Terminal terminal) {
     super(terminal);
@@ -70,7 +70,7 @@ final class LockCommand extends TerminalCommand implements Callable<Integer> {
 
   private Hold lock(Lease lease) {
     try {
-      return lease.lock(name).lock(patience);
+      return lease.lock(name).lock(timeout);
     } catch (KvException e) {
       if (e.code() == ErrorCode.DEADLINE_EXCEEDED) {
         throw KvException.notApplied(

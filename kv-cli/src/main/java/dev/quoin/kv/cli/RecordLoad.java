@@ -29,7 +29,7 @@ final class RecordLoad {
   private final LoadTarget target;
   private final @Nullable LoadBookmark bookmark;
   private final Progress progress;
-  private final Deque<Chunk> underWay = new ArrayDeque<>();
+  private final Deque<Chunk> inFlight = new ArrayDeque<>();
   private long read;
   private long acknowledged;
   private long marked;
@@ -55,16 +55,16 @@ final class RecordLoad {
     try {
       for (List<FileRecord> records = next(); !records.isEmpty(); records = next()) {
         read += records.size();
-        underWay.add(
+        inFlight.add(
             new Chunk(
                 target.write(records),
                 new LoadBookmark.Place(reader.offset(), reader.lines(), read, reader.checksum())));
-        if (underWay.size() > target.mostUnderWay()) {
-          acknowledge(underWay.remove());
+        if (inFlight.size() > target.maxInFlight()) {
+          acknowledge(inFlight.remove());
         }
       }
-      while (!underWay.isEmpty()) {
-        acknowledge(underWay.remove());
+      while (!inFlight.isEmpty()) {
+        acknowledge(inFlight.remove());
       }
       if (bookmark != null && marked > 0) {
         bookmark.remove();

@@ -3,7 +3,7 @@ package dev.quoin.kv.cli;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.NodeStorage;
-import dev.quoin.kv.consensus.cluster.Salvage;
+import dev.quoin.kv.consensus.cluster.QuorumLossRecovery;
 import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     description =
-        "Founds a cluster anew from the directories that are left after a majority was lost. Says what may be missing, and asks first. The old directories keep their data.",
+        "Founds a cluster anew from the directories that are left after a majority was lost. Says"
+            + " what may be missing, and asks first. The old directories keep their data.",
     sortOptions = false)
 final class RecoverCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
@@ -72,8 +73,8 @@ final class RecoverCommand extends TerminalCommand implements Callable<Integer> 
     Platform platform = Platform.system();
     try (NewDirectory target = new NewDirectory(platform.files(), data);
         NewDirectory scratch = new NewDirectory(platform.files(), data.resolve(".recovering"));
-        Salvage salvage =
-            new Salvage(
+        QuorumLossRecovery salvage =
+            new QuorumLossRecovery(
                 from,
                 scratch.path(),
                 platform,
@@ -97,11 +98,11 @@ final class RecoverCommand extends TerminalCommand implements Callable<Integer> 
     }
   }
 
-  private void report(Salvage salvage) throws IOException {
+  private void report(QuorumLossRecovery salvage) throws IOException {
     PrintStream out = terminal().out();
     Rows rows =
         new Rows(OutputForm.TABLE, terminal(), "group", "pool", "replicas left", "may be missing");
-    for (Salvage.Finding each : salvage.findings()) {
+    for (QuorumLossRecovery.Finding each : salvage.findings()) {
       rows.add(
           each.group(),
           each.pool(),
@@ -111,14 +112,15 @@ final class RecoverCommand extends TerminalCommand implements Callable<Integer> 
     rows.end();
     out.println("keyspaces: " + String.join(", ", salvage.layout().routes().keySet()));
     out.println("undecided parts of transactions, which are dropped: " + salvage.undecided());
-    if (!salvage.findings().stream().allMatch(Salvage.Finding::isComplete)) {
+    if (!salvage.findings().stream().allMatch(QuorumLossRecovery.Finding::isComplete)) {
       out.println(
-          "Groups may end at different moments, so the last transactions may be split and the newest keyspaces missing.");
+          "Groups may end at different moments, so the last transactions may be split and the"
+              + " newest keyspaces missing.");
     }
     out.println("The old nodes must never be started again: they would be a second cluster.");
   }
 
-  private static String missing(Salvage.Finding finding) {
+  private static String missing(QuorumLossRecovery.Finding finding) {
     if (finding.latestMillis() == 0) {
       return finding.left() == 0 ? "everything" : "any write; none had arrived";
     }

@@ -22,10 +22,10 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Proposes verbs, options, keyspaces and keys. */
 final class ShellCompleter implements Completer {
   /** So many keys help, and are read at once. */
-  private static final int MOST_KEYS = 50;
+  private static final int MAX_KEYS = 50;
 
   /** Somebody waits with a finger on the key. */
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private final CommandSpec commands = CommandTree.whole().getCommandSpec();
   private final Supplier<Kv> store;
@@ -61,10 +61,10 @@ final class ShellCompleter implements Completer {
     int option = words.indexOf("--keyspace");
     String name =
         option >= 0 && option + 1 < words.size() ? words.get(option + 1) : Kv.DEFAULT_KEYSPACE;
-    Keyspace keyspace = store.get().keyspace(name).withTimeout(PATIENCE);
+    Keyspace keyspace = store.get().keyspace(name).withTimeout(TIMEOUT);
     List<String> keys = new ArrayList<>();
     ScanIterator entries =
-        new ScanIterator(keyspace, Scan.prefix(Bytes.utf8(prefix)).keysOnly().limit(MOST_KEYS));
+        new ScanIterator(keyspace, Scan.prefix(Bytes.utf8(prefix)).keysOnly().limit(MAX_KEYS));
     while (entries.hasNext()) {
       Entry entry = entries.next();
       keys.add(entry.key().toUtf8());

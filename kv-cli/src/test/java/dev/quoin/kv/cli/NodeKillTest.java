@@ -110,12 +110,14 @@ class NodeKillTest {
         .build();
   }
 
-  private static void awaitMore(AtomicLong done, long more, Duration patience)
+  private static void awaitMore(AtomicLong done, long more, Duration closeTimeout)
       throws InterruptedException {
     long target = done.get() + more;
-    long end = System.nanoTime() + patience.toNanos();
+    long end = System.nanoTime() + closeTimeout.toNanos();
     while (done.get() < target) {
-      assertThat(System.nanoTime()).as("%d more writes within %s", more, patience).isLessThan(end);
+      assertThat(System.nanoTime())
+          .as("%d more writes within %s", more, closeTimeout)
+          .isLessThan(end);
       TimeUnit.MILLISECONDS.sleep(5);
     }
   }

@@ -75,9 +75,9 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Returns its exit code once it has ended by itself. */
-  int await(Duration patience) throws InterruptedException {
-    if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS)) {
-      throw new AssertionError("the process still runs after " + patience);
+  int await(Duration timeout) throws InterruptedException {
+    if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
+      throw new AssertionError("the process still runs after " + timeout);
     }
     return process.exitValue();
   }

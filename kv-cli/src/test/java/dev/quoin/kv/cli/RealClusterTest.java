@@ -63,7 +63,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("campaign")
 @Timeout(240)
 final class RealClusterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir Path directory;
   private final CommandLineFixture kv = new CommandLineFixture();
@@ -94,7 +94,7 @@ final class RealClusterTest {
       }
       try (Watch watch = orders.watch(KeyRange.all(), WatchOptions.DEFAULT.from(token))) {
         for (String key : written) {
-          assertThat(watch.next(PATIENCE).orElseThrow().key()).isEqualTo(utf8(key));
+          assertThat(watch.next(TIMEOUT).orElseThrow().key()).isEqualTo(utf8(key));
         }
       }
     }
@@ -116,7 +116,7 @@ final class RealClusterTest {
         keyByShard.values().forEach(key -> files.put(key, value));
         List<Bytes> changed = new ArrayList<>();
         while (changed.size() < 12) {
-          changed.add(watch.next(PATIENCE).orElseThrow().key());
+          changed.add(watch.next(TIMEOUT).orElseThrow().key());
         }
         assertThat(changed).containsExactlyInAnyOrderElementsOf(keyByShard.values());
       }
@@ -172,8 +172,8 @@ final class RealClusterTest {
               .toList();
       assertThat(writes).filteredOn(CompletableFuture::join).hasSize(3);
       assertThat(nodes.client.keyspaces()).hasSize(4);
-      try (Lease lease = nodes.client.lease(PATIENCE);
-          Hold hold = lease.lock("first").lock(PATIENCE)) {
+      try (Lease lease = nodes.client.lease(TIMEOUT);
+          Hold hold = lease.lock("first").lock(TIMEOUT)) {
         assertThat(hold.isValid()).isTrue();
       }
     }
@@ -237,7 +237,7 @@ final class RealClusterTest {
             try (Watch watch = keyspace.watch(KeyRange.all())) {
               keyspace.put(utf8("a"), utf8("1"));
               return watch
-                  .next(PATIENCE)
+                  .next(TIMEOUT)
                   .orElseThrow()
                   .time()
                   .isAfter(Instant.now().plusSeconds(3_600));
@@ -285,8 +285,8 @@ final class RealClusterTest {
                   .transport(wire.client(null))
                   .endpoints(String.valueOf(endpoint))
                   .build();
-          Lease lease = client.lease(PATIENCE);
-          Hold hold = lease.lock("a").lock(PATIENCE)) {
+          Lease lease = client.lease(TIMEOUT);
+          Hold hold = lease.lock("a").lock(TIMEOUT)) {
         assertThat(hold.token()).as("a token from the store's time").isGreaterThan(1L << 50);
         Keyspace carts = client.keyspace("carts");
         carts.batch(Batch.builder().put(utf8("a"), utf8("1")).build());
@@ -294,8 +294,8 @@ final class RealClusterTest {
       }
       long before = (System.currentTimeMillis() - 10_000) << 16;
       RequestContext late =
-          RequestContext.until(System.nanoTime() + PATIENCE.toNanos()).withStamp(before);
-      try (Connection connection = transport.connect(endpoint, PATIENCE).join()) {
+          RequestContext.until(System.nanoTime() + TIMEOUT.toNanos()).withStamp(before);
+      try (Connection connection = transport.connect(endpoint, TIMEOUT).join()) {
         for (Request copy :
             List.of(
                 new Request.Put("carts", utf8("a"), utf8("1"), PutOptions.ALWAYS),

@@ -35,7 +35,7 @@ import redis.clients.jedis.params.SetParams;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RedisClientsTest {
   private static final int NODES = 3;
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   @TempDir private static Path directory;
 
@@ -162,7 +162,7 @@ final class RedisClientsTest {
           succeeded++;
         } catch (RuntimeException e) {
           // While the node is missed: each client has failures of its own for that.
-          if (System.nanoTime() - began > PATIENCE_NANOS) {
+          if (System.nanoTime() - began > TIMEOUT_NANOS) {
             throw e;
           }
         }

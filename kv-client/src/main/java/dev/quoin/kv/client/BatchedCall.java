@@ -50,7 +50,7 @@ final class BatchedCall implements Pending {
    * Sends it for itself after all. If that attempt finds the session expired, what is known is that
    * of the first.
    */
-  void sendAlone(Step next, KvException together) {
+  void sendAlone(Interceptor next, KvException together) {
     alone.follow(
         alone.begin(),
         next.call(

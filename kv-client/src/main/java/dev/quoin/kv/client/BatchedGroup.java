@@ -14,7 +14,7 @@ import java.util.List;
 final class BatchedGroup implements Reply {
   private final Batcher batcher;
   private final List<BatchedCall> calls;
-  private Step next = (context, request, reply) -> Pending.ENDED;
+  private Interceptor next = (context, request, reply) -> Pending.ENDED;
 
   BatchedGroup(Batcher batcher, List<BatchedCall> calls) {
     this.batcher = batcher;
@@ -22,7 +22,7 @@ final class BatchedGroup implements Reply {
   }
 
   /** Sends them; called once. */
-  void send(Step way) {
+  void send(Interceptor way) {
     next = way;
     if (calls.size() == 1) {
       BatchedCall only = calls.get(0);

@@ -21,24 +21,24 @@ import java.util.Set;
  * others go with a later one. A traced or stamped call travels alone, because a request carries
  * only one trace and one stamp.
  */
-final class Batcher implements Step {
+final class Batcher implements Interceptor {
   private static final Comparator<BatchedCall> BY_SEQUENCE =
       Comparator.<BatchedCall>comparingLong(call -> call.context.session())
           .thenComparingLong(call -> call.context.sequence());
 
-  private final Step next;
+  private final Interceptor next;
   private final BatcherOptions options;
   private final Clock clock;
   private final Scheduler scheduler;
   private final Set<BatchedCall> queue = new LinkedHashSet<>();
   private final SerialTask send = new SerialTask(this::sendGroups);
-  private int underWay;
+  private int inFlight;
   private boolean lingering;
   private boolean lingered;
   private boolean sweeps;
   private long nextSweepNanos;
 
-  Batcher(Step next, BatcherOptions options, Platform platform) {
+  Batcher(Interceptor next, BatcherOptions options, Platform platform) {
     this.next = next;
     this.options = options;
     this.clock = platform.clock();
@@ -106,7 +106,7 @@ final class Batcher implements Step {
   /** Says that a group was answered or failed. */
   void ended() {
     synchronized (this) {
-      underWay--;
+      inFlight--;
     }
     send.run();
   }
@@ -120,7 +120,7 @@ final class Batcher implements Step {
   }
 
   private synchronized List<BatchedCall> take() {
-    if (queue.isEmpty() || underWay >= options.sends()) {
+    if (queue.isEmpty() || inFlight >= options.sends()) {
       return List.of();
     }
     if (!options.linger().isZero() && !lingered && queue.size() < options.maxCalls()) {
@@ -128,7 +128,7 @@ final class Batcher implements Step {
       return List.of();
     }
     lingered = false;
-    underWay++;
+    inFlight++;
     return group();
   }
 

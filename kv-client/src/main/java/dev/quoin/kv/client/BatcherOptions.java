@@ -33,8 +33,8 @@ public record BatcherOptions(int maxCalls, int maxBytes, int sends, Duration lin
   }
 
   /** Returns the same options with another number of sends under way. */
-  public BatcherOptions sends(int underWay) {
-    return new BatcherOptions(maxCalls, maxBytes, underWay, linger);
+  public BatcherOptions sends(int inFlight) {
+    return new BatcherOptions(maxCalls, maxBytes, inFlight, linger);
   }
 
   /** Returns the same options with a time that calls wait for company. */

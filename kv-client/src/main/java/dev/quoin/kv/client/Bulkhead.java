@@ -23,25 +23,25 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Transports end a call when its time is up, by a timer on the very thread that brings its
  * answer. If somebody holds that thread up, calls are ended here, a little later.
  */
-final class Bulkhead implements Step {
+final class Bulkhead implements Interceptor {
   /** How often is looked for calls that nobody has ended in time. */
   private static final Duration LOOK_PAUSE = Duration.ofMillis(100);
 
   /** How late a transport may be. */
   private static final long GRACE_NANOS = Duration.ofMillis(100).toNanos();
 
-  private final Step next;
+  private final Interceptor next;
   private final BulkheadOptions options;
   private final Platform platform;
   private final WaitingCalls waiting;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final Set<Admitted> calls = ConcurrentHashMap.newKeySet();
   private final SerialTask admit = new SerialTask(this::admitWaiting);
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
   private final AtomicBoolean watched = new AtomicBoolean();
   private volatile boolean closing;
 
-  Bulkhead(Step next, BulkheadOptions options, Platform platform) {
+  Bulkhead(Interceptor next, BulkheadOptions options, Platform platform) {
     this.next = next;
     this.options = options;
     this.platform = platform;
@@ -63,7 +63,7 @@ final class Bulkhead implements Step {
           KvException.notApplied(
               ErrorCode.OVERLOADED,
               "calls under way: %s, waiting: %s (expected: at most %s and %s, see BulkheadOptions)"
-                  .formatted(underWay.get(), ahead, options.maxCalls(), options.maxWaiting())));
+                  .formatted(inFlight.get(), ahead, options.maxCalls(), options.maxWaiting())));
       return Pending.ENDED;
     }
     Pending pending = waiting.add(context, request, reply);
@@ -75,19 +75,19 @@ final class Bulkhead implements Step {
   }
 
   /** Returns the way to one node, on which there is always room. */
-  Step to(Node node) {
+  Interceptor to(Node node) {
     return (context, request, reply) -> {
       if (closing) {
         reply.failed(closed());
         return Pending.ENDED;
       }
-      underWay.incrementAndGet();
+      inFlight.incrementAndGet();
       return pass(node, context, request, reply);
     };
   }
 
-  int underWay() {
-    return underWay.get();
+  int inFlight() {
+    return inFlight.get();
   }
 
   int waiting() {
@@ -111,7 +111,7 @@ final class Bulkhead implements Step {
         call.evict();
       }
     }
-    if (underWay.get() == 0) {
+    if (inFlight.get() == 0) {
       drained.complete(true);
     }
     return drained;
@@ -123,12 +123,12 @@ final class Bulkhead implements Step {
   }
 
   private boolean enter() {
-    int inside = underWay.get();
+    int inside = inFlight.get();
     while (inside < options.maxCalls()) {
-      if (underWay.compareAndSet(inside, inside + 1)) {
+      if (inFlight.compareAndSet(inside, inside + 1)) {
         return true;
       }
-      inside = underWay.get();
+      inside = inFlight.get();
     }
     return false;
   }
@@ -137,7 +137,7 @@ final class Bulkhead implements Step {
     return pass(next, context, request, reply);
   }
 
-  private Pending pass(Step way, RequestContext context, Request request, Reply reply) {
+  private Pending pass(Interceptor way, RequestContext context, Request request, Reply reply) {
     Admitted call = new Admitted(context, request, reply);
     calls.add(call);
     watch();
@@ -181,7 +181,7 @@ final class Bulkhead implements Step {
   }
 
   private void leave() {
-    if (underWay.decrementAndGet() == 0 && closing) {
+    if (inFlight.decrementAndGet() == 0 && closing) {
       drained.complete(true);
     }
   }

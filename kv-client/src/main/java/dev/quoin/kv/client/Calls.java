@@ -19,12 +19,12 @@ final class Calls {
   /** For futures that only their caller sees, who waits: any thread may wake him. */
   static final Executor AT_ONCE = Runnable::run;
 
-  private final Step first;
+  private final Interceptor first;
   private final Clock clock;
   private final Traces traces;
   private final Executor callbacks;
 
-  private Calls(Step first, Clock clock, Traces traces, Executor callbacks) {
+  private Calls(Interceptor first, Clock clock, Traces traces, Executor callbacks) {
     this.first = first;
     this.clock = clock;
     this.traces = traces;
@@ -32,7 +32,7 @@ final class Calls {
   }
 
   /** Makes one for callers who wait for what they call. */
-  Calls(Step first, Clock clock, Traces traces) {
+  Calls(Interceptor first, Clock clock, Traces traces) {
     this(first, clock, traces, AT_ONCE);
   }
 
@@ -51,7 +51,7 @@ final class Calls {
   }
 
   /** Returns where calls set out that go another way. */
-  Calls by(Step way) {
+  Calls by(Interceptor way) {
     return new Calls(way, clock, traces);
   }
 
@@ -69,7 +69,7 @@ final class Calls {
 
   /** Makes a call that consists of several, by a way that makes those. */
   <T> CallFuture<T> call(
-      Step way, long timeoutNanos, Request request, Function<Response, T> reader) {
+      Interceptor way, long timeoutNanos, Request request, Function<Response, T> reader) {
     RequestContext context = within(timeoutNanos);
     return future(reader).of(reply -> traces.call(way, context, request, reply));
   }

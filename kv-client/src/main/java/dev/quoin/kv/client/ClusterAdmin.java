@@ -26,7 +26,7 @@ import java.util.Optional;
  */
 public final class ClusterAdmin {
   /** How long one of several nodes may take to answer; one that is well takes no time. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Calls calls;
   private final Bulkhead entrance;
@@ -120,7 +120,7 @@ public final class ClusterAdmin {
           node.name(),
           ask(
               node,
-              Math.min(timeoutNanos, PATIENCE.toNanos()),
+              Math.min(timeoutNanos, TIMEOUT.toNanos()),
               request,
               Response.Replicas.class,
               Response.Replicas::replicas));

@@ -21,15 +21,15 @@ import java.util.function.Consumer;
  * <p>A fast write is stamped before its first attempt. Its retries, and copies that the network
  * delivers late, are then the same write and cannot override a later one. It needs no session.
  */
-final class EventualCalls implements Step {
-  private final Step strict;
+final class EventualCalls implements Interceptor {
+  private final Interceptor strict;
   private final Retry retry;
   private final Router router;
   private final ShardMaps maps;
   private final WriteClock stamps;
   private final Scheduler scheduler;
 
-  EventualCalls(Step strict, Retry retry, Router router, Scheduler scheduler) {
+  EventualCalls(Interceptor strict, Retry retry, Router router, Scheduler scheduler) {
     this.strict = strict;
     this.retry = retry;
     this.router = router;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * time, as in Dean and Barroso, "The Tail at Scale" (2013). The first answer wins and the other
  * call is given up; a failure is told only when no answer can come any more.
  */
-final class Hedge implements Step {
+final class Hedge implements Interceptor {
   private final Router router;
   private final Duration delay;
   private final Scheduler scheduler;

@@ -196,7 +196,7 @@ public final class KvClient implements Kv, BackupSource {
 
   /** Returns what the client does now; also of a closed one. */
   public ClientStatus status() {
-    return new ClientStatus(bulkhead.underWay(), bulkhead.waiting(), nodes.status());
+    return new ClientStatus(bulkhead.inFlight(), bulkhead.waiting(), nodes.status());
   }
 
   /**
@@ -220,12 +220,12 @@ public final class KvClient implements Kv, BackupSource {
 
   private void end() {
     CompletableFuture<Boolean> drained = bulkhead.close();
-    Scheduler.Cancellable patience =
+    Scheduler.Cancellable closeTimeout =
         drained.isDone()
             ? () -> {}
             : scheduler.schedule(() -> drained.complete(false), closePatience);
     await(drained);
-    patience.cancel();
+    closeTimeout.cancel();
     bulkhead.evict();
     nodes.close();
     if (ownsTransport) {

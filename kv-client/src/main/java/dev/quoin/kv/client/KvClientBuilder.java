@@ -181,7 +181,8 @@ public final class KvClientBuilder {
           ErrorCode.INVALID_ARGUMENT,
           "endpoints: none (expected: at least one host:port, such as localhost:7400)");
     }
-    ClientTransport wire = credentials == null ? given : new KnownCaller(given, credentials);
+    ClientTransport wire =
+        credentials == null ? given : new AuthenticatingTransport(given, credentials);
     ReadTokens tokens = new ReadTokens();
     Nodes nodes =
         new Nodes(
@@ -210,14 +211,15 @@ public final class KvClientBuilder {
   }
 
   /** What lies between the entrance and the nodes. */
-  private Step way(Router router) {
+  private Interceptor way(Router router) {
     boolean hedging = endpoints.size() > 1 || pool.maxConnections() > 1;
-    Step way =
+    Interceptor way =
         hedgeAfter != null && hedging
             ? new Hedge(router, hedgeAfter, platform.scheduler(), listener)
             : router;
     Retry retrying = new Retry(way, retry, platform, listener);
-    Step strict = sessions ? new Sessions(retrying, router::ownerOf, platform, listener) : retrying;
+    Interceptor strict =
+        sessions ? new Sessions(retrying, router::ownerOf, platform, listener) : retrying;
     return new EventualCalls(strict, retrying, router, platform.scheduler());
   }
 }

@@ -10,12 +10,12 @@ import dev.quoin.kv.spi.runtime.Clock;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the listener what became of every call and how long it took. */
-final class Measured implements Step {
-  private final Step next;
+final class Measured implements Interceptor {
+  private final Interceptor next;
   private final Clock clock;
   private final ClientListener listener;
 
-  Measured(Step next, Clock clock, ClientListener listener) {
+  Measured(Interceptor next, Clock clock, ClientListener listener) {
     this.next = next;
     this.clock = clock;
     this.listener = listener;

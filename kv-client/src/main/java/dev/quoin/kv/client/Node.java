@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One node: its breaker and its pool, and what gathers calls before them. */
-final class Node implements Step {
+final class Node implements Interceptor {
   private static final int WELL = 0;
   private static final int AVOIDED = 1;
   private static final int UNREACHABLE = 2;
@@ -25,7 +25,7 @@ final class Node implements Step {
   private final NodeBreaker breaker;
   private final Pool pool;
   private final ReadTokens tokens;
-  private final Step entrance;
+  private final Interceptor entrance;
   private final Clock clock;
   private volatile long suspectUntilNanos;
 
@@ -102,7 +102,7 @@ final class Node implements Step {
   }
 
   int load() {
-    return pool.underWay() + pool.waiting();
+    return pool.inFlight() + pool.waiting();
   }
 
   NodeStatus status() {
@@ -110,7 +110,7 @@ final class Node implements Step {
         endpoint,
         breaker.state(),
         pool.connections(),
-        pool.underWay(),
+        pool.inFlight(),
         pool.waiting(),
         breaker.overloads());
   }

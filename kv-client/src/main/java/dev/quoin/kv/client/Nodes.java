@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * those, with the user's in reserve. Sends a call to a node that is well, and of those to the one
  * with the fewest calls.
  */
-final class Nodes implements Step {
+final class Nodes implements Interceptor {
   private final Function<Endpoint, Node> maker;
   private final List<Node> seeds;
   private final AtomicInteger turn = new AtomicInteger();

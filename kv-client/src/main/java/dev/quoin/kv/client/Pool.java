@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * last attempt to connect failed with, while there is nothing to wait for. Calls do not wait for a
  * slow connection attempt if another node can serve them.
  */
-final class Pool implements Step {
+final class Pool implements Interceptor {
   private final Endpoint endpoint;
   private final ClientTransport transport;
   private final PoolOptions options;
@@ -92,8 +92,8 @@ final class Pool implements Step {
     return open.size();
   }
 
-  int underWay() {
-    return open.stream().mapToInt(PooledConnection::underWay).sum();
+  int inFlight() {
+    return open.stream().mapToInt(PooledConnection::inFlight).sum();
   }
 
   int waiting() {
@@ -140,11 +140,11 @@ final class Pool implements Step {
     while (true) {
       PooledConnection best = null;
       for (PooledConnection connection : open) {
-        if (connection.isUsable() && (best == null || connection.underWay() < best.underWay())) {
+        if (connection.isUsable() && (best == null || connection.inFlight() < best.inFlight())) {
           best = connection;
         }
       }
-      if (best == null || best.underWay() >= options.callsPerConnection()) {
+      if (best == null || best.inFlight() >= options.callsPerConnection()) {
         return null;
       }
       if (best.tryReserve()) {
@@ -342,7 +342,7 @@ final class Pool implements Step {
       }
     }
     for (PooledConnection connection : List.copyOf(open)) {
-      boolean idle = connection.underWay() == 0;
+      boolean idle = connection.inFlight() == 0;
       Duration pingAfter = idle ? options.pingAfter() : options.pingAfterCall();
       if (connection.silentNanos() >= Arguments.nanos(pingAfter)) {
         if (idle && open.size() > options.minConnections()) {

@@ -24,7 +24,7 @@ final class PooledConnection {
   private final Clock clock;
   private final int limit;
   private final Runnable released;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicBoolean pinging = new AtomicBoolean();
   private volatile long heardNanos;
   private volatile boolean heard;
@@ -48,12 +48,12 @@ final class PooledConnection {
 
   /** Takes room for a call, which {@link #call} or {@link #release} gives back; false if full. */
   boolean tryReserve() {
-    int calls = underWay.get();
+    int calls = inFlight.get();
     while (calls < limit && isUsable()) {
-      if (underWay.compareAndSet(calls, calls + 1)) {
+      if (inFlight.compareAndSet(calls, calls + 1)) {
         return true;
       }
-      calls = underWay.get();
+      calls = inFlight.get();
     }
     return false;
   }
@@ -68,8 +68,8 @@ final class PooledConnection {
     return retired;
   }
 
-  int underWay() {
-    return underWay.get();
+  int inFlight() {
+    return inFlight.get();
   }
 
   boolean wasHeard() {
@@ -95,7 +95,7 @@ final class PooledConnection {
 
   /** Gives back room that was taken. */
   void release() {
-    if (underWay.decrementAndGet() == 0 && retired) {
+    if (inFlight.decrementAndGet() == 0 && retired) {
       connection.close();
     }
     released.run();
@@ -104,7 +104,7 @@ final class PooledConnection {
   /** Lets no more calls on; those that are under way may end. */
   void retire() {
     retired = true;
-    if (underWay.get() == 0) {
+    if (inFlight.get() == 0) {
       connection.close();
     }
   }

@@ -24,14 +24,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * until it is answered, whatever later attempts fail with. One whose session has expired was not
  * carried out by that attempt: it is in doubt only if an earlier one was.
  */
-final class Retry implements Step {
-  private final Step next;
+final class Retry implements Interceptor {
+  private final Interceptor next;
   private final RetryOptions options;
   private final Backoff backoff;
   private final Platform platform;
   private final ClientListener listener;
 
-  Retry(Step next, RetryOptions options, Platform platform, ClientListener listener) {
+  Retry(Interceptor next, RetryOptions options, Platform platform, ClientListener listener) {
     this.next = next;
     this.options = options;
     this.backoff = new Backoff(options.firstPause(), options.longestPause(), platform.random());
@@ -45,7 +45,7 @@ final class Retry implements Step {
   }
 
   /** Makes the attempts of a call through {@code way}. */
-  Pending call(Step way, RequestContext context, Request request, Reply reply) {
+  Pending call(Interceptor way, RequestContext context, Request request, Reply reply) {
     Repeated call = new Repeated(way, context, request, reply);
     call.attempt();
     return call;
@@ -61,7 +61,7 @@ final class Retry implements Step {
 
   /** A call with all its attempts; one of them, or one pause, at a time. */
   private final class Repeated extends Relay implements Reply {
-    private final Step way;
+    private final Interceptor way;
     private final RequestContext context;
     private final Request request;
     private final Reply reply;
@@ -73,7 +73,7 @@ final class Retry implements Step {
     private final RecentFailures setbacks = new RecentFailures();
     private volatile boolean inDoubt;
 
-    Repeated(Step way, RequestContext context, Request request, Reply reply) {
+    Repeated(Interceptor way, RequestContext context, Request request, Reply reply) {
       this.way = way;
       this.context = context;
       this.request = request;

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that was asked by a map and is not the one to ask says so, and whom to ask instead: the
  * call goes there at once. Calls wait while nobody is known to lead.
  */
-final class Router implements Step {
+final class Router implements Interceptor {
   /** How often a call follows what nodes say of each other before it waits for a new map. */
-  private static final int MOST_MOVES = 3;
+  private static final int MAX_MOVES = 3;
 
   private final Nodes nodes;
   private final ReadTokens tokens;
@@ -236,7 +236,7 @@ final class Router implements Step {
         maps.refresh(teller);
       }
       Node next = its == group ? group.leader() : null;
-      if (next != null && next != teller && moves++ < MOST_MOVES) {
+      if (next != null && next != teller && moves++ < MAX_MOVES) {
         ask(next);
       } else {
         await();

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * full, wait; those that wait when the node has forgotten it go to the next session, and so do
  * those that the node was sent once and refused because it had.
  */
-final class Session implements Step {
+final class Session implements Interceptor {
   private enum State {
     NEW,
     OPENING,
@@ -28,7 +28,7 @@ final class Session implements Step {
 
   private final long number;
   private final Sessions sessions;
-  private final Step next;
+  private final Interceptor next;
   private final Platform platform;
   private final SessionWindow window = new SessionWindow();
   private final WaitingCalls waiting;
@@ -36,7 +36,7 @@ final class Session implements Step {
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private volatile long lastUsedNanos;
 
-  Session(long number, Sessions sessions, Step next, Platform platform) {
+  Session(long number, Sessions sessions, Interceptor next, Platform platform) {
     this.number = number;
     this.sessions = sessions;
     this.next = next;
@@ -132,7 +132,7 @@ final class Session implements Step {
     }
   }
 
-  private boolean restart(Step way) {
+  private boolean restart(Interceptor way) {
     WaitingCalls.WaitingCall first = waiting.poll();
     if (first != null) {
       first.start(way);

@@ -17,11 +17,11 @@ import java.util.function.Function;
  * <p>In a cluster there is one for each node that leads: writes that travel together have sequences
  * in a row, and a shard that nobody leads for a moment holds up the window of no other leader's.
  */
-final class Sessions implements Step {
+final class Sessions implements Interceptor {
   /** How long a session may be idle; nodes remember one for longer. */
   static final Duration LONGEST_IDLE = Duration.ofMinutes(10);
 
-  private final Step next;
+  private final Interceptor next;
   private final Platform platform;
   private final ClientListener listener;
   private final Function<Request, Object> owners;
@@ -33,7 +33,10 @@ final class Sessions implements Step {
    * @param owners returns what the writes of one session have in common
    */
   Sessions(
-      Step next, Function<Request, Object> owners, Platform platform, ClientListener listener) {
+      Interceptor next,
+      Function<Request, Object> owners,
+      Platform platform,
+      ClientListener listener) {
     this.next = next;
     this.owners = owners;
     this.platform = platform;

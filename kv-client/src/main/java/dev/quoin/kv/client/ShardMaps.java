@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardMaps {
   /** How long a node may take to answer; one that is well takes no time. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /** How often to ask again: a standalone node may join a cluster, and clocks drift. */
   static final Duration RECHECK = Duration.ofSeconds(10);
@@ -43,7 +43,7 @@ final class ShardMaps {
   private final WaitingCalls waiting;
 
   /** Where calls go on that have waited for a leader. */
-  private final Step router;
+  private final Interceptor router;
 
   /** All there ever were. For whoever asks. */
   private final Map<Long, Group> groups = new HashMap<>();
@@ -58,7 +58,7 @@ final class ShardMaps {
   private int inVain;
   private long restUntilNanos;
 
-  ShardMaps(Nodes nodes, String wire, Platform platform, Step router) {
+  ShardMaps(Nodes nodes, String wire, Platform platform, Interceptor router) {
     this.nodes = nodes;
     this.wire = wire;
     this.platform = platform;
@@ -166,7 +166,7 @@ final class ShardMaps {
 
   private void ask(Node node) {
     List<Node> all = nodes.ranked(List.of(node));
-    long timeoutNanos = PATIENCE.plus(Race.DELAY.multipliedBy(all.size() - 1)).toNanos();
+    long timeoutNanos = TIMEOUT.plus(Race.DELAY.multipliedBy(all.size() - 1)).toNanos();
     Race.start(
         all,
         platform.scheduler(),

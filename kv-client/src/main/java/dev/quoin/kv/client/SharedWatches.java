@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * for all of them. An answer serves every watch whose token lies between where it begins and where
  * it ends; any other watch asks for itself, so a slow one never holds back the rest.
  */
-final class SharedWatches implements Step {
+final class SharedWatches implements Interceptor {
   /** How long the next request waits for each watch that shared the last one, and at most. */
   private static final long GATHERING_NANOS = 100_000;
 
-  private static final int MOST_GATHERING_MILLIS = 20;
+  private static final int MAX_GATHERING_MILLIS = 20;
 
   private record Topic(String keyspace, KeyRange range, boolean previous) {}
 
-  private final Step next;
+  private final Interceptor next;
   private final Platform platform;
 
   /**
@@ -46,7 +46,7 @@ final class SharedWatches implements Step {
    */
   private final Map<Topic, List<Poll>> polls = new HashMap<>();
 
-  SharedWatches(Step next, Platform platform) {
+  SharedWatches(Interceptor next, Platform platform) {
     this.next = next;
     this.platform = platform;
   }
@@ -54,7 +54,7 @@ final class SharedWatches implements Step {
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
     if (!(request instanceof Request.Watch watch)
-        || watch.waitMillis() <= MOST_GATHERING_MILLIS
+        || watch.waitMillis() <= MAX_GATHERING_MILLIS
         || watch.token().isEmpty()) {
       return next.call(context, request, reply);
     }
@@ -232,7 +232,7 @@ final class SharedWatches implements Step {
       if (all.size() > 1 && response instanceof Response.Changes changes) {
         long gathering =
             Math.min(
-                all.size() * GATHERING_NANOS, TimeUnit.MILLISECONDS.toNanos(MOST_GATHERING_MILLIS));
+                all.size() * GATHERING_NANOS, TimeUnit.MILLISECONDS.toNanos(MAX_GATHERING_MILLIS));
         platform
             .scheduler()
             .schedule(open(topic, from.after(changes))::send, Duration.ofNanos(gathering));

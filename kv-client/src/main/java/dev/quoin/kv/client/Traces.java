@@ -16,7 +16,7 @@ import dev.quoin.kv.spi.trace.Tracer;
  */
 record Traces(Tracer tracer) {
   /** Makes a call that goes this way. */
-  Pending call(Step way, RequestContext context, Request request, Reply reply) {
+  Pending call(Interceptor way, RequestContext context, Request request, Reply reply) {
     if (tracer == Tracer.NONE) {
       return way.call(context, request, reply);
     }

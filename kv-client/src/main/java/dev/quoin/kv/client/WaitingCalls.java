@@ -139,7 +139,7 @@ final class WaitingCalls {
     }
 
     /** Sends it on its way. */
-    public void start(Step step) {
+    public void start(Interceptor step) {
       follow(begin(), step.call(context, request, reply));
     }
 

@@ -43,7 +43,7 @@ class BatcherTest {
   }
 
   /** Opens the session and has one call under way. */
-  private ScriptedCall oneUnderWay() {
+  private ScriptedCall oneInFlight() {
     puts(1);
     world.pass(10);
     return world.node.take();
@@ -65,7 +65,7 @@ class BatcherTest {
 
   @Test
   void callsThatComeWhileOneIsUnderWayTravelTogether() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(3);
     gets(2);
     puts(1);
@@ -84,7 +84,7 @@ class BatcherTest {
 
   @Test
   void eachHasItsOwnAnswerAndIsRepeatedForItself() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(3);
     first.answer(WRITTEN);
     world.pass(10);
@@ -111,7 +111,7 @@ class BatcherTest {
   @Test
   void whenAllFailTogetherEachKnowsItsOutcome() {
     world.builder.retry(RetryOptions.never());
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(2);
     gets(1);
     first.answer(WRITTEN);
@@ -124,7 +124,7 @@ class BatcherTest {
 
   @Test
   void writesInDoubtAreSentAgainWithTheirSequences() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(3);
     first.answer(WRITTEN);
     world.pass(10);
@@ -146,7 +146,7 @@ class BatcherTest {
 
   @Test
   void whatIsTooLargeTogetherGoesOneByOne() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     gets(3);
     first.answer(WRITTEN);
     world.pass(10);
@@ -160,7 +160,7 @@ class BatcherTest {
 
   @Test
   void whatIsInDoubtTogetherStaysSoIfTheSessionHasExpiredWhenItGoesAlone() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(2);
     first.answer(WRITTEN);
     world.pass(10);
@@ -178,7 +178,7 @@ class BatcherTest {
 
   @Test
   void sequencesWithAGapTravelApart() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(1);
     calls.add(world.keyspace().count(KeyRange.all()));
     Bytes large = UnsafeBytes.wrap(new byte[300 << 10]);
@@ -199,7 +199,7 @@ class BatcherTest {
 
   @Test
   void givingOneUpLeavesTheOthersAlone() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(3);
     ((CallFuture<?>) calls.get(1)).giveUp();
     assertFailed(calls.get(1), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
@@ -216,7 +216,7 @@ class BatcherTest {
 
   @Test
   void callsWithMuchLessTimeTravelApart() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     gets(2);
     CompletableFuture<?> urgent = world.within(Duration.ofMillis(100)).get(KEY);
     first.answer(WRITTEN);
@@ -231,7 +231,7 @@ class BatcherTest {
 
   @Test
   void callsThatWaitFailAtTheirDeadlines() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     List<CompletableFuture<?>> reads = new ArrayList<>();
     for (int millis = 500; millis >= 100; millis -= 100) {
       reads.add(0, world.within(Duration.ofMillis(millis)).get(KEY));
@@ -262,7 +262,7 @@ class BatcherTest {
 
   @Test
   void aNodeThatAnswersTooFewIsToldApart() {
-    ScriptedCall first = oneUnderWay();
+    ScriptedCall first = oneInFlight();
     puts(1);
     gets(1);
     first.answer(WRITTEN);

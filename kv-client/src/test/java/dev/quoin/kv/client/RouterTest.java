@@ -152,7 +152,7 @@ class RouterTest {
   void callsWaitForAnotherLeaderWhenOneHasDied() {
     world.started();
     world.node("n1").behaviour = call -> {};
-    CompletableFuture<?> underWay = put(1);
+    CompletableFuture<?> inFlight = put(1);
     world.pass(10);
     long sequence = world.node("n1").take().context.sequence();
     world.node("n1").die();
@@ -169,7 +169,7 @@ class RouterTest {
     world.publish();
     world.pass(150);
     writes.forEach(ClientFixture::assertAnswered);
-    assertAnswered(underWay);
+    assertAnswered(inFlight);
     assertThat(world.node("n2").calls)
         .as("the write in doubt has its old place in the session")
         .anyMatch(call -> call.context.sequence() == sequence);

@@ -67,7 +67,7 @@ final class ScriptedCall implements Call {
     boolean first = !ended;
     ended = true;
     timer.cancel();
-    connection.underWay.remove(this);
+    connection.inFlight.remove(this);
     return first;
   }
 

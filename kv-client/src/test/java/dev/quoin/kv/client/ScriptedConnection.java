@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** A connection to a {@link ScriptedNode}. */
 final class ScriptedConnection implements Connection {
   final ScriptedNode node;
-  final List<ScriptedCall> underWay = new ArrayList<>();
+  final List<ScriptedCall> inFlight = new ArrayList<>();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
   private boolean open = true;
   boolean closedByClient;
@@ -37,7 +37,7 @@ final class ScriptedConnection implements Connection {
       call.end(ErrorCode.CLOSED, "the connection is closed", false);
       return call;
     }
-    underWay.add(call);
+    inFlight.add(call);
     call.begin();
     node.arrived(call);
     return call;
@@ -45,7 +45,7 @@ final class ScriptedConnection implements Connection {
 
   @Override
   public int callsUnderWay() {
-    return underWay.size();
+    return inFlight.size();
   }
 
   @Override
@@ -77,6 +77,6 @@ final class ScriptedConnection implements Connection {
 
   private void end(ErrorCode code, String message) {
     open = false;
-    List.copyOf(underWay).forEach(call -> call.end(code, message, true));
+    List.copyOf(inFlight).forEach(call -> call.end(code, message, true));
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 /** How much the answers that travel together may have. For one thread at a time. */
 public final class AnswerBudget {
   /** The most bytes of keys and values that are read for one answer. */
-  public static final long MOST_BYTES = KeyspaceReader.MAX_ANSWER_BYTES;
+  public static final long MAX_BYTES = KeyspaceReader.MAX_ANSWER_BYTES;
 
   private static final long MAX_CHANGES_BYTES = 4 << 20;
 
@@ -22,7 +22,7 @@ public final class AnswerBudget {
       new Response.Failed(
           ErrorCode.OVERLOADED,
           Outcome.NOT_APPLIED,
-          "the answers that travel together have more than " + MOST_BYTES + " bytes");
+          "the answers that travel together have more than " + MAX_BYTES + " bytes");
 
   private long bytes;
 
@@ -35,7 +35,7 @@ public final class AnswerBudget {
   public Response take(Response response) {
     Entry entry = response instanceof Response.Found found ? found.entry() : null;
     long more = entry == null ? 0 : (long) entry.key().length() + entry.value().length();
-    if (bytes > 0 && bytes + more > MOST_BYTES) {
+    if (bytes > 0 && bytes + more > MAX_BYTES) {
       return TOO_MUCH;
     }
     bytes += more;
@@ -65,14 +65,14 @@ public final class AnswerBudget {
 
   /** Drops the previous value of a change that would not fit into an answer with it. */
   public static Part fit(Part part) {
-    if (part.changes().stream().allMatch(change -> bytes(change) <= MOST_BYTES)) {
+    if (part.changes().stream().allMatch(change -> bytes(change) <= MAX_BYTES)) {
       return part;
     }
     return new Part(
         part.group(),
         part.position(),
         part.changes().stream()
-            .map(change -> bytes(change) <= MOST_BYTES ? change : change.withoutPrevious())
+            .map(change -> bytes(change) <= MAX_BYTES ? change : change.withoutPrevious())
             .toList());
   }
 

@@ -38,7 +38,7 @@ final class Expiries {
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   /** How long others may write the same keys before they are left for later. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Entries between two pauses. */
   private static final int STEP = 1_024;
@@ -132,7 +132,7 @@ final class Expiries {
     if (to == 0) {
       return;
     }
-    locks.lock(locks.all(), new Deadline(platform.clock(), PATIENCE));
+    locks.lock(locks.all(), new Deadline(platform.clock(), TIMEOUT));
     try (WriteBatch batch = engine.newBatch()) {
       long from = time.now();
       ValueHeader stamp = new ValueHeader(0, 0, Math.max(from, to), ValueHeader.NEVER);
@@ -216,7 +216,7 @@ final class Expiries {
     for (Due each : next) {
       stripes.set(StripedLocks.stripe(each.place().keyspace(), each.place().key()));
     }
-    locks.lock(stripes, new Deadline(platform.clock(), PATIENCE));
+    locks.lock(stripes, new Deadline(platform.clock(), TIMEOUT));
     WriteFeed.Write told = feed.begin();
     boolean written = false;
     try {

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class PlainPuts {
   /** One write of the engine must not grow without bound. */
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private PlainPuts() {}
 
@@ -20,7 +20,7 @@ final class PlainPuts {
   static List<Batch.Write> from(List<Request> parts, int first, KeyspaceWrites keyspace) {
     List<Batch.Write> writes = new ArrayList<>(parts.size() - first);
     int bytes = 0;
-    for (int i = first; i < parts.size() && bytes < MOST_BYTES; i++) {
+    for (int i = first; i < parts.size() && bytes < MAX_BYTES; i++) {
       if (!(parts.get(i) instanceof Request.Put put)
           || !put.keyspace().equals(keyspace.name())
           || !PutOptions.ALWAYS.equals(put.options())

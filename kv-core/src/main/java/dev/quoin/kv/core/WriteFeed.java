@@ -40,7 +40,7 @@ final class WriteFeed {
   private boolean isComplete;
 
   // Guarded by the deque.
-  private final Deque<Write> underWay = new ArrayDeque<>();
+  private final Deque<Write> inFlight = new ArrayDeque<>();
   private long last;
 
   /**
@@ -65,9 +65,9 @@ final class WriteFeed {
     if (!isOn) {
       return null;
     }
-    synchronized (underWay) {
+    synchronized (inFlight) {
       Write write = new Write(++last, revisions.timestamp());
-      underWay.add(write);
+      inFlight.add(write);
       return write;
     }
   }
@@ -92,7 +92,7 @@ final class WriteFeed {
   /** Keeps changes from now on, and returns the last position. The caller holds all locks. */
   long turnOn() {
     isOn = true;
-    synchronized (underWay) {
+    synchronized (inFlight) {
       return StoredChange.endOf(last);
     }
   }
@@ -191,13 +191,13 @@ final class WriteFeed {
                   .filter(this::isThere)
                   .mapToObj(changes::get)
                   .toList();
-      synchronized (underWay) {
+      synchronized (inFlight) {
         hasEnded = true;
         told = happened;
-        for (Write first = underWay.peek();
+        for (Write first = inFlight.peek();
             first != null && first.hasEnded;
-            first = underWay.peek()) {
-          underWay.remove();
+            first = inFlight.peek()) {
+          inFlight.remove();
           history.add(first.told, StoredChange.endOf(first.number));
         }
       }

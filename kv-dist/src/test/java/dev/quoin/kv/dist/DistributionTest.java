@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What somebody has who unpacks the archive, with a Java runtime and nothing else. */
 class DistributionTest {
-  private static final long MOST_BYTES = 30_000_000;
+  private static final long MAX_BYTES = 30_000_000;
 
   @TempDir static Path directory;
 
@@ -134,7 +134,7 @@ class DistributionTest {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         bytes += Files.size(file);
       }
-      assertThat(bytes).isLessThan(MOST_BYTES);
+      assertThat(bytes).isLessThan(MAX_BYTES);
     }
     assertThat(kv.home().resolve("LICENSE")).isNotEmptyFile();
     assertThat(kv.home().resolve("etc/quoin.conf")).isNotEmptyFile();

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
  * localhost:8080/users/alice} writes one, {@code curl localhost:8080/users/alice} reads it.
  */
 public final class HttpTransport implements ServerTransportFactory {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int THREADS = 8;
 
   @Override
@@ -86,11 +86,11 @@ public final class HttpTransport implements ServerTransportFactory {
     }
 
     @Override
-    public boolean drain(Duration patience) {
+    public boolean drain(Duration timeout) {
       // HttpServer.stop waits out its whole delay if no request is under way.
       threads.shutdown();
       try {
-        return threads.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
+        return threads.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
@@ -116,7 +116,7 @@ public final class HttpTransport implements ServerTransportFactory {
         return;
       }
       OneAnswer answer = new OneAnswer();
-      handler.handle(RequestContext.until(clock.nanos() + PATIENCE.toNanos()), request, answer);
+      handler.handle(RequestContext.until(clock.nanos() + TIMEOUT.toNanos()), request, answer);
       send(exchange, answer.end.join());
     } catch (CompletionException e) {
       exchange.sendResponseHeaders(500, -1);

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** Entries in order, a page at a time: each says where the next one is. */
 final class EntryPage {
   private static final int USUAL_LIMIT = 100;
-  private static final int MOST = 10_000;
+  private static final int MAX = 10_000;
   private static final int PAGE_BYTES = 256 << 10;
 
   private EntryPage() {}
 
   static Next get(HttpCall call) {
-    int limit = call.number("limit", USUAL_LIMIT, MOST);
+    int limit = call.number("limit", USUAL_LIMIT, MAX);
     Scan all = Scan.range(range(call)).with(call.readOptions()).pageBytes(PAGE_BYTES);
     Scan scan = call.flag("reverse") ? all.reversed() : all;
     // One more than are shown tells whether there are more.

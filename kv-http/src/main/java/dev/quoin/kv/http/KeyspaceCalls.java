@@ -29,7 +29,7 @@ final class KeyspaceCalls {
                 }));
   }
 
-  private static final int MOST_SHARDS = 4096;
+  private static final int MAX_SHARDS = 4096;
 
   static Next create(HttpCall call) {
     String pool = Objects.requireNonNullElse(call.text("pool"), "");
@@ -41,7 +41,7 @@ final class KeyspaceCalls {
   static Next createPool(HttpCall call) {
     PoolMode mode = PoolMode.of(Objects.requireNonNullElse(call.text("mode"), "raft"));
     String engine = Objects.requireNonNullElse(call.text("engine"), "");
-    int shards = call.number("shards", 0, MOST_SHARDS);
+    int shards = call.number("shards", 0, MAX_SHARDS);
     return make(new Request.CreatePool(call.keyspace(), mode, shards, engine));
   }
 

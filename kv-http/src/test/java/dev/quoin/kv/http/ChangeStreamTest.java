@@ -24,7 +24,7 @@ final class ChangeStreamTest {
   private static final int VALUE_BYTES = 1 << 20;
 
   /** What the buffers of both sockets may hold. */
-  private static final int MOST_AHEAD = 20;
+  private static final int MAX_AHEAD = 20;
 
   private final AtomicInteger asked = new AtomicInteger();
 
@@ -50,7 +50,7 @@ final class ChangeStreamTest {
         EventReader reader = new EventReader(listener.endpoint().port(), TARGET)) {
       for (int heard = 1; heard <= 50; heard++) {
         assertThat(reader.change().get("version").asText()).isEqualTo(heard + ".0");
-        assertThat(asked.get()).isBetween(heard, heard + MOST_AHEAD);
+        assertThat(asked.get()).isBetween(heard, heard + MAX_AHEAD);
       }
     }
   }

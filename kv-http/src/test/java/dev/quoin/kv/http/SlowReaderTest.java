@@ -24,7 +24,7 @@ final class SlowReaderTest {
   private static final int VALUE_BYTES = 1 << 20;
 
   /** What the buffers of both sockets may hold. */
-  private static final int MOST_AHEAD = 20;
+  private static final int MAX_AHEAD = 20;
 
   @Test
   void answersThatNobodyReadsAreNotMade() throws Exception {
@@ -49,7 +49,7 @@ final class SlowReaderTest {
       for (int heard = 1; heard <= ASKED; heard++) {
         skipHead(in);
         in.skipNBytes(VALUE_BYTES);
-        assertThat(read.get()).isBetween(heard, heard + MOST_AHEAD);
+        assertThat(read.get()).isBetween(heard, heard + MAX_AHEAD);
       }
     }
   }

@@ -17,7 +17,7 @@ final class RecordedSpan implements Span {
   private static final AttributeKey<String> ERROR_TYPE = AttributeKey.stringKey("error.type");
 
   /** What tracing systems pass on at least; a longer state need not be. */
-  private static final int MOST_STATE_CHARS = 512;
+  private static final int MAX_STATE_CHARS = 512;
 
   private final io.opentelemetry.api.trace.Span span;
   private final @Nullable String context;
@@ -34,7 +34,7 @@ final class RecordedSpan implements Span {
     String state = headers.get(TraceHeaders.STATE);
     return TraceHeaders.join(
         headers.get(TraceHeaders.PARENT),
-        state == null || state.length() > MOST_STATE_CHARS ? null : state);
+        state == null || state.length() > MAX_STATE_CHARS ? null : state);
   }
 
   @Override

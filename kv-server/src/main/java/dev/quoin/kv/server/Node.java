@@ -48,7 +48,7 @@ public final class Node implements AutoCloseable {
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   /** How long calls under way have when the device has failed. */
-  private static final Duration FAILED_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration FAILED_TIMEOUT = Duration.ofSeconds(2);
 
   private final NodeConfig config;
   private final Platform platform;
@@ -277,19 +277,19 @@ public final class Node implements AutoCloseable {
   /**
    * Stops gracefully: takes no more connections and calls, has what is under way answered, and then
    * closes the store, which makes everything durable that was written and lets go of its directory.
-   * Blocks for about {@code patience} at most; what was not answered until then fails. May be
-   * called twice: the second caller waits for the first.
+   * Blocks for about {@code timeout} at most; what was not answered until then fails. May be called
+   * twice: the second caller waits for the first.
    *
    * @return whether everything under way was answered, and the device has not failed
    * @throws KvException what closing the store failed with, unless that was the device
    */
-  public boolean stop(Duration patience) {
+  public boolean stop(Duration timeout) {
     probe.stops();
     if (stopping.compareAndSet(false, true)) {
       try {
         long began = platform.clock().nanos();
-        boolean hopeless = backing.failure().isDone() && patience.compareTo(FAILED_PATIENCE) > 0;
-        Duration most = hopeless ? FAILED_PATIENCE : patience;
+        boolean hopeless = backing.failure().isDone() && timeout.compareTo(FAILED_TIMEOUT) > 0;
+        Duration most = hopeless ? FAILED_TIMEOUT : timeout;
         dispatcher.endWatches();
         boolean answered = drain(most);
         Duration left = most.minusNanos(platform.clock().nanos() - began);
@@ -308,7 +308,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** All at once, so that none takes calls while another one is drained. */
-  private boolean drain(Duration patience) {
+  private boolean drain(Duration timeout) {
     CountDownLatch drained = new CountDownLatch(listeners.size());
     AtomicBoolean answered = new AtomicBoolean(true);
     for (Listener listener : listeners.values()) {
@@ -317,7 +317,7 @@ public final class Node implements AutoCloseable {
           .execute(
               () -> {
                 try {
-                  if (!listener.drain(patience)) {
+                  if (!listener.drain(timeout)) {
                     answered.set(false);
                   }
                 } catch (RuntimeException e) {
@@ -329,7 +329,7 @@ public final class Node implements AutoCloseable {
               });
     }
     try {
-      return drained.await(patience.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS) && answered.get();
+      return drained.await(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS) && answered.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

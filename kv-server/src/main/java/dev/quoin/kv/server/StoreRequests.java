@@ -6,13 +6,13 @@ import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.PagedScan;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.server.dispatch.RequestService;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class StoreRequests implements RequestService {
                           new Response.Changes(
                               changes.keyspace(), AnswerBudget.fit(changes.parts(), 0)));
                     } else {
-                      caller.fail(cause(failure));
+                      caller.fail(Futures.unwrap(failure));
                     }
                   });
     } else if (context.trace() != null && request.isWrite()) {
@@ -53,11 +53,6 @@ final class StoreRequests implements RequestService {
     } else {
       caller.answer(store.execute(context, request));
     }
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   private Response recorded(RequestContext context, Request request) {

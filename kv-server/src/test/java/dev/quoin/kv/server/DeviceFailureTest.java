@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A sync that fails stops the node. */
 class DeviceFailureTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
 
@@ -82,7 +82,7 @@ class DeviceFailureTest {
       }
     }
     assertThat(node.deviceFailure())
-        .succeedsWithin(PATIENCE)
+        .succeedsWithin(TIMEOUT)
         .satisfies(failure -> assertThat(failure).hasMessageContaining("it was removed"));
     node.close();
   }
@@ -106,7 +106,7 @@ class DeviceFailureTest {
           .hasMessageContaining(directory.toString())
           .hasMessageContaining("must not be trusted as synced until the node was started again");
       assertThat(told).containsExactly(directory.toString());
-      assertThat(node.stop(PATIENCE)).as("it stopped by itself, and not well").isFalse();
+      assertThat(node.stop(TIMEOUT)).as("it stopped by itself, and not well").isFalse();
       node.close();
       files.heal();
     }
@@ -136,7 +136,7 @@ class DeviceFailureTest {
         Throwable end = write.handle((answer, thrown) -> thrown).get(20, TimeUnit.SECONDS);
         assertThat(end).as("no write is acknowledged").isInstanceOf(KvException.class);
       }
-      node.stop(PATIENCE);
+      node.stop(TIMEOUT);
       assertThat(connecting(client, node)).isInstanceOf(KvException.class);
     }
   }
@@ -160,7 +160,7 @@ class DeviceFailureTest {
           .isEqualTo(Outcome.IN_DOUBT);
       assertThat(write.handle((answer, thrown) -> thrown).get(20, TimeUnit.SECONDS))
           .isInstanceOf(KvException.class);
-      assertThat(node.stop(PATIENCE)).isFalse();
+      assertThat(node.stop(TIMEOUT)).isFalse();
     }
   }
 
@@ -180,7 +180,7 @@ class DeviceFailureTest {
       Nodes.call(connection, put("a", "1"));
       files.fail(FileOperation.SYNC);
       assertThat(node.deviceFailure()).isNotDone();
-      assertThat(node.stop(PATIENCE)).isFalse();
+      assertThat(node.stop(TIMEOUT)).isFalse();
       assertThat(node.deviceFailure()).isDone();
       assertThat(told).hasSize(1);
     }

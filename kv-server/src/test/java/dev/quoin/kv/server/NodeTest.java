@@ -197,7 +197,7 @@ class NodeTest {
     try (ClientTransport client = nodes.network.client()) {
       Node node = Node.start(Nodes.config(directory, ""), nodes.parts(holding));
       Connection connection = nodes.connect(client, node);
-      CompletableFuture<List<Response>> underWay =
+      CompletableFuture<List<Response>> inFlight =
           Nodes.begin(connection, Nodes.context(), put("a", "1"));
       arrived.await();
       CompletableFuture<Boolean> stopped =
@@ -205,7 +205,7 @@ class NodeTest {
       assertThat(connection.closed().get(20, TimeUnit.SECONDS)).isNull();
       assertThat(stopped).isNotDone();
       gate.countDown();
-      assertThat(underWay.get(20, TimeUnit.SECONDS).get(0)).isInstanceOf(Response.Written.class);
+      assertThat(inFlight.get(20, TimeUnit.SECONDS).get(0)).isInstanceOf(Response.Written.class);
       assertThat(stopped.get(20, TimeUnit.SECONDS)).isTrue();
       assertThat(node.stop(Duration.ZERO)).as("twice").isTrue();
       node.close();
@@ -263,7 +263,8 @@ class NodeTest {
                     nodes.parts()));
     assertThat(wire)
         .hasMessage(
-            "quoin.listeners.main.transport: smoke (expected: what is on the class path: loopback)");
+            "quoin.listeners.main.transport: smoke (expected: what is on the class path:"
+                + " loopback)");
     KvException setting =
         catchThrowableOfType(
             KvException.class,

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Waits for a condition that background work brings about: up to 30 seconds, or {@code
- * -Dquoin.tck.patience=…} of them.
+ * -Dquoin.tck.timeout=…} of them.
  */
 public final class Awaits {
   /** A condition. */

@@ -23,7 +23,7 @@ final class ChildJvm implements AutoCloseable {
   /** The exit status of a process that was killed. */
   static final int KILLED = 128 + 9;
 
-  private static final long PATIENCE_SECONDS = 90;
+  private static final long TIMEOUT_SECONDS = 90;
 
   private final Process process;
   private final Path errors;
@@ -83,7 +83,7 @@ final class ChildJvm implements AutoCloseable {
     try {
       Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
       ChildJvm child = new ChildJvm(process, errors);
-      child.killWhenPatienceEnds();
+      child.killWhenTimeoutEnds();
       return child;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -91,12 +91,12 @@ final class ChildJvm implements AutoCloseable {
   }
 
   /** Keeps whoever waits for a line of a process that hangs from waiting for ever. */
-  private void killWhenPatienceEnds() {
+  private void killWhenTimeoutEnds() {
     Thread watch =
         new Thread(
             () -> {
               try {
-                if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                   hung = true;
                   process.toHandle().destroyForcibly();
                 }

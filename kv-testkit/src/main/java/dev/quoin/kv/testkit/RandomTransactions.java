@@ -40,7 +40,7 @@ public final class RandomTransactions implements Runnable {
       LongSupplier ticks, Consumer<Duration> rest, Consumer<TransactionHistory.Done> told) {}
 
   private static final int LISTS = 6;
-  private static final int MOST_AT_ONCE = 3;
+  private static final int MAX_AT_ONCE = 3;
   private static final int LONGEST_PAUSE_NANOS = 40_000_000;
 
   private final String name;
@@ -164,7 +164,7 @@ public final class RandomTransactions implements Runnable {
   }
 
   private void some(Transaction tx, String its) {
-    for (int i = 0; i < MOST_AT_ONCE; i++) {
+    for (int i = 0; i < MAX_AT_ONCE; i++) {
       String list = lists + random.nextInt(LISTS);
       if (!read.containsKey(list)) {
         read.put(list, text(tx.get(Kv.DEFAULT_KEYSPACE, utf8(list))));

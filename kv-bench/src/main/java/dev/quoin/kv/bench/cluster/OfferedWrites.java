@@ -15,7 +15,7 @@ import java.lang.management.ManagementFactory;
  */
 record OfferedWrites(Clock clock, int keys, double rate, double warmupSeconds) {
   /** How many writes of an open loop may be under way. */
-  static final int MOST_UNDER_WAY = 4_096;
+  static final int MAX_IN_FLIGHT = 4_096;
 
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -24,7 +24,7 @@ record OfferedWrites(Clock clock, int keys, double rate, double warmupSeconds) {
     long start = clock.nanos();
     long from = start + (long) (warmupSeconds * 1e9);
     long end = from + (long) (seconds * 1e9);
-    OpenLoad load = new OpenLoad(store, keys, clock, MOST_UNDER_WAY, from, seed);
+    OpenLoad load = new OpenLoad(store, keys, clock, MAX_IN_FLIGHT, from, seed);
     Pacer pacer = Pacer.neverSkipping(clock);
     pacer.run(new Arrivals(rate, seed), start, from, load);
     double serverCpu = store.cpuNanos();

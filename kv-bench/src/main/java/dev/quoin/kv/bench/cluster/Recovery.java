@@ -20,7 +20,7 @@ public final class Recovery {
   private static final int COPIES = 3;
 
   private static final long PAUSE_MILLIS = 100;
-  private static final long PATIENCE_NANOS = 120_000_000_000L;
+  private static final long TIMEOUT_NANOS = 120_000_000_000L;
 
   private Recovery() {}
 
@@ -28,7 +28,7 @@ public final class Recovery {
   public static void await(ClusterAdmin admin) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (!isWhole(admin)) {
-      if (System.nanoTime() - begun > PATIENCE_NANOS) {
+      if (System.nanoTime() - begun > TIMEOUT_NANOS) {
         throw new IOException("the cluster has not recovered within 120 s");
       }
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

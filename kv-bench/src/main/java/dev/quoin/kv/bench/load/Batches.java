@@ -18,7 +18,7 @@ public final class Batches {
   private final Load load;
   private final Sender sender;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private volatile long sentNanos;
   private volatile boolean broken;
   private volatile boolean began;
@@ -40,8 +40,8 @@ public final class Batches {
   }
 
   /** Returns how many requests have no answer yet. */
-  public int underWay() {
-    return underWay.get();
+  public int inFlight() {
+    return inFlight.get();
   }
 
   /** Sends the next batch, if there is one; called once, to begin. */
@@ -52,7 +52,7 @@ public final class Batches {
       over.complete(null);
       return;
     }
-    underWay.set(requests);
+    inFlight.set(requests);
     sentNanos = System.nanoTime();
     sender.send(requests);
   }
@@ -60,7 +60,7 @@ public final class Batches {
   /** Is told the end of one request, with why it failed or null. */
   public void ended(@Nullable String problem) {
     load.ended(sentNanos, problem);
-    if (underWay.decrementAndGet() == 0) {
+    if (inFlight.decrementAndGet() == 0) {
       next();
     }
   }
@@ -73,7 +73,7 @@ public final class Batches {
   /** Ends all that are under way, for a connection that will not answer them any more. */
   public void fail(String problem) {
     broken = true;
-    for (int left = underWay.get(); left > 0; left--) {
+    for (int left = inFlight.get(); left > 0; left--) {
       ended(problem);
     }
     over.complete(null);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenLoad implements Pacer.Target {
   private static final long LONGEST_NANOS = 60_000_000_000L;
-  private static final long PATIENCE_NANOS = 30_000_000_000L;
+  private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
   private final Caller caller;
   private final int keys;
@@ -28,7 +28,7 @@ public final class OpenLoad implements Pacer.Target {
   private final int limit;
   private final long fromNanos;
   private final SplittableRandom random;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final ConcurrentHistogram accepted = histogram();
   private final ConcurrentHistogram refused = histogram();
   private final AtomicLong failed = new AtomicLong();
@@ -63,11 +63,11 @@ public final class OpenLoad implements Pacer.Target {
   @Override
   public void due(long dueNanos, long nowNanos) {
     boolean counted = dueNanos - fromNanos >= 0;
-    if (underWay.get() >= limit) {
+    if (inFlight.get() >= limit) {
       dropped += counted ? 1 : 0;
       return;
     }
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     if (counted) {
       lateness.recordValue(within(nowNanos - dueNanos));
     }
@@ -84,8 +84,8 @@ public final class OpenLoad implements Pacer.Target {
   }
 
   /** Returns how many requests have no answer yet. */
-  public int underWay() {
-    return underWay.get();
+  public int inFlight() {
+    return inFlight.get();
   }
 
   /** Returns the latencies of what was carried out. */
@@ -126,9 +126,9 @@ public final class OpenLoad implements Pacer.Target {
   /** Waits until every request has its answer, for at most half a minute. */
   public void awaitAnswers() throws IOException, InterruptedException {
     long began = clock.nanos();
-    while (underWay() > 0) {
-      if (clock.nanos() - began > PATIENCE_NANOS) {
-        throw new IOException(underWay() + " requests were never answered");
+    while (inFlight() > 0) {
+      if (clock.nanos() - began > TIMEOUT_NANOS) {
+        throw new IOException(inFlight() + " requests were never answered");
       }
       TimeUnit.MILLISECONDS.sleep(5);
     }
@@ -160,14 +160,14 @@ public final class OpenLoad implements Pacer.Target {
         failed.incrementAndGet();
       }
       firstProblem.compareAndSet(null, problem);
-      underWay.decrementAndGet();
+      inFlight.decrementAndGet();
     }
 
     private void record(ConcurrentHistogram latencies) {
       if (counted) {
         latencies.recordValue(within(clock.nanos() - dueNanos));
       }
-      underWay.decrementAndGet();
+      inFlight.decrementAndGet();
     }
   }
 }

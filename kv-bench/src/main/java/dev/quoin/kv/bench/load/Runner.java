@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Runner {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final int CONNECTS_AT_ONCE = 128;
   private static final int FILLING_CONNECTIONS = 2;
   private static final int FILLING_PIPELINE = 32;
@@ -58,11 +58,11 @@ public final class Runner {
   public static <T> T await(CompletableFuture<T> future, String what)
       throws IOException, InterruptedException {
     try {
-      return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new IOException(what + ": " + e.getCause(), e);
     } catch (TimeoutException e) {
-      throw new IOException(what + ": no end after " + PATIENCE_SECONDS + " s", e);
+      throw new IOException(what + ": no end after " + TIMEOUT_SECONDS + " s", e);
     }
   }
 
@@ -167,7 +167,7 @@ public final class Runner {
       sleep(seconds);
       long start = System.nanoTime();
       while (!load.isAnswered()
-          && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+          && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
         sleep(0.005);
       }
     }

@@ -30,7 +30,7 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  private static final long PATIENCE_SECONDS = 120;
+  private static final long TIMEOUT_SECONDS = 120;
 
   private final Build build;
   private final List<String> flags;
@@ -108,7 +108,7 @@ final class Deployment implements AutoCloseable {
             .scheduler()
             .schedule(
                 () -> process.toHandle().destroyForcibly(),
-                Duration.ofSeconds(PATIENCE_SECONDS + (long) seconds));
+                Duration.ofSeconds(TIMEOUT_SECONDS + (long) seconds));
     try {
       BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -13,7 +13,7 @@ final class SmallDisk {
   /** What one node needs to work for a while, and what can still be filled soon. */
   private static final long LEAST_BYTES = 512L << 20;
 
-  private static final long MOST_BYTES = 8L << 30;
+  private static final long MAX_BYTES = 8L << 30;
 
   private final Path directory;
   private final Path filler;
@@ -33,10 +33,10 @@ final class SmallDisk {
     this.filler = this.directory.resolve("filler");
     FileStore store = Files.getFileStore(directory);
     long bytes = store.getTotalSpace();
-    if (bytes < LEAST_BYTES || bytes > MOST_BYTES) {
+    if (bytes < LEAST_BYTES || bytes > MAX_BYTES) {
       throw new IOException(
           "--small-disk: the file system of %s has %s MiB (expected: %s to %s)"
-              .formatted(directory, bytes >> 20, LEAST_BYTES >> 20, MOST_BYTES >> 20));
+              .formatted(directory, bytes >> 20, LEAST_BYTES >> 20, MAX_BYTES >> 20));
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes of which one at a time suffers {@link Harm}, while clients make calls of which
+ * Three processes of which one at a time suffers {@link Nemesis}, while clients make calls of which
  * every answer is checked: a round of keys after the other, so that a long run takes no more memory
  * than a short one. In the first round nothing is done to them but to start them anew.
  */
@@ -67,7 +67,7 @@ final class Torture {
 
   /** What clients do while nodes suffer; returns what is wrong. */
   private interface Doing {
-    List<String> run(List<KvClient> clients, Harm harm) throws IOException, InterruptedException;
+    List<String> run(List<KvClient> clients, Nemesis harm) throws IOException, InterruptedException;
   }
 
   /** Runs for so long and reports; returns whether all answers can be true. */
@@ -129,7 +129,7 @@ final class Torture {
     try (LocalCluster cluster = LocalCluster.start(NODES, engine, heap, settings, data)) {
       String[] endpoints = cluster.endpoints().toArray(String[]::new);
       List<KvClient> clients = new ArrayList<>();
-      try (Harm harm = new Harm(cluster, disk, random.split(), disturbances)) {
+      try (Nemesis harm = new Nemesis(cluster, disk, random.split(), disturbances)) {
         for (int i = 0; i < CLIENTS; i++) {
           clients.add(
               KvClient.builder().transport(NettyTransport.client()).endpoints(endpoints).build());
@@ -148,7 +148,7 @@ final class Torture {
     return violations;
   }
 
-  private List<String> round(int number, Harm harm, List<KvClient> clients)
+  private List<String> round(int number, Nemesis harm, List<KvClient> clients)
       throws IOException, InterruptedException {
     Round round = new Round(number, clients, random.split(), disturbances);
     long end = System.nanoTime() + ROUND.toNanos();

@@ -28,7 +28,7 @@ final class OverloadRun {
   static final double AFTERWARDS = 0.5;
 
   /** How many requests the load generator has under way at most. */
-  static final int MOST_UNDER_WAY = 65_536;
+  static final int MAX_IN_FLIGHT = 65_536;
 
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -145,7 +145,7 @@ final class OverloadRun {
               new ConnectionCaller(new Asked(runner.payload(), operation), connections, clock),
               runner.payload().keyCount(),
               clock,
-              MOST_UNDER_WAY,
+              MAX_IN_FLIGHT,
               from,
               seed);
       Pacer.of(clock).run(new Arrivals(rate, seed), start, end, load);

@@ -61,7 +61,7 @@ final class TextLane extends ByteToMessageDecoder implements Lane {
   @Override
   protected void decode(ChannelHandlerContext its, ByteBuf in, List<Object> out) {
     Batches ours = batches;
-    while (ours != null && ours.underWay() > 0 && in.isReadable()) {
+    while (ours != null && ours.inFlight() > 0 && in.isReadable()) {
       Load load = ours.load();
       Answer answer = format.read(in, load.operation(), load.payload().valueLength());
       if (answer == null) {

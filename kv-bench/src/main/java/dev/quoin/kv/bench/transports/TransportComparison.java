@@ -189,7 +189,7 @@ final class TransportComparison {
 
   private String openLoop() {
     return "Poisson arrivals over %s connections, at most %s under way, at most %s ms late"
-        .formatted(plan.loaded(), OverloadRun.MOST_UNDER_WAY, Pacer.LATEST_NANOS / 1_000_000);
+        .formatted(plan.loaded(), OverloadRun.MAX_IN_FLIGHT, Pacer.LATEST_NANOS / 1_000_000);
   }
 
   private void report(Map<String, String> header, PrintWriter out) throws IOException {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Whole directories: new ones, their sizes, their removal. */
 public final class Directories {
   private static final Duration REST = Duration.ofMillis(500);
-  private static final Duration MOST_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(20);
 
   private Directories() {}
 
@@ -59,7 +59,7 @@ public final class Directories {
     long since = begun;
     long bytes = apparentBytes(directory);
     while (System.nanoTime() - since < REST.toNanos()
-        && System.nanoTime() - begun < MOST_PATIENCE.toNanos()) {
+        && System.nanoTime() - begun < MAX_TIMEOUT.toNanos()) {
       Thread.sleep(REST.toMillis() / 10);
       long now = apparentBytes(directory);
       if (now != bytes) {

@@ -23,7 +23,7 @@ public final class Floors {
   public static final String NAME = "floor";
 
   private static final int SEGMENT = 64 << 20;
-  private static final long MOST_BYTES = 2L << 30;
+  private static final long MAX_BYTES = 2L << 30;
   private static final int CHUNK = StoreRun.CHUNK;
 
   private final RunPlan plan;
@@ -44,7 +44,7 @@ public final class Floors {
     this.progress = progress;
     this.results = results;
     this.record = plan.keyBytes() + plan.valueBytes();
-    this.records = Math.min(plan.keys(), MOST_BYTES / record);
+    this.records = Math.min(plan.keys(), MAX_BYTES / record);
     this.perSegment = SEGMENT / record;
     this.order = new Permutation(records, plan.seed());
   }

@@ -29,7 +29,7 @@ public final class StoreRun {
   private static final int LOAD_BATCH = 5_000;
 
   /** How many times the time of a workload the rest of a load may take. */
-  private static final int LOAD_PATIENCE = 10;
+  private static final int LOAD_TIMEOUT = 10;
 
   private final ContenderKind kind;
   private final RunPlan plan;
@@ -242,11 +242,11 @@ public final class StoreRun {
       Phase.Operations batches = Calls.batches(store, data, 1, LOAD_BATCH, order);
       long began = System.nanoTime();
       for (long i = done; i * LOAD_BATCH < plan.keys(); i++) {
-        if (System.nanoTime() - began > LOAD_PATIENCE * plan.capNanos()) {
+        if (System.nanoTime() - began > LOAD_TIMEOUT * plan.capNanos()) {
           emitPut(figures);
           throw new IllegalStateException(
               "loading the rest took longer than %s times --cap-seconds, %s of %s keys are there"
-                  .formatted(LOAD_PATIENCE, i * LOAD_BATCH, plan.keys()));
+                  .formatted(LOAD_TIMEOUT, i * LOAD_BATCH, plan.keys()));
         }
         batches.prepare(0, i);
         batches.run(0);

@@ -28,13 +28,13 @@ class OpenLoadTest {
     // Made 200 µs after it was due.
     load.due(start + 100 * MICRO, clock.nanos());
     load.due(clock.nanos(), clock.nanos());
-    assertThat(load.underWay()).isEqualTo(3);
+    assertThat(load.inFlight()).isEqualTo(3);
     clock.pass(400 * MICRO);
     calls.remove().accepted();
     calls.remove().accepted();
     clock.pass(100 * MICRO);
     calls.remove().refused();
-    assertThat(load.underWay()).isZero();
+    assertThat(load.inFlight()).isZero();
     assertThat(load.accepted().getTotalCount()).isEqualTo(2);
     assertThat(load.accepted().getMinValue()).isBetween(590 * MICRO, 610 * MICRO);
     assertThat(load.accepted().getMaxValue()).isBetween(690 * MICRO, 710 * MICRO);
@@ -66,7 +66,7 @@ class OpenLoadTest {
     for (int i = 0; i < LIMIT + 5; i++) {
       load.due(start, start);
     }
-    assertThat(load.underWay()).isEqualTo(LIMIT);
+    assertThat(load.inFlight()).isEqualTo(LIMIT);
     assertThat(calls).hasSize(LIMIT);
     calls.remove().refused();
     load.due(start, start);

@@ -8,7 +8,7 @@ import java.time.Duration;
  * failed together do not come back together.
  */
 public final class Backoff {
-  private static final int MOST_DOUBLINGS = 30;
+  private static final int MAX_DOUBLINGS = 30;
 
   private final long firstNanos;
   private final long longestNanos;
@@ -22,7 +22,7 @@ public final class Backoff {
 
   /** Returns the pause after so many failures in a row, from 1. */
   public long pauseNanos(int failures) {
-    int doublings = Math.min(failures - 1, MOST_DOUBLINGS);
+    int doublings = Math.min(failures - 1, MAX_DOUBLINGS);
     long whole = firstNanos > longestNanos >> doublings ? longestNanos : firstNanos << doublings;
     long half = whole / 2;
     return half + Math.floorMod(random.nextLong(), whole - half + 1);

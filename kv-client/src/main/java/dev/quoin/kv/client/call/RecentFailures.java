@@ -10,7 +10,7 @@ import java.util.Map;
  * failures that differ the last few. Thread-safe.
  */
 public final class RecentFailures {
-  private static final int MOST = 4;
+  private static final int MAX = 4;
 
   /** By what was said first, as the same is told again and again in other words around it. */
   private final Map<String, KvException> met = new LinkedHashMap<>();
@@ -19,7 +19,7 @@ public final class RecentFailures {
     String key = origin(failure);
     met.remove(key);
     met.put(key, failure);
-    if (met.size() > MOST) {
+    if (met.size() > MAX) {
       Iterator<String> oldest = met.keySet().iterator();
       oldest.next();
       oldest.remove();

@@ -57,7 +57,7 @@ final class MoveCommands {
   }
 
   static long finishStep(FinishStep finish, Draft draft) {
-    ActiveMove active = underWay(finish.group(), finish.stage(), draft);
+    ActiveMove active = inFlight(finish.group(), finish.stage(), draft);
     Move move = active.move();
     Group group = draft.groups.get(finish.group());
     if (group == null) {
@@ -77,12 +77,12 @@ final class MoveCommands {
   }
 
   static long abandon(AbandonMove abandon, Draft draft) {
-    underWay(abandon.group(), Stage.ADDING, draft);
+    inFlight(abandon.group(), Stage.ADDING, draft);
     draft.moves.remove(abandon.group());
     return abandon.group();
   }
 
-  private static ActiveMove underWay(long group, Stage stage, Draft draft) {
+  private static ActiveMove inFlight(long group, Stage stage, Draft draft) {
     ActiveMove active = draft.moves.get(group);
     if (active == null || active.stage() != stage) {
       throw new RefusedException(

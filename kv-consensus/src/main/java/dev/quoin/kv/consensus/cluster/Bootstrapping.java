@@ -26,7 +26,7 @@ final class Bootstrapping {
    * @param others what the other founders last said of themselves, as far as they are there
    */
   static Bytes command(
-      Founding founding, ClusterOptions options, String engine, Map<String, Greeting> others) {
+      Founding founding, ClusterOptions options, String engine, Map<String, NodeHeartbeat> others) {
     List<NewNode> nodes = new ArrayList<>();
     List<String> ids = new ArrayList<>();
     founding
@@ -36,7 +36,7 @@ final class Bootstrapping {
               Endpoint at = options.founders().get(name);
               Map<String, Endpoint> endpoints =
                   at == null ? Map.of() : Map.of(Registration.PEER, at);
-              Greeting greeting = others.get(name);
+              NodeHeartbeat greeting = others.get(name);
               int level =
                   name.equals(options.node())
                       ? FeatureLevel.LATEST

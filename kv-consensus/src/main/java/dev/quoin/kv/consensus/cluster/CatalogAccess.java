@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and what is decided is fetched from whoever knows more. Thread-safe.
  */
 final class CatalogAccess {
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(10);
   private static final String NO_LEADER = "nobody is known to lead the catalog";
 
@@ -92,7 +92,7 @@ final class CatalogAccess {
     int lastBefore = view.state().lastKeyspace();
     AtomicBoolean inDoubt = new AtomicBoolean();
     return () ->
-        attempt(encoded, attempts.patience(deadlineNanos))
+        attempt(encoded, attempts.timeout(deadlineNanos))
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null && Failure.of(failure).outcome() != Outcome.NOT_APPLIED) {
@@ -129,7 +129,7 @@ final class CatalogAccess {
     String leader = leads.of(CatalogState.CATALOG_GROUP);
     return leader == null
         ? Failure.unavailable(NO_LEADER)
-        : read(leader, attempts.patience(deadlineNanos));
+        : read(leader, attempts.timeout(deadlineNanos));
   }
 
   private CompletableFuture<CatalogResult> attempt(Bytes command, long deadlineNanos) {
@@ -181,7 +181,7 @@ final class CatalogAccess {
 
   /** Learns what a node knows. */
   void fetch(String node) {
-    var unused = read(node, platform.clock().nanos() + PATIENCE.toNanos());
+    var unused = read(node, platform.clock().nanos() + TIMEOUT.toNanos());
   }
 
   private CompletableFuture<CatalogState> read(String node, long deadlineNanos) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
   /** How many heartbeats a request waits for a majority to be there: an election takes few. */
-  private static final int PATIENCE_HEARTBEATS = 12;
+  private static final int TIMEOUT_HEARTBEATS = 12;
 
   private final PeerCalls calls;
   private final RetryQueue attempts;
@@ -41,8 +41,8 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
       QuorumView majorities,
       Supplier<@Nullable Replication> replication) {
     this.calls = new PeerCalls(options.node(), ChannelRouter.calls(clusterId), platform);
-    Duration patience = options.heartbeat().multipliedBy(PATIENCE_HEARTBEATS);
-    this.attempts = new RetryQueue(platform.clock(), patience);
+    Duration timeout = options.heartbeat().multipliedBy(TIMEOUT_HEARTBEATS);
+    this.attempts = new RetryQueue(platform.clock(), timeout);
     this.shards = new ShardCalls(calls, platform.clock());
     this.coordinators = new Coordinators(calls, platform.clock());
     this.catalog =

@@ -25,7 +25,7 @@ final class ClusterExport implements Export {
   /** Stands between the identity of the data and the rest, in the id of a restored cluster. */
   static final char RESTORED = '.';
 
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final Cluster cluster;
   private final Membership membership;
@@ -152,6 +152,6 @@ final class ClusterExport implements Export {
   }
 
   private long deadline() {
-    return clock.nanos() + PATIENCE.toNanos();
+    return clock.nanos() + TIMEOUT.toNanos();
   }
 }

@@ -20,7 +20,7 @@ import dev.quoin.kv.core.export.Image;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
-import dev.quoin.kv.core.state.MergedStore;
+import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -179,7 +179,7 @@ public final class ClusterImport {
   private void finish(Seed seed) {
     seed.rows().flush();
     if (seed.mode() == PoolMode.EVENTUAL) {
-      MergedStore.begin(seed.engine(), seed.rows().lastIndex());
+      LastWriteWinsStore.begin(seed.engine(), seed.rows().lastIndex());
     } else {
       KeyspaceStateMachine.begin(
           seed.engine(),

@@ -162,9 +162,9 @@ public final class ClusterNode implements Cluster {
     return StoreFounding.run(options, parts, store);
   }
 
-  private Greeting greeting() {
+  private NodeHeartbeat greeting() {
     Replication own = membership.replication();
-    return new Greeting(
+    return new NodeHeartbeat(
         directory.identity(),
         options.reached(),
         view.state().epoch(),
@@ -369,7 +369,7 @@ public final class ClusterNode implements Cluster {
   public ClusterHealth health() {
     Set<String> present = new HashSet<>();
     Stream.concat(neighbours.present().values().stream(), neighbours.detoured().values().stream())
-        .map(Greeting::identity)
+        .map(NodeHeartbeat::identity)
         .filter(NodeIdentity::isMember)
         .forEach(identity -> present.add(identity.id().text()));
     if (directory.identity().isMember()) {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DroppedKeyspaces {
   private static final int STEP_ENTRIES = 1_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final Clock clock;
   private final HostedGroups groups;
@@ -31,7 +31,7 @@ final class DroppedKeyspaces {
   /** By group, the dropped keyspaces in which nothing was found since this node leads it. */
   private final Map<Long, Set<Integer>> empty = new HashMap<>();
 
-  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
   DroppedKeyspaces(Clock clock, HostedGroups groups) {
     this.clock = clock;
@@ -40,7 +40,7 @@ final class DroppedKeyspaces {
 
   /** Does the next step, unless one is under way. */
   void tick(CatalogState state) {
-    if (!underWay.isDone()) {
+    if (!inFlight.isDone()) {
       return;
     }
     for (GroupReplica replica : groups.all()) {
@@ -52,7 +52,7 @@ final class DroppedKeyspaces {
       Set<Integer> done = empty.computeIfAbsent(group, number -> new HashSet<>());
       for (int keyspace = 1; keyspace <= state.lastKeyspace(); keyspace++) {
         if (!done.contains(keyspace) && state.isDropped(keyspace)) {
-          underWay = clean(replica, keyspace, state, done).exceptionally(failure -> false);
+          inFlight = clean(replica, keyspace, state, done).exceptionally(failure -> false);
           return;
         }
       }
@@ -61,7 +61,7 @@ final class DroppedKeyspaces {
 
   private CompletableFuture<Boolean> clean(
       GroupReplica replica, int keyspace, CatalogState state, Set<Integer> done) {
-    long deadline = clock.nanos() + PATIENCE.toNanos();
+    long deadline = clock.nanos() + TIMEOUT.toNanos();
     Query first = new Query.ReadPage(keyspace, Scan.all().limit(1).keysOnly());
     return replica
         .read(first, Consistency.EVENTUAL, 0, deadline)

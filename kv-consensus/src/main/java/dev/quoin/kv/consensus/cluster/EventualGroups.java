@@ -20,7 +20,7 @@ import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
@@ -205,7 +205,7 @@ final class EventualGroups {
   }
 
   /** Returns what there is to say of each eventual pool, by its name. */
-  Map<String, EventualPoolStatus> describe(CatalogState state, Map<String, Greeting> present) {
+  Map<String, EventualPoolStatus> describe(CatalogState state, Map<String, NodeHeartbeat> present) {
     Map<String, EventualPoolStatus> pools = new TreeMap<>();
     for (CatalogState.Pool pool : state.pools().values()) {
       if (pool.mode() == PoolMode.EVENTUAL) {
@@ -216,7 +216,7 @@ final class EventualGroups {
   }
 
   private EventualPoolStatus describe(
-      CatalogState.Pool pool, CatalogState state, Map<String, Greeting> there) {
+      CatalogState.Pool pool, CatalogState state, Map<String, NodeHeartbeat> there) {
     int coordinated = 0;
     int behind = 0;
     Set<String> suspects = new TreeSet<>();
@@ -291,7 +291,7 @@ final class EventualGroups {
     }
 
     @Override
-    public CompletableFuture<Reading> read(
+    public CompletableFuture<ReadResult> read(
         Query query, Consistency consistency, long seen, long deadlineNanos) {
       return coordinator.read(replica, query, consistency, deadlineNanos);
     }

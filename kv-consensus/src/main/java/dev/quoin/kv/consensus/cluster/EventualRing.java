@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.eventual.Members;
-import dev.quoin.kv.consensus.eventual.Neighbourhood;
+import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.Collection;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * one that is there and lacks nothing. Nobody is asked for that, so two nodes that do not hear each
  * other may both do it. Thread-safe.
  */
-final class EventualRing implements Neighbourhood {
+final class EventualRing implements PeerDirectory {
   /** The members of groups under one state of the catalog: every call needs them. */
   private record Placed(long epoch, Map<Long, Collection<String>> members) {}
 
@@ -27,7 +27,7 @@ final class EventualRing implements Neighbourhood {
   private volatile LongPredicate behind = group -> false;
 
   /** What those that are there last said of themselves, by their ids. */
-  private volatile Map<String, Greeting> present = Map.of();
+  private volatile Map<String, NodeHeartbeat> present = Map.of();
 
   EventualRing(CatalogView view, PeerNodes neighbours, NodeDirectory directory) {
     this.view = view;
@@ -42,7 +42,7 @@ final class EventualRing implements Neighbourhood {
 
   /** Looks who is there. Call it every 10 to 50 ms. */
   void look() {
-    Map<String, Greeting> now = new TreeMap<>();
+    Map<String, NodeHeartbeat> now = new TreeMap<>();
     neighbours
         .reachable()
         .forEach((name, greeting) -> now.put(greeting.identity().id().text(), greeting));
@@ -99,7 +99,7 @@ final class EventualRing implements Neighbourhood {
   @Override
   public @Nullable String name(String id) {
     String name = Members.name(id);
-    Greeting last = neighbours.heard().get(name);
+    NodeHeartbeat last = neighbours.heard().get(name);
     return id.equals(self()) || (last != null && last.identity().id().text().equals(id))
         ? name
         : null;
@@ -115,7 +115,7 @@ final class EventualRing implements Neighbourhood {
     if (id.equals(self())) {
       return behind.test(group);
     }
-    Greeting greeting = present.get(id);
+    NodeHeartbeat greeting = present.get(id);
     return greeting == null || greeting.leaving() || greeting.learns().containsKey(group);
   }
 }

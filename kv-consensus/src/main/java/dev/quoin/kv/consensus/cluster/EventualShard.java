@@ -11,7 +11,7 @@ import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.peer.LocalShard;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventualShard implements Shard {
   /** After this somebody else is asked for a read or a fast write. */
-  private static final Duration PATIENCE = Duration.ofMillis(400);
+  private static final Duration TIMEOUT = Duration.ofMillis(400);
 
   /** More than the clocks of two nodes can differ. */
   private static final Duration SKEW = Duration.ofSeconds(10);
@@ -167,7 +167,7 @@ final class EventualShard implements Shard {
     }
     Duration validity =
         isRepeatable
-            ? PATIENCE
+            ? TIMEOUT
             : min(timeout, Stamps.MAX_AGE).plus(SKEW).plusMillis(ways.clock.leadMillis());
     return forwarding.send(
         new EventualWrite(command, mode, now, now + HybridLogicalClock.at(validity.toMillis())));
@@ -282,12 +282,12 @@ final class EventualShard implements Shard {
   }
 
   private long soon(long deadlineNanos) {
-    long soon = ways.clock.nanos() + PATIENCE.toNanos();
+    long soon = ways.clock.nanos() + TIMEOUT.toNanos();
     return deadlineNanos - soon < 0 ? deadlineNanos : soon;
   }
 
   @Override
-  public CompletableFuture<Reading> read(
+  public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     LocalShard own = ways.here.apply(group);
     String primary = leader();

@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.cluster;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -10,11 +11,8 @@ final class Failure {
   private Failure() {}
 
   /** Returns what a future has failed with. */
-  static KvException of(Throwable failure) {
-    Throwable cause = failure.getCause();
-    if (failure instanceof CompletionException && cause != null) {
-      return of(cause);
-    }
+  static KvException of(Throwable thrown) {
+    Throwable failure = Futures.unwrap(thrown);
     return failure instanceof KvException known
         ? known
         : KvException.inDoubt(ErrorCode.INTERNAL, "a defect: " + failure, failure);

@@ -34,7 +34,7 @@ final class GroupLeaders {
     String found = null;
     // A member that does not hear its leader knows better than what that said of itself before.
     int latest = own == null ? 0 : own.term() + 1;
-    for (Greeting greeting : neighbours.present().values()) {
+    for (NodeHeartbeat greeting : neighbours.present().values()) {
       int term = greeting.leads().getOrDefault(group, -1);
       if (term >= latest) {
         latest = term;
@@ -43,7 +43,7 @@ final class GroupLeaders {
     }
     // Behind a broken link a member cannot hear its leader, so its silence proves nothing.
     int least = found == null && own != null ? own.term() : latest;
-    for (Greeting greeting : neighbours.detoured().values()) {
+    for (NodeHeartbeat greeting : neighbours.detoured().values()) {
       int term = greeting.leads().getOrDefault(group, -1);
       if (term >= least) {
         least = term;

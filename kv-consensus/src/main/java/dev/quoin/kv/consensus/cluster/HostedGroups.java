@@ -9,7 +9,7 @@ import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.group.LeadershipListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
-import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class HostedGroups implements AutoCloseable {
   private final LongFunction<LeadershipListener> leaderships;
   private final Consumer<Throwable> failed;
   private final ConcurrentSkipListMap<Long, GroupReplica> replicas = new ConcurrentSkipListMap<>();
-  private final Map<Long, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
   private CatalogState state = CatalogState.EMPTY;
   private boolean closed;
 
@@ -80,10 +80,10 @@ final class HostedGroups implements AutoCloseable {
     Set<Long> logged = parts.log().groups();
     try {
       files.createDirectories(parts.directory());
-      EngineHome.removeLeftovers(files, parts.directory());
+      ReplicaDirectory.removeLeftovers(files, parts.directory());
       for (Path home : files.list(parts.directory())) {
         if (logged.stream().noneMatch(group -> home.endsWith(group.toString()))) {
-          EngineHome.open(files, home).destroy();
+          ReplicaDirectory.open(files, home).destroy();
         }
       }
     } catch (IOException e) {
@@ -117,10 +117,10 @@ final class HostedGroups implements AutoCloseable {
     groups.addAll(parts.log().groups());
     groups.remove(CatalogState.CATALOG_GROUP);
     for (long group : groups) {
-      if (underWay.size() >= AT_ONCE) {
+      if (inFlight.size() >= AT_ONCE) {
         return;
       }
-      if (!underWay.containsKey(group)) {
+      if (!inFlight.containsKey(group)) {
         settle(group);
       }
     }
@@ -168,7 +168,7 @@ final class HostedGroups implements AutoCloseable {
 
   private void run(long group, Runnable task) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    underWay.put(group, done);
+    inFlight.put(group, done);
     parts
         .platform()
         .scheduler()
@@ -176,7 +176,7 @@ final class HostedGroups implements AutoCloseable {
             () -> {
               try {
                 task.run();
-                underWay.remove(group);
+                inFlight.remove(group);
               } catch (RuntimeException | Error e) {
                 // It stays there, so that it is not tried again.
                 failed.accept(e);
@@ -208,7 +208,7 @@ final class HostedGroups implements AutoCloseable {
       parts.log().forget(group);
       parts.log().sync();
       Path home = parts.directory().resolve(Long.toString(group));
-      EngineHome.open(parts.platform().files(), home).destroy();
+      ReplicaDirectory.open(parts.platform().files(), home).destroy();
     }
   }
 
@@ -223,7 +223,7 @@ final class HostedGroups implements AutoCloseable {
     synchronized (this) {
       closed = true;
     }
-    underWay.values().forEach(CompletableFuture::join);
+    inFlight.values().forEach(CompletableFuture::join);
     List<GroupReplica> last = List.copyOf(replicas.values());
     // Whoever asks for one is sent elsewhere from now on.
     replicas.clear();

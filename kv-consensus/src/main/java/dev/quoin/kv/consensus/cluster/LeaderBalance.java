@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * goes to and fro. For one thread at a time.
  */
 final class LeaderBalance {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Clock clock;
   private final Duration calm;
@@ -35,7 +35,7 @@ final class LeaderBalance {
   private final PeerCalls calls;
   private final Replication replication;
   private final NodeId self;
-  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
   private Map<Long, String> lastSeen = Map.of();
   private long changedNanos;
 
@@ -67,14 +67,14 @@ final class LeaderBalance {
       lastSeen = Map.of();
       return;
     }
-    if (!underWay.isDone()) {
+    if (!inFlight.isDone()) {
       return;
     }
-    if (underWay.isCompletedExceptionally()) {
-      underWay = CompletableFuture.completedFuture(null);
+    if (inFlight.isCompletedExceptionally()) {
+      inFlight = CompletableFuture.completedFuture(null);
       changedNanos = clock.nanos();
     }
-    Map<String, Greeting> present = neighbours.present();
+    Map<String, NodeHeartbeat> present = neighbours.present();
     Map<Long, String> leaders = leaders(present);
     Set<String> able = able(present);
     boolean settled =
@@ -89,7 +89,7 @@ final class LeaderBalance {
       Handover next = Leaders.next(state.placed(), leaders, able);
       String leader = next == null ? null : leaders.get(next.group());
       if (next != null && leader != null) {
-        underWay = ask(new NodeId(leader), next);
+        inFlight = ask(new NodeId(leader), next);
       }
     }
   }
@@ -101,11 +101,11 @@ final class LeaderBalance {
         .allMatch(pool -> leaders.keySet().containsAll(pool.groups()));
   }
 
-  private Map<Long, String> leaders(Map<String, Greeting> present) {
+  private Map<Long, String> leaders(Map<String, NodeHeartbeat> present) {
     Map<Long, Integer> terms = new HashMap<>(replication.leads());
     Map<Long, String> leaders = new TreeMap<>();
     terms.keySet().forEach(group -> leaders.put(group, self.text()));
-    for (Greeting greeting : present.values()) {
+    for (NodeHeartbeat greeting : present.values()) {
       greeting
           .leads()
           .forEach(
@@ -119,9 +119,9 @@ final class LeaderBalance {
     return leaders;
   }
 
-  private Set<String> able(Map<String, Greeting> present) {
+  private Set<String> able(Map<String, NodeHeartbeat> present) {
     Set<String> able = new TreeSet<>(Set.of(self.text()));
-    for (Greeting greeting : present.values()) {
+    for (NodeHeartbeat greeting : present.values()) {
       if (!greeting.leaving() && greeting.identity().isMember()) {
         able.add(greeting.identity().id().text());
       }
@@ -133,7 +133,7 @@ final class LeaderBalance {
     Bytes request = new BinaryWriter().number(wish.group()).text(wish.node()).finish();
     return leader.equals(self)
         ? serve(request)
-        : calls.call(leader.name(), Kind.HAND_OVER, request, clock.nanos() + PATIENCE.toNanos());
+        : calls.call(leader.name(), Kind.HAND_OVER, request, clock.nanos() + TIMEOUT.toNanos());
   }
 
   private CompletableFuture<Bytes> serve(Bytes request) {

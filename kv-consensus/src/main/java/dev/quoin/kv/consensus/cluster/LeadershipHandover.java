@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * while its disk is full.
  */
 final class LeadershipHandover {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private LeadershipHandover() {}
 
@@ -32,7 +32,7 @@ final class LeadershipHandover {
   }
 
   private static List<CompletableFuture<?>> give(
-      List<GroupMember> led, Map<String, Greeting> present) {
+      List<GroupMember> led, Map<String, NodeHeartbeat> present) {
     Map<String, Integer> given = new HashMap<>();
     List<CompletableFuture<?>> under = new ArrayList<>();
     for (GroupMember member : led) {
@@ -51,7 +51,7 @@ final class LeadershipHandover {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
             .exceptionally(failure -> null);
     if (!done.isDone()) {
-      platform.scheduler().schedule(() -> done.complete(null), PATIENCE);
+      platform.scheduler().schedule(() -> done.complete(null), TIMEOUT);
     }
     return done;
   }
@@ -72,7 +72,7 @@ final class LeadershipHandover {
   }
 
   /** Returns who should lead next, or null if nobody else can now. */
-  static @Nullable NodeId heir(LogPositions standing, Map<String, Greeting> present) {
+  static @Nullable NodeId heir(LogPositions standing, Map<String, NodeHeartbeat> present) {
     return heir(standing, present, Map.of());
   }
 
@@ -81,11 +81,11 @@ final class LeadershipHandover {
    * entries until its next leader has all there are, so that one that lags is none.
    */
   private static @Nullable NodeId heir(
-      LogPositions standing, Map<String, Greeting> present, Map<String, Integer> given) {
+      LogPositions standing, Map<String, NodeHeartbeat> present, Map<String, Integer> given) {
     NodeId best = null;
     int least = Integer.MAX_VALUE;
     for (Map.Entry<NodeId, Long> voter : standing.matches().entrySet()) {
-      Greeting greeting = present.get(voter.getKey().name());
+      NodeHeartbeat greeting = present.get(voter.getKey().name());
       if (greeting != null
           && voter.getValue() >= standing.committed()
           && !greeting.leaving()

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.cluster;
 
-import dev.quoin.kv.consensus.eventual.Neighbourhood;
+import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.consensus.group.DiskRoom;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.log.SharedLog;
@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Keeps the shared log of a node to its size. For one thread at a time. */
 record LogUpkeep(
-    SharedLog log, long targetBytes, DiskRoom room, HostedGroups groups, Neighbourhood nodes) {
+    SharedLog log, long targetBytes, DiskRoom room, HostedGroups groups, PeerDirectory nodes) {
   private static final Duration IDLE = Duration.ofMillis(500);
 
   /** To how many times its target the log may grow for the sake of an absent member. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Membership implements AutoCloseable {
   private static final Duration QUIET = Duration.ofSeconds(2);
-  private static final Duration IDLE_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
   private static final System.Logger LOG = System.getLogger(Membership.class.getName());
 
   /**
@@ -58,7 +58,7 @@ final class Membership implements AutoCloseable {
   private final Registration registration;
   private volatile @Nullable ClusterCalls calls;
   private volatile @Nullable Replication replication;
-  private @Nullable Duties duties;
+  private @Nullable ClusterController duties;
   private final EventualRing ring;
   private String waitedFor = "";
   private long tellAtNanos;
@@ -190,7 +190,9 @@ final class Membership implements AutoCloseable {
     ground.switchboard().connect(router.channel(), router);
     ground.neighbours().use(routes);
     ground.neighbours().onGreeting(routes::heard);
-    duties = new Duties(options, parts, ground.directory(), ground.neighbours(), asked, opened);
+    duties =
+        new ClusterController(
+            options, parts, ground.directory(), ground.neighbours(), asked, opened);
     return opened;
   }
 
@@ -241,7 +243,7 @@ final class Membership implements AutoCloseable {
   /** Returns when nothing is done for other nodes at the moment, or after a while. */
   void awaitIdle() {
     ClusterCalls asked = calls;
-    long end = parts.platform().clock().nanos() + IDLE_PATIENCE.toNanos();
+    long end = parts.platform().clock().nanos() + IDLE_TIMEOUT.toNanos();
     CompletableFuture<Void> idle = new CompletableFuture<>();
     if (asked != null) {
       PeriodicTask watch =

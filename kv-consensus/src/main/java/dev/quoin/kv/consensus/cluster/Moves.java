@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * others. For one thread at a time.
  */
 final class Moves {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** After how long a move to a node that is not there is given up. */
   private static final Duration LOST = Duration.ofSeconds(30);
 
   /** How many entries a new replica may be behind when it is admitted: the log has them. */
-  private static final long MOST_BEHIND = 2_000;
+  private static final long MAX_BEHIND = 2_000;
 
   /** Limits the copying that competes with clients. Stuck moves do not count. */
   private static final int MAX_RUNNING = 2;
@@ -165,11 +165,11 @@ final class Moves {
   }
 
   private MoveStep.NewReplica newcomer(Move move, Progress progress, GroupMember member) {
-    for (Greeting greeting : neighbours.present().values()) {
+    for (NodeHeartbeat greeting : neighbours.present().values()) {
       if (greeting.identity().id().text().equals(move.add())) {
         progress.presentNanos = clock.nanos();
         @Nullable Long applied = greeting.learns().get(move.group());
-        boolean ready = applied != null && applied + MOST_BEHIND >= member.commitIndex();
+        boolean ready = applied != null && applied + MAX_BEHIND >= member.commitIndex();
         return new MoveStep.NewReplica(ready, false);
       }
     }
@@ -177,7 +177,7 @@ final class Moves {
   }
 
   private CompletableFuture<?> tell(CatalogCommand command) {
-    return quiet(catalog.change(command, clock.nanos() + PATIENCE.toNanos()));
+    return quiet(catalog.change(command, clock.nanos() + TIMEOUT.toNanos()));
   }
 
   /** What has failed is tried again, or found to be done: the next step is told from the state. */

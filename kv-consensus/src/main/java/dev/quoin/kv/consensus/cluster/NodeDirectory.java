@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
-import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -60,9 +60,9 @@ final class NodeDirectory implements AutoCloseable {
     if (engine != null && !engine.equals(KIND)) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
-          ("directory %s holds a store of engine %s (expected: the directory of a node of a cluster,"
-                  + " or an empty one); `kv cluster create --from %s` begins a cluster with its"
-                  + " entries in another directory")
+          ("directory %s holds a store of engine %s (expected: the directory of a node of a"
+               + " cluster, or an empty one); `kv cluster create --from %s` begins a cluster with"
+               + " its entries in another directory")
               .formatted(path, engine, path));
     }
     EngineDirectory directory = EngineDirectory.open(files, path, KIND, FORMAT);
@@ -119,9 +119,9 @@ final class NodeDirectory implements AutoCloseable {
   /** A node that is in no cluster has what an attempt to begin one has left. */
   private void removeUnfinished() throws IOException {
     if (files.exists(groups())) {
-      EngineHome.removeLeftovers(files, groups());
+      ReplicaDirectory.removeLeftovers(files, groups());
       for (Path home : files.list(groups())) {
-        EngineHome.open(files, home).destroy();
+        ReplicaDirectory.open(files, home).destroy();
       }
     }
     if (files.exists(log())) {
@@ -170,9 +170,9 @@ final class NodeDirectory implements AutoCloseable {
       }
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          ("directory %s lacks the entries of store %s, as `kv cluster create` was cut off (expected:"
-                  + " that it has ended); run that again, or remove the directory to begin an empty"
-                  + " cluster")
+          ("directory %s lacks the entries of store %s, as `kv cluster create` was cut off"
+               + " (expected: that it has ended); run that again, or remove the directory to begin"
+               + " an empty cluster")
               .formatted(
                   directory.path(), new String(files.readAll(source), StandardCharsets.UTF_8)));
     } catch (IOException e) {
@@ -218,7 +218,7 @@ final class NodeDirectory implements AutoCloseable {
 
   /** Returns the directory of a group's engine, for work on a node that is not running. */
   Path engine(long group) {
-    return EngineHome.open(files, groups().resolve(Long.toString(group))).engine();
+    return ReplicaDirectory.open(files, groups().resolve(Long.toString(group))).engine();
   }
 
   /** Opens the log of a node that is not running; nothing is cut from it. */

@@ -32,7 +32,7 @@ final class PeerNodes implements AutoCloseable {
   static final long CHANNEL = 0;
 
   /** Who has not answered for so long is not there. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /** After this much silence on the direct link, a detour is looked for. */
   private static final Duration SUSPECT = Duration.ofMillis(600);
@@ -63,14 +63,14 @@ final class PeerNodes implements AutoCloseable {
   }
 
   /** The last answer of a node that came through {@code via}. */
-  private record Detour(String via, Greeting greeting, long heardNanos) {}
+  private record Detour(String via, NodeHeartbeat greeting, long heardNanos) {}
 
   private static final class Neighbour {
     final String name;
     final Endpoint endpoint;
     final PeerLink urgent;
     final PeerLink bulk;
-    volatile @Nullable Greeting last;
+    volatile @Nullable NodeHeartbeat last;
 
     /** When it was heard last, or met. */
     volatile long heardNanos;
@@ -93,7 +93,7 @@ final class PeerNodes implements AutoCloseable {
     }
 
     boolean isThere(long now) {
-      return last != null && now - heardNanos < PATIENCE.toNanos();
+      return last != null && now - heardNanos < TIMEOUT.toNanos();
     }
 
     boolean isSuspect(long now) {
@@ -103,7 +103,7 @@ final class PeerNodes implements AutoCloseable {
     /** Returns the detour if it works and the direct link does not. */
     @Nullable Detour usableDetour(long now) {
       Detour known = detour;
-      return known != null && isSuspect(now) && now - known.heardNanos() < PATIENCE.toNanos()
+      return known != null && isSuspect(now) && now - known.heardNanos() < TIMEOUT.toNanos()
           ? known
           : null;
     }
@@ -117,11 +117,11 @@ final class PeerNodes implements AutoCloseable {
   private final String node;
   private final ClusterClock clock;
   private final Linker linker;
-  private final Supplier<Greeting> self;
+  private final Supplier<NodeHeartbeat> self;
   private final PeerCalls greetings;
   private final Map<String, Neighbour> neighbours = new ConcurrentHashMap<>();
   private final List<LinkUser> users = new CopyOnWriteArrayList<>();
-  private final List<Consumer<Greeting>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<NodeHeartbeat>> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean hurry;
 
   /** Where nodes were looked for that were not where they should be, as was said already. */
@@ -133,13 +133,17 @@ final class PeerNodes implements AutoCloseable {
    * @param self what this node says of itself now
    */
   PeerNodes(
-      String node, Platform platform, ClusterClock clock, Linker linker, Supplier<Greeting> self) {
+      String node,
+      Platform platform,
+      ClusterClock clock,
+      Linker linker,
+      Supplier<NodeHeartbeat> self) {
     this.node = node;
     this.clock = clock;
     this.linker = linker;
     this.self = self;
     this.greetings = new PeerCalls(node, CHANNEL, platform);
-    greetings.serve(Kind.GREET, (from, request) -> answer(Greeting.decode(request)));
+    greetings.serve(Kind.GREET, (from, request) -> answer(NodeHeartbeat.decode(request)));
   }
 
   /** Returns who hears what comes on {@link #CHANNEL}. */
@@ -154,7 +158,7 @@ final class PeerNodes implements AutoCloseable {
   }
 
   /** Has somebody told of every greeting, on threads that must not be held up. */
-  void onGreeting(Consumer<Greeting> listener) {
+  void onGreeting(Consumer<NodeHeartbeat> listener) {
     listeners.add(listener);
   }
 
@@ -221,18 +225,18 @@ final class PeerNodes implements AutoCloseable {
   }
 
   /** Returns what others last said of themselves, by name, however long ago. */
-  Map<String, Greeting> heard() {
+  Map<String, NodeHeartbeat> heard() {
     return greetings(one -> true);
   }
 
   /** Returns what those that are there say of themselves, by name. */
-  Map<String, Greeting> present() {
+  Map<String, NodeHeartbeat> present() {
     long now = clock.nanos();
     return greetings(one -> one.isThere(now));
   }
 
   /** As {@link #present}, but for those whose links have broken. */
-  Map<String, Greeting> reachable() {
+  Map<String, NodeHeartbeat> reachable() {
     long now = clock.nanos();
     return greetings(one -> one.isThere(now) && one.urgent.isConnected());
   }
@@ -260,9 +264,9 @@ final class PeerNodes implements AutoCloseable {
   }
 
   /** Returns what the nodes that are reached only by a detour say of themselves, by name. */
-  Map<String, Greeting> detoured() {
+  Map<String, NodeHeartbeat> detoured() {
     long now = clock.nanos();
-    Map<String, Greeting> greetings = new TreeMap<>();
+    Map<String, NodeHeartbeat> greetings = new TreeMap<>();
     for (Neighbour one : neighbours.values()) {
       Detour detour = one.usableDetour(now);
       if (detour != null) {
@@ -272,10 +276,10 @@ final class PeerNodes implements AutoCloseable {
     return greetings;
   }
 
-  private Map<String, Greeting> greetings(Predicate<Neighbour> which) {
-    Map<String, Greeting> greetings = new TreeMap<>();
+  private Map<String, NodeHeartbeat> greetings(Predicate<Neighbour> which) {
+    Map<String, NodeHeartbeat> greetings = new TreeMap<>();
     for (Neighbour one : neighbours.values()) {
-      Greeting last = one.last;
+      NodeHeartbeat last = one.last;
       if (last != null && which.test(one)) {
         greetings.put(one.name, last);
       }
@@ -305,17 +309,17 @@ final class PeerNodes implements AutoCloseable {
 
   private void greet(Neighbour one, long now) {
     Bytes greeting = self.get().encode();
-    long deadlineNanos = now + PATIENCE.toNanos();
+    long deadlineNanos = now + TIMEOUT.toNanos();
     var unused =
         greetings
             .call(one.name, Kind.GREET, greeting, deadlineNanos)
-            .thenAccept(answer -> heard(one, Greeting.decode(answer), now));
+            .thenAccept(answer -> heard(one, NodeHeartbeat.decode(answer), now));
     String via = one.isSuspect(now) ? nextDetour(one, now) : null;
     if (via != null) {
       var unusedDetour =
           greetings
               .callVia(via, one.name, Kind.GREET, greeting, deadlineNanos)
-              .thenAccept(answer -> heardVia(via, one, Greeting.decode(answer)));
+              .thenAccept(answer -> heardVia(via, one, NodeHeartbeat.decode(answer)));
     }
   }
 
@@ -330,21 +334,21 @@ final class PeerNodes implements AutoCloseable {
     return others.isEmpty() ? null : others.get(Math.floorMod(one.detoursTried++, others.size()));
   }
 
-  private void heardVia(String via, Neighbour from, Greeting greeting) {
+  private void heardVia(String via, Neighbour from, NodeHeartbeat greeting) {
     if (greeting.node().equals(from.name)) {
       from.detour = new Detour(via, greeting, clock.nanos());
     }
   }
 
   /** Whoever greets is greeted: only what is answered from where a node is known to be counts. */
-  private CompletableFuture<Bytes> answer(Greeting greeting) {
+  private CompletableFuture<Bytes> answer(NodeHeartbeat greeting) {
     if (!present().containsKey(greeting.node())) {
       meet(greeting.node(), greeting.endpoint());
     }
     return CompletableFuture.completedFuture(self.get().encode());
   }
 
-  private void heard(Neighbour from, Greeting greeting, long sentNanos) {
+  private void heard(Neighbour from, NodeHeartbeat greeting, long sentNanos) {
     if (!greeting.node().equals(from.name)) {
       if (!greeting.node().equals(from.mistaken)) {
         from.mistaken = greeting.node();
@@ -364,7 +368,7 @@ final class PeerNodes implements AutoCloseable {
     if (time != null) {
       clock.heard(from.name, time, sentNanos);
     }
-    for (Consumer<Greeting> listener : listeners) {
+    for (Consumer<NodeHeartbeat> listener : listeners) {
       try {
         listener.accept(greeting);
       } catch (KvException e) {

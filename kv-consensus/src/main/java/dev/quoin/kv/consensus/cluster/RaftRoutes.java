@@ -36,7 +36,7 @@ final class RaftRoutes implements PeerNodes.LinkUser {
     }
   }
 
-  synchronized void heard(Greeting greeting) {
+  synchronized void heard(NodeHeartbeat greeting) {
     NodeIdentity identity = greeting.identity();
     MessageRouter.Links way = links.get(greeting.node());
     if (way == null || !identity.isMember() || !identity.clusterId().equals(clusterId)) {

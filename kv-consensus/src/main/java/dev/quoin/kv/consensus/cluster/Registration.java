@@ -21,14 +21,14 @@ final class Registration {
   /** The wire by which nodes reach each other, among a node's endpoints. */
   static final String PEER = "peer";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final System.Logger LOG = System.getLogger(Registration.class.getName());
 
   private final NodeDirectory directory;
   private final Platform platform;
   private final Consumer<Throwable> failed;
   private volatile Map<String, Endpoint> endpoints;
-  private volatile boolean underWay;
+  private volatile boolean inFlight;
   private volatile long pauseUntilNanos;
 
   /**
@@ -57,10 +57,10 @@ final class Registration {
   void tick(CatalogState state, CatalogAccess catalog) {
     NodeIdentity identity = directory.identity();
     long now = platform.clock().nanos();
-    if (underWay || now - pauseUntilNanos < 0 || isKnown(state, identity)) {
+    if (inFlight || now - pauseUntilNanos < 0 || isKnown(state, identity)) {
       return;
     }
-    underWay = true;
+    inFlight = true;
     RegisterNode register =
         new RegisterNode(
             identity.node(),
@@ -70,7 +70,7 @@ final class Registration {
             endpoints);
     var unused =
         catalog
-            .change(register, now + PATIENCE.toNanos())
+            .change(register, now + TIMEOUT.toNanos())
             .whenComplete(
                 (accepted, failure) ->
                     platform
@@ -104,12 +104,12 @@ final class Registration {
       KvException why = Failure.of(failure);
       if (why.code().isRetryable()) {
         LOG.log(System.Logger.Level.DEBUG, "the catalog is told again who this node is", why);
-        pauseUntilNanos = platform.clock().nanos() + PATIENCE.toNanos() / 10;
+        pauseUntilNanos = platform.clock().nanos() + TIMEOUT.toNanos() / 10;
       } else {
         failed.accept(why);
         return;
       }
     }
-    underWay = false;
+    inFlight = false;
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetryQueue implements AutoCloseable {
   /** How much of a caller's time is left for the answer to reach him: an eighth, or this. */
-  private static final long MOST_MARGIN_NANOS = 200_000_000;
+  private static final long MAX_MARGIN_NANOS = 200_000_000;
 
   /**
    * What is tried.
@@ -37,7 +37,7 @@ final class RetryQueue implements AutoCloseable {
   private record Forwarded(BooleanSupplier isLeaderReplaced, CompletableFuture<?> answer) {}
 
   private final Clock clock;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final ConcurrentLinkedQueue<Attempt<?>> waiting = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Forwarded> forwarded = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
@@ -45,12 +45,12 @@ final class RetryQueue implements AutoCloseable {
   /**
    * Makes a place where nobody waits yet.
    *
-   * @param patience how long is waited for one answer of another node to what may be asked again,
+   * @param timeout how long is waited for one answer of another node to what may be asked again,
    *     and a quarter of it although there is an obstacle: the caller may reach other nodes
    */
-  RetryQueue(Clock clock, Duration patience) {
+  RetryQueue(Clock clock, Duration timeout) {
     this.clock = clock;
-    this.patienceNanos = patience.toNanos();
+    this.timeoutNanos = timeout.toNanos();
   }
 
   /**
@@ -71,8 +71,8 @@ final class RetryQueue implements AutoCloseable {
   }
 
   /** Returns until when another node is waited for, if it can be asked again. */
-  long patience(long deadlineNanos) {
-    long end = clock.nanos() + patienceNanos;
+  long timeout(long deadlineNanos) {
+    long end = clock.nanos() + timeoutNanos;
     return end - deadlineNanos < 0 ? end : deadlineNanos;
   }
 
@@ -125,7 +125,7 @@ final class RetryQueue implements AutoCloseable {
     Attempt(Task<T> task, long now, long deadlineNanos) {
       this.task = task;
       this.beganNanos = now;
-      this.endNanos = deadlineNanos - Math.min((deadlineNanos - now) / 8, MOST_MARGIN_NANOS);
+      this.endNanos = deadlineNanos - Math.min((deadlineNanos - now) / 8, MAX_MARGIN_NANOS);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // It ends in the answer.
@@ -160,7 +160,7 @@ final class RetryQueue implements AutoCloseable {
         return;
       }
       boolean isOver = now - endNanos >= 0;
-      boolean isPatient = !isOver && now - beganNanos < patienceNanos / 4;
+      boolean isPatient = !isOver && now - beganNanos < timeoutNanos / 4;
       KvException obstacle = isPatient || isHeld ? null : task.obstacle().get();
       if (obstacle != null) {
         fail(obstacle);

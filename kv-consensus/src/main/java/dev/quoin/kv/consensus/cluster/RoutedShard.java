@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
@@ -192,7 +192,7 @@ final class RoutedShard implements Shard {
     boolean wasDetoured = ways.leads.isDetoured(leader);
     return ways.attempts.abandonIf(
         () -> isReplaced(leader) || (!wasDetoured && ways.leads.isDetoured(leader)),
-        forward(leader, submission, ways.attempts.patience(deadlineNanos)));
+        forward(leader, submission, ways.attempts.timeout(deadlineNanos)));
   }
 
   /** Returns whether a replica here is cut off from a leader that is still reached by a detour. */
@@ -216,7 +216,7 @@ final class RoutedShard implements Shard {
   }
 
   @Override
-  public CompletableFuture<Reading> read(
+  public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     if (hereOnly && consistency == Consistency.LINEARIZABLE) {
       return leadsHere() ? readOnce(query, consistency, seen, deadlineNanos) : nobody();
@@ -268,7 +268,7 @@ final class RoutedShard implements Shard {
     String leader = query.from() == Query.ReadChanges.NOW && !leadsHere() ? leader() : null;
     if (leader != null) {
       // Replicas may be behind, and would tell what was acknowledged before the watch began.
-      return ask(leader, query, ways.attempts.patience(deadlineNanos))
+      return ask(leader, query, ways.attempts.timeout(deadlineNanos))
           .exceptionallyCompose(failure -> findHere(own, query, deadlineNanos));
     }
     return findHere(own, query, deadlineNanos);
@@ -314,7 +314,7 @@ final class RoutedShard implements Shard {
     return present.isEmpty() ? null : present.get(0);
   }
 
-  private CompletableFuture<Reading> readOnce(
+  private CompletableFuture<ReadResult> readOnce(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     GroupReplica own = ways.groups.get(group);
     boolean waitsInVain =
@@ -326,7 +326,7 @@ final class RoutedShard implements Shard {
     return node == null
         ? nobody()
         : ways.others.read(
-            node, group, query, consistency, seen, ways.attempts.patience(deadlineNanos));
+            node, group, query, consistency, seen, ways.attempts.timeout(deadlineNanos));
   }
 
   private <T> CompletableFuture<T> nobody() {

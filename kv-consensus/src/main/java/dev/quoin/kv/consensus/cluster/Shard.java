@@ -4,7 +4,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.spi.message.Response;
@@ -76,6 +76,6 @@ public interface Shard {
    * @param seen the index up to which a SEQUENTIAL read must have come at least
    * @return what was found; a failure is NOT_APPLIED
    */
-  CompletableFuture<Reading> read(
+  CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos);
 }

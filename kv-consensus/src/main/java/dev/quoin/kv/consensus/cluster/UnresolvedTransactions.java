@@ -42,7 +42,7 @@ final class UnresolvedTransactions {
 
   private final Clock clock;
   private final LongFunction<Shard> shards;
-  private final Set<Work> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Work> inFlight = ConcurrentHashMap.newKeySet();
 
   /** When this node first saw each lock: the clock that stamped it may be wrong. */
   private Map<Work, Long> seenNanos = Map.of();
@@ -75,7 +75,7 @@ final class UnresolvedTransactions {
         seen.put(lock, since);
         if (leads && now - since >= OVERDUE.toNanos()) {
           begin(lock, () -> resolve(lock, prepared.getValue()));
-        } else if (leads && now - since >= SUSPECT.toNanos() && !underWay.contains(lock)) {
+        } else if (leads && now - since >= SUSPECT.toNanos() && !inFlight.contains(lock)) {
           suspects.put(lock, prepared.getValue());
         }
       }
@@ -108,7 +108,7 @@ final class UnresolvedTransactions {
   }
 
   private void begin(Work work, Supplier<CompletableFuture<?>> task) {
-    if (underWay.size() >= AT_ONCE || !underWay.add(work)) {
+    if (inFlight.size() >= AT_ONCE || !inFlight.add(work)) {
       return;
     }
     var unused =
@@ -116,7 +116,7 @@ final class UnresolvedTransactions {
             .thenCompose(its -> task.get())
             .whenComplete(
                 (done, failure) -> {
-                  underWay.remove(work);
+                  inFlight.remove(work);
                   if (failure != null) {
                     LOG.log(System.Logger.Level.DEBUG, work + " is resolved later", failure);
                   }

@@ -13,7 +13,7 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
-import dev.quoin.kv.core.state.MergedStore;
+import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ record Change(
    * @param now the hybrid time
    * @throws KvException UNSUPPORTED for what depends on what was there before: nobody knows that
    */
-  static Change of(Command command, MergedStore store, long now) {
+  static Change of(Command command, LastWriteWinsStore store, long now) {
     if (command instanceof Command.Put put
         && put.condition() instanceof Condition.Always
         && put.lifespan() != Lifespan.KEPT) {
@@ -74,7 +74,7 @@ record Change(
   }
 
   /** What is damaged is there, and can be removed. */
-  private static boolean exists(MergedStore store, Command.Delete delete, long now) {
+  private static boolean exists(LastWriteWinsStore store, Command.Delete delete, long now) {
     try {
       Query.Get get = new Query.Get(delete.keyspace(), delete.key());
       return ((Response.Found) store.read(get, now, () -> false)).entry() != null;

@@ -9,13 +9,14 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordinator {
   private final EventualCalls calls;
-  private final Neighbourhood others;
+  private final PeerDirectory others;
   private final WriteFeed feed;
   private final Stamps stamps;
   private final Clock clock;
@@ -59,7 +59,7 @@ public final class Coordinator {
    */
   public Coordinator(
       EventualCalls calls,
-      Neighbourhood others,
+      PeerDirectory others,
       WriteFeed feed,
       Stamps stamps,
       Clock clock,
@@ -174,7 +174,7 @@ public final class Coordinator {
 
   /** Some replica may have it, and the others may yet hear of it. */
   private static KvException halfDone(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.unwrap(failure);
     return cause instanceof KvException why
         ? new KvException(why.code(), Outcome.IN_DOUBT, String.valueOf(why.getMessage()), why)
         : KvException.inDoubt(ErrorCode.INTERNAL, "a strong write: " + cause, failure);
@@ -242,7 +242,7 @@ public final class Coordinator {
    *
    * @param consistency LOCAL: what this replica has; QUORUM: the newest that a majority has
    */
-  public CompletableFuture<Reading> read(
+  public CompletableFuture<ReadResult> read(
       EventualReplica own, Query query, Consistency consistency, long deadlineNanos) {
     List<Bytes> keys = keys(query);
     if (consistency == Consistency.LOCAL || consistency == Consistency.EVENTUAL) {
@@ -263,7 +263,7 @@ public final class Coordinator {
     Configuration by = own.configuration();
     return find(own, by, query.keyspace(), keys, deadlineNanos)
         .thenCompose(found -> settle(own, by, newest(found, keys.size()), found, deadlineNanos))
-        .thenApply(newest -> new Reading(0, answer(query, newest)));
+        .thenApply(newest -> new ReadResult(0, answer(query, newest)));
   }
 
   private static @Nullable List<Bytes> keys(Query query) {
@@ -276,7 +276,7 @@ public final class Coordinator {
   }
 
   /** One key of a mapped engine is read here and now, which is cheaper than another thread. */
-  private CompletableFuture<Reading> readSoon(
+  private CompletableFuture<ReadResult> readSoon(
       EventualReplica own, Query query, long deadlineNanos) {
     if (!own.readsAtOnce() || !(query instanceof Query.Get)) {
       return CompletableFuture.supplyAsync(() -> readHere(own, query, deadlineNanos), reading);
@@ -288,18 +288,18 @@ public final class Coordinator {
     }
   }
 
-  private Reading readHere(EventualReplica own, Query query, long deadlineNanos) {
+  private ReadResult readHere(EventualReplica own, Query query, long deadlineNanos) {
     BooleanSupplier late = () -> deadlineNanos - clock.nanos() <= 0;
-    return new Reading(0, own.store().read(query, stamps.wall(), late));
+    return new ReadResult(0, own.store().read(query, stamps.wall(), late));
   }
 
   private static boolean isDamaged(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.unwrap(failure);
     return cause instanceof KvException why && why.code() == ErrorCode.DAMAGED;
   }
 
   /** Has what is damaged here from the others. */
-  private CompletableFuture<Reading> heal(
+  private CompletableFuture<ReadResult> heal(
       EventualReplica own, Query query, List<Bytes> keys, long deadlineNanos) {
     return find(own, own.configuration(), query.keyspace(), keys, deadlineNanos)
         .thenCompose(

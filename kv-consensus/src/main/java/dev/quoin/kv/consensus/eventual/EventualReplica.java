@@ -8,14 +8,14 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.TrimMark;
+import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
-import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.Cell;
-import dev.quoin.kv.core.state.MergedStore;
+import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.storage.Capability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -50,9 +50,9 @@ public final class EventualReplica implements AutoCloseable {
   private final GroupSpec spec;
   private final GroupParts parts;
   private final GroupLog log;
-  private final EngineHome home;
+  private final ReplicaDirectory home;
   private final StorageEngine engine;
-  private final MergedStore store;
+  private final LastWriteWinsStore store;
   private final boolean readsAtOnce;
   private final SerialTask logging;
   private final SerialTask merging;
@@ -79,7 +79,11 @@ public final class EventualReplica implements AutoCloseable {
   private volatile boolean closing;
 
   private EventualReplica(
-      GroupSpec spec, GroupParts parts, EngineHome home, StorageEngine engine, MergedStore store) {
+      GroupSpec spec,
+      GroupParts parts,
+      ReplicaDirectory home,
+      StorageEngine engine,
+      LastWriteWinsStore store) {
     this.spec = spec;
     this.parts = parts;
     this.home = home;
@@ -102,11 +106,12 @@ public final class EventualReplica implements AutoCloseable {
    */
   public static EventualReplica open(GroupSpec spec, GroupParts parts, Duration grace) {
     Path directory = parts.directory().resolve(Long.toString(spec.number()));
-    EngineHome home = EngineHome.open(parts.platform().files(), directory);
+    ReplicaDirectory home = ReplicaDirectory.open(parts.platform().files(), directory);
     StorageEngine engine = parts.opener().open(home.engine());
     boolean opened = false;
     try {
-      MergedStore store = MergedStore.open(engine, StoreLayout.unlogged(engine), grace);
+      LastWriteWinsStore store =
+          LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), grace);
       GroupLog log = parts.log().group(spec.number());
       checkWhole(log, store.position());
       SeededGroup.identify(log, spec.self());
@@ -166,7 +171,7 @@ public final class EventualReplica implements AutoCloseable {
   }
 
   /** Returns what the replica has. */
-  public MergedStore store() {
+  public LastWriteWinsStore store() {
     return store;
   }
 
@@ -203,7 +208,7 @@ public final class EventualReplica implements AutoCloseable {
     PendingWrites.Write write = pending.add(cells, bytes);
     if (write == null) {
       return refused(
-          ErrorCode.OVERLOADED, "writes of more than " + PendingWrites.MOST_BYTES + " bytes wait");
+          ErrorCode.OVERLOADED, "writes of more than " + PendingWrites.MAX_BYTES + " bytes wait");
     } else if (closing) {
       pending.fail(closed());
     }
@@ -346,7 +351,7 @@ public final class EventualReplica implements AutoCloseable {
   private void sync(long index) {
     try {
       engine.sync();
-      log.saveTrimMark(new TrimMark(index, TERM, Bytes.EMPTY, List.of()));
+      log.saveSnapshotMetadata(new SnapshotMetadata(index, TERM, Bytes.EMPTY, List.of()));
       log.appliedDurably(index);
       synced = index;
     } catch (RuntimeException | Error e) {

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  * have heard: it may have taken writes while it was cut off. For one thread at a time.
  */
 public final class HandOver {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int PAGE_BYTES = 1 << 20;
 
   private final EventualCalls calls;
-  private final Neighbourhood others;
+  private final PeerDirectory others;
   private final EventualReplica replica;
   private final long since;
   private final Clock clock;
   private final Executor reading;
-  private CompletableFuture<Boolean> underWay = CompletableFuture.completedFuture(false);
+  private CompletableFuture<Boolean> inFlight = CompletableFuture.completedFuture(false);
 
   /**
    * Makes what has yet to begin.
@@ -35,7 +35,7 @@ public final class HandOver {
    */
   public HandOver(
       EventualCalls calls,
-      Neighbourhood others,
+      PeerDirectory others,
       EventualReplica replica,
       long told,
       Clock clock,
@@ -53,10 +53,10 @@ public final class HandOver {
    * Returns whether a member has everything; begins, or begins anew, if none has and one is there.
    */
   public boolean isDone(CatalogState state) {
-    if (!replica.retire() || !underWay.isDone()) {
+    if (!replica.retire() || !inFlight.isDone()) {
       return false;
     }
-    if (!underWay.isCompletedExceptionally() && underWay.join()) {
+    if (!inFlight.isCompletedExceptionally() && inFlight.join()) {
       return true;
     }
     Members members = Members.of(state, replica.group());
@@ -67,7 +67,7 @@ public final class HandOver {
             .findFirst()
             .orElse(null);
     if (heir != null) {
-      underWay = send(Members.name(heir), state.epoch(), ContentPages.BEGIN);
+      inFlight = send(Members.name(heir), state.epoch(), ContentPages.BEGIN);
     }
     return false;
   }
@@ -86,6 +86,6 @@ public final class HandOver {
     return page.cells().isEmpty()
         ? CompletableFuture.completedFuture(null)
         : calls.store(
-            node, replica.group(), epoch, page.cells(), clock.nanos() + PATIENCE.toNanos());
+            node, replica.group(), epoch, page.cells(), clock.nanos() + TIMEOUT.toNanos());
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes that a replica has taken in and that reads do not see yet. Thread-safe. */
 final class PendingWrites {
   /** What may wait, beside a single write. */
-  static final long MOST_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64);
+  static final long MAX_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64);
 
   /** One of them. */
   record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Long> done) {}
@@ -42,7 +42,7 @@ final class PendingWrites {
   /** Takes one in; returns null if too many wait already. */
   @Nullable Write add(List<Cell> cells, long size) {
     long now = bytes.addAndGet(size);
-    if (now > MOST_BYTES && now > size) {
+    if (now > MAX_BYTES && now > size) {
       bytes.addAndGet(-size);
       return null;
     }

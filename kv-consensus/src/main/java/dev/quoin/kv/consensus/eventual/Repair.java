@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.eventual.Standing.Pair;
+import dev.quoin.kv.consensus.eventual.RepairState.Pair;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentDigest;
@@ -33,7 +33,7 @@ public final class Repair {
   /** After this, what has failed or must be had is tried again. */
   static final Duration PAUSE = Duration.ofMillis(200);
 
-  private static final int MOST_AT_ONCE = 2;
+  private static final int MAX_AT_ONCE = 2;
 
   /**
    * What comparisons have come to.
@@ -56,11 +56,11 @@ public final class Repair {
     }
   }
 
-  private final Neighbourhood others;
+  private final PeerDirectory others;
   private final Stamps stamps;
   private final Clock clock;
-  private final Comparing.Tools tools;
-  private final Map<Long, Standing> standings = new ConcurrentHashMap<>();
+  private final AntiEntropySession.Tools tools;
+  private final Map<Long, RepairState> standings = new ConcurrentHashMap<>();
   private final Set<Pair> busy = ConcurrentHashMap.newKeySet();
 
   /**
@@ -70,7 +70,7 @@ public final class Repair {
    */
   public Repair(
       EventualCalls calls,
-      Neighbourhood others,
+      PeerDirectory others,
       Stamps stamps,
       Platform platform,
       Throttle throttle,
@@ -79,7 +79,8 @@ public final class Repair {
     this.others = others;
     this.stamps = stamps;
     this.clock = platform.clock();
-    this.tools = new Comparing.Tools(calls, stamps, platform, throttle, working, listener, busy);
+    this.tools =
+        new AntiEntropySession.Tools(calls, stamps, platform, throttle, working, listener, busy);
     calls.serve(this, stamps);
   }
 
@@ -99,7 +100,7 @@ public final class Repair {
 
   /** Has everything added up that a replica had when it was opened. */
   void sumUp(EventualReplica replica) {
-    Standing standing = standing(replica.group());
+    RepairState standing = standing(replica.group());
     if (!standing.isAddingUp) {
       standing.isAddingUp = true;
       tools
@@ -126,8 +127,8 @@ public final class Repair {
     return standing(group).pairs.values().stream().mapToLong(pair -> pair.told).max().orElse(0);
   }
 
-  private Standing standing(long group) {
-    return standings.computeIfAbsent(group, number -> new Standing(Math.max(1, clock.nanos())));
+  private RepairState standing(long group) {
+    return standings.computeIfAbsent(group, number -> new RepairState(Math.max(1, clock.nanos())));
   }
 
   /** Returns whether a replica may lack writes, so that others should coordinate. */
@@ -137,7 +138,7 @@ public final class Repair {
 
   /** Returns what the comparisons of a replica have come to. */
   public Totals totals(long group) {
-    Standing standing = standing(group);
+    RepairState standing = standing(group);
     Collection<Pair> pairs = standing.pairs.values();
     boolean isAlone = pairs.stream().noneMatch(pair -> pair.wasThere);
     long compared =
@@ -154,7 +155,7 @@ public final class Repair {
    * of the catalog already.
    */
   public boolean hasHeard(long group, Collection<String> ids, long epoch) {
-    Standing standing = standing(group);
+    RepairState standing = standing(group);
     return ids.stream()
         .allMatch(
             id -> {
@@ -168,7 +169,7 @@ public final class Repair {
    * constant writes the routine ones are rarely complete.
    */
   public void hurry(long group, String id, long epoch) {
-    Standing standing = standings.get(group);
+    RepairState standing = standings.get(group);
     Pair pair = standing == null ? null : standing.pairs.get(id);
     if (pair != null) {
       pair.awaitedEpoch = epoch;
@@ -194,7 +195,7 @@ public final class Repair {
       if (replica.isRetired()) {
         continue;
       }
-      Standing standing = standing(replica.group());
+      RepairState standing = standing(replica.group());
       Members members = replica.configuration().members();
       Set<String> there = new HashSet<>(Set.of(others.self()));
       for (String id : members.all()) {
@@ -212,7 +213,7 @@ public final class Repair {
     }
   }
 
-  private void look(EventualReplica replica, Standing standing, String id, Pair pair, long now) {
+  private void look(EventualReplica replica, RepairState standing, String id, Pair pair, long now) {
     boolean isThere = others.isThere(id);
     if (isThere && !pair.wasThere) {
       pair.isUrgent = true;
@@ -234,17 +235,17 @@ public final class Repair {
         && isWorthIt
         && !standing.isBusy
         && now - pair.nextNanos >= 0
-        && busy.size() < MOST_AT_ONCE) {
+        && busy.size() < MAX_AT_ONCE) {
       // From one after the other, so that nothing comes twice.
       standing.isBusy = true;
       pair.triedNanos = now;
       busy.add(pair);
-      new Comparing(tools, replica, standing, id, pair).begin();
+      new AntiEntropySession(tools, replica, standing, id, pair).begin();
     }
   }
 
   /** Who had no majority may have missed what the others did. */
-  private void judge(Standing standing, Members members, Set<String> there, long now) {
+  private void judge(RepairState standing, Members members, Set<String> there, long now) {
     if (!members.isMajority(there)) {
       standing.behindNanos = Math.max(1, now);
     } else if (standing.behindNanos != 0
@@ -260,7 +261,7 @@ public final class Repair {
    * Removals are forgotten that all have heard of twice: after the first time one of them may have
    * got the entry back from another one that had not heard yet.
    */
-  private void remember(EventualReplica replica, Standing standing) {
+  private void remember(EventualReplica replica, RepairState standing) {
     long told =
         standing.pairs.values().stream().mapToLong(pair -> pair.told).min().orElse(stamps.now());
     if (told > standing.mark) {

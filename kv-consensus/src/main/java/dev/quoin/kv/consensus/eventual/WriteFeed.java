@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * lacks. Thread-safe.
  */
 public final class WriteFeed {
-  private static final long MOST_QUEUED_BYTES = 32L << 20;
+  private static final long MAX_QUEUED_BYTES = 32L << 20;
   private static final long MESSAGE_BYTES = 512 << 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private record Write(long group, List<Cell> cells, long bytes) {}
 
@@ -59,7 +59,7 @@ public final class WriteFeed {
       isBusy = true;
       var unused =
           calls
-              .tell(node, next, clock.nanos() + PATIENCE.toNanos())
+              .tell(node, next, clock.nanos() + TIMEOUT.toNanos())
               .whenComplete(
                   (answer, failure) -> {
                     isBusy = false;
@@ -71,12 +71,12 @@ public final class WriteFeed {
   }
 
   private final EventualCalls calls;
-  private final Neighbourhood others;
+  private final PeerDirectory others;
   private final Clock clock;
   private final Map<String, Way> ways = new ConcurrentHashMap<>();
 
   /** Makes a feed that has told nobody of anything. */
-  public WriteFeed(EventualCalls calls, Neighbourhood others, Clock clock) {
+  public WriteFeed(EventualCalls calls, PeerDirectory others, Clock clock) {
     this.calls = calls;
     this.others = others;
     this.clock = clock;
@@ -85,7 +85,7 @@ public final class WriteFeed {
   void tell(String id, long group, List<Cell> cells) {
     Way way = ways.computeIfAbsent(id, Way::new);
     long size = PendingWrites.bytes(cells);
-    if (way.bytes.addAndGet(size) > MOST_QUEUED_BYTES) {
+    if (way.bytes.addAndGet(size) > MAX_QUEUED_BYTES) {
       way.bytes.addAndGet(-size);
       return;
     }

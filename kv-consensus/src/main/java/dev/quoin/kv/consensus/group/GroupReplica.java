@@ -11,12 +11,12 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.PendingEntry;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.Replica;
 import dev.quoin.kv.consensus.replica.ReplicaParts;
 import dev.quoin.kv.consensus.replica.TracedCommands;
 import dev.quoin.kv.consensus.replica.TracedEntry;
-import dev.quoin.kv.consensus.replica.snapshot.EngineHome;
+import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotSource;
@@ -53,19 +53,19 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
    * How long a follower waits for its leader's word on a read: as long as it takes to miss one.
    * Then whoever reads is to ask another node.
    */
-  private static final Duration READ_INDEX_PATIENCE = Duration.ofMillis(500);
+  private static final Duration READ_INDEX_TIMEOUT = Duration.ofMillis(500);
 
   /**
    * How long a read waits here for what its session has seen. A leader says with its next
    * heartbeat, 100 ms later, how far the log is committed.
    */
-  private static final Duration SEQUENTIAL_PATIENCE = Duration.ofMillis(300);
+  private static final Duration SEQUENTIAL_TIMEOUT = Duration.ofMillis(300);
 
   private final GroupSpec spec;
   private final GroupParts parts;
   private final Tracer tracer;
   private final GroupLog log;
-  private final EngineHome home;
+  private final ReplicaDirectory home;
   private final ReplicaEngine engine;
   private final SnapshotSource snapshots;
   private final Replica replica;
@@ -76,7 +76,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private GroupReplica(
       GroupSpec spec,
       GroupParts parts,
-      EngineHome home,
+      ReplicaDirectory home,
       ReplicaEngine engine,
       LeadershipListener leadership) {
     this.spec = spec;
@@ -123,8 +123,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
    * @throws KvException as its engine, and DAMAGED if the log has too little of the group
    */
   public static GroupReplica open(GroupSpec spec, GroupParts parts, LeadershipListener leadership) {
-    EngineHome home =
-        EngineHome.open(
+    ReplicaDirectory home =
+        ReplicaDirectory.open(
             parts.platform().files(), parts.directory().resolve(Long.toString(spec.number())));
     ReplicaEngine engine = new ReplicaEngine(home, parts.opener());
     boolean opened = false;
@@ -268,7 +268,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
           KvException.notApplied(
               ErrorCode.UNAVAILABLE, "group " + spec.number() + " has no known leader now"));
     }
-    long deadline = parts.platform().clock().nanos() + READ_INDEX_PATIENCE.toNanos();
+    long deadline = parts.platform().clock().nanos() + READ_INDEX_TIMEOUT.toNanos();
     return parts.peers().readIndex(leader.name(), spec.number(), deadline);
   }
 
@@ -283,14 +283,14 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Reading> read(
+  public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     if (query instanceof Query.ReadChanges watched) {
       return replica
           .changes(watched)
           .thenApply(
               part ->
-                  new Reading(
+                  new ReadResult(
                       1, new Response.Changes(query.keyspace(), List.of(AnswerBudget.fit(part)))));
     }
     CompletableFuture<Long> ready =
@@ -316,17 +316,17 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
           }
           Response response = machine.read(query, replica.now(), late);
           // Asked for afterwards, so that it is not behind what was read.
-          return new Reading(machine.visibleIndex(), response);
+          return new ReadResult(machine.visibleIndex(), response);
         });
   }
 
   /** One that is cut off may be behind for long: then its caller is to ask another one. */
   private CompletableFuture<Long> sequential(long seen, long deadlineNanos) {
-    long patience = parts.platform().clock().nanos() + SEQUENTIAL_PATIENCE.toNanos();
-    if (deadlineNanos - patience <= 0) {
+    long timeout = parts.platform().clock().nanos() + SEQUENTIAL_TIMEOUT.toNanos();
+    if (deadlineNanos - timeout <= 0) {
       return replica.sequential(seen, deadlineNanos);
     }
-    return telling(replica.sequential(seen, patience), failure -> behind(seen, failure));
+    return telling(replica.sequential(seen, timeout), failure -> behind(seen, failure));
   }
 
   private KvException behind(long seen, Throwable failure) {
@@ -354,7 +354,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   /** Returns up to where entries are applied, or -1 while another state takes this one's place. */
   public long learnt() {
-    return transfer.isUnderWay() ? -1 : replica.appliedIndex();
+    return transfer.isInFlight() ? -1 : replica.appliedIndex();
   }
 
   /** Returns how the replica is doing. */
@@ -371,7 +371,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         replica.appliedIndex(),
         log.state().trimMark().index(),
         engine.diskBytes(),
-        transfer.isUnderWay());
+        transfer.isInFlight());
   }
 
   /** Returns the state that entries are applied to, to be asked what is in memory. */

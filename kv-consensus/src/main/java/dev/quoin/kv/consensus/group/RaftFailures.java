@@ -2,12 +2,12 @@ package dev.quoin.kv.consensus.group;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Futures;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.IndeterminateStateException;
 import io.microraft.exception.MismatchingRaftGroupMembersCommitIndexException;
 import io.microraft.exception.NotLeaderException;
 import io.microraft.exception.RaftException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 
 /** What MicroRaft's exceptions say of what was asked. */
@@ -15,11 +15,8 @@ final class RaftFailures {
   private RaftFailures() {}
 
   /** Returns the failure that callers are told, of a future that MicroRaft has failed. */
-  static KvException of(long group, Throwable failure) {
-    Throwable cause = failure.getCause();
-    if (failure instanceof CompletionException && cause != null) {
-      return of(group, cause);
-    }
+  static KvException of(long group, Throwable thrown) {
+    Throwable failure = Futures.unwrap(thrown);
     if (failure instanceof KvException known) {
       return known;
     }

@@ -28,7 +28,7 @@ final class StateTransfer {
   private final Scheduler scheduler;
   private final GroupMember member;
   private final Replica replica;
-  private final AtomicBoolean underWay = new AtomicBoolean();
+  private final AtomicBoolean inFlight = new AtomicBoolean();
 
   /** Up to where the state was last asked for. */
   private volatile long wanted;
@@ -57,14 +57,14 @@ final class StateTransfer {
     if (replica.durableIndex() >= index) {
       return true;
     }
-    if (replica.appliedIndex() < index && underWay.compareAndSet(false, true)) {
+    if (replica.appliedIndex() < index && inFlight.compareAndSet(false, true)) {
       scheduler.execute(() -> attempt(index));
     }
     return false;
   }
 
   /** Returns whether the replica waits for the state of another one. */
-  boolean isUnderWay() {
+  boolean isInFlight() {
     return replica.appliedIndex() < wanted;
   }
 
@@ -133,7 +133,7 @@ final class StateTransfer {
           Long.toString(spec.number()),
           peer,
           String.valueOf(applied));
-      var unused = replica.replace(applied, engine::adopt).thenRun(() -> underWay.set(false));
+      var unused = replica.replace(applied, engine::adopt).thenRun(() -> inFlight.set(false));
     } else {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -146,6 +146,6 @@ final class StateTransfer {
   }
 
   private void pause() {
-    scheduler.schedule(() -> underWay.set(false), PAUSE);
+    scheduler.schedule(() -> inFlight.set(false), PAUSE);
   }
 }

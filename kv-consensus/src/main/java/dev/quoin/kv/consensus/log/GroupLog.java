@@ -137,14 +137,14 @@ public final class GroupLog {
    * Keeps a trim mark. If the log does not have the very entry it names, the snapshot came from
    * elsewhere: what is here up to there may be another history, and is void.
    */
-  public synchronized void saveTrimMark(TrimMark mark) {
+  public synchronized void saveSnapshotMetadata(SnapshotMetadata mark) {
     checkWritable();
     long last = state.trimMark().index();
     if (mark.index() <= last) {
       throw appends.refuse(at("trim mark " + mark.index(), "> " + last));
     }
     boolean ours = run.contains(mark.index()) && run.term(mark.index()) == mark.term();
-    write(state.withTrimMark(mark, ours ? state.discarded() : mark.index()));
+    write(state.withSnapshotMetadata(mark, ours ? state.discarded() : mark.index()));
   }
 
   /**

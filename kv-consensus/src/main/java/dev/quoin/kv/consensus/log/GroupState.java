@@ -24,10 +24,10 @@ public record GroupState(
     @Nullable Bytes vote,
     @Nullable Bytes identity,
     @Nullable Bytes members,
-    TrimMark trimMark,
+    SnapshotMetadata trimMark,
     long discarded,
     long applied) {
-  static final GroupState EMPTY = new GroupState(0, null, null, null, TrimMark.NONE, 0, 0);
+  static final GroupState EMPTY = new GroupState(0, null, null, null, SnapshotMetadata.NONE, 0, 0);
 
   /** Returns up to where nobody needs the entries. It never goes back. */
   long base() {
@@ -59,7 +59,7 @@ public record GroupState(
     return new GroupState(term, vote, identity, other, trimMark, discarded, applied);
   }
 
-  GroupState withTrimMark(TrimMark other, long otherDiscarded) {
+  GroupState withSnapshotMetadata(SnapshotMetadata other, long otherDiscarded) {
     return new GroupState(term, vote, identity, members, other, otherDiscarded, applied);
   }
 

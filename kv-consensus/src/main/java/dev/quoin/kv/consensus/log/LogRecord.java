@@ -67,7 +67,7 @@ sealed interface LogRecord {
   }
 
   static ByteBuffer state(long group, GroupState state) {
-    TrimMark mark = state.trimMark();
+    SnapshotMetadata mark = state.trimMark();
     BinaryWriter out =
         new BinaryWriter()
             .octet(STATE)
@@ -129,12 +129,12 @@ sealed interface LogRecord {
     long markIndex = index(in, 0);
     int markTerm = term(in);
     Bytes markMembers = in.bytes("members of the mark", MAX_FIELD_BYTES);
-    int count = in.number("chunks", 0, TrimMark.MAX_CHUNKS);
+    int count = in.number("chunks", 0, SnapshotMetadata.MAX_CHUNKS);
     List<Bytes> chunks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      chunks.add(in.bytes("chunk", TrimMark.MAX_CHUNKS_BYTES));
+      chunks.add(in.bytes("chunk", SnapshotMetadata.MAX_CHUNKS_BYTES));
     }
-    TrimMark mark = new TrimMark(markIndex, markTerm, markMembers, chunks);
+    SnapshotMetadata mark = new SnapshotMetadata(markIndex, markTerm, markMembers, chunks);
     return new GroupState(term, vote, identity, members, mark, index(in, 0), index(in, 0));
   }
 

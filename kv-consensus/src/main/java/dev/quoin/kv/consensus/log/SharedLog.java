@@ -23,7 +23,7 @@ public final class SharedLog {
 
   private final PhysicalLog log;
   private final Appends appends;
-  private final Carrier carrier;
+  private final LogCompactor carrier;
   private final Map<Long, GroupLog> groups;
 
   private SharedLog(
@@ -35,7 +35,7 @@ public final class SharedLog {
     this.log = log;
     this.appends = appends;
     this.groups = new ConcurrentHashMap<>(new Recovery(log, appends, extent).run());
-    this.carrier = new Carrier(log, appends, extent, groups.values(), targetBytes, listener);
+    this.carrier = new LogCompactor(log, appends, extent, groups.values(), targetBytes, listener);
   }
 
   /**

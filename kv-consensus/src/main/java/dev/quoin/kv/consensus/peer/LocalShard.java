@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.peer;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.command.Query;
@@ -35,7 +35,7 @@ public interface LocalShard {
    * @param consistency LINEARIZABLE, SEQUENTIAL or EVENTUAL; of an eventual shard LOCAL or QUORUM
    * @param seen the index up to which a SEQUENTIAL read must have come at least
    */
-  CompletableFuture<Reading> read(
+  CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos);
 
   /**

@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.PeerHandler;
@@ -13,7 +14,6 @@ import dev.quoin.kv.spi.transport.PeerLink;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -379,7 +379,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   }
 
   private KvException known(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Futures.unwrap(failure);
     return cause instanceof KvException known
         ? known
         : new KvException(

@@ -6,7 +6,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferenceCodec;
@@ -95,7 +95,7 @@ public final class ShardCalls implements GroupPeers {
   }
 
   /** Reads, as {@link LocalShard#read} of that node; a failure is NOT_APPLIED. */
-  public CompletableFuture<Reading> read(
+  public CompletableFuture<ReadResult> read(
       String node,
       long group,
       Query query,
@@ -109,7 +109,7 @@ public final class ShardCalls implements GroupPeers {
         ShardRequest.read(group, left, consistency, seen, QueryCodec.encode(query)),
         deadlineNanos,
         Outcome.NOT_APPLIED,
-        ReadingCodec::decode);
+        ReadResultCodec::decode);
   }
 
   @Override
@@ -161,9 +161,9 @@ public final class ShardCalls implements GroupPeers {
       }
 
       private <T> CompletableFuture<T> ask(
-          int kind, Bytes subject, long patienceNanos, Function<Bytes, T> decode) {
-        ShardRequest request = ShardRequest.of(group, patienceNanos, subject);
-        long deadlineNanos = clock.nanos() + patienceNanos;
+          int kind, Bytes subject, long timeoutNanos, Function<Bytes, T> decode) {
+        ShardRequest request = ShardRequest.of(group, timeoutNanos, subject);
+        long deadlineNanos = clock.nanos() + timeoutNanos;
         return call(node, kind, request, deadlineNanos, Outcome.NOT_APPLIED, decode);
       }
     };

@@ -87,7 +87,7 @@ public final class ShardService {
                     request.consistency(),
                     request.seen(),
                     request.deadline(clock.nanos()))
-                .thenApply(ReadingCodec::encode));
+                .thenApply(ReadResultCodec::encode));
     serve(
         Kind.HISTORY,
         (shard, request) ->

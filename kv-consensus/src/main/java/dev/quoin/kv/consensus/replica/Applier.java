@@ -59,7 +59,7 @@ final class Applier {
   private final SerialTask syncs;
   private final AtomicReference<@Nullable Replacement> replacement = new AtomicReference<>();
   private final AtomicLong unsyncedBytes = new AtomicLong();
-  private final HeldEntries held = new HeldEntries();
+  private final StalledEntries held = new StalledEntries();
   private final EntryTraces traces;
 
   /** Held while the engine is synced or replaced. */
@@ -249,7 +249,7 @@ final class Applier {
       EntryTraces.end(spans, null);
     } catch (RuntimeException | Error e) {
       EntryTraces.end(spans, e);
-      if (HeldEntries.isFull(e)) {
+      if (StalledEntries.isFull(e)) {
         hold(target, batch);
         return false;
       }
@@ -380,7 +380,7 @@ final class Applier {
         listener.synced(index, ended - began);
       }
     } catch (RuntimeException | Error e) {
-      if (HeldEntries.isFull(e)) {
+      if (StalledEntries.isFull(e)) {
         syncedAtNanos = clock.nanos();
       } else {
         fail(e);

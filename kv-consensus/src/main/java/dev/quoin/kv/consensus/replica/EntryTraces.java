@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryTraces {
   /** How many traces are kept of entries that may never come; the oldest go first. */
-  private static final int MOST = 1 << 14;
+  private static final int MAX = 1 << 14;
 
   private final Tracer tracer;
   private final Map<Long, List<String>> expected = new LinkedHashMap<>();
@@ -36,7 +36,7 @@ final class EntryTraces {
       count += entry.traces().size();
     }
     Iterator<List<String>> oldest = expected.values().iterator();
-    while (count > MOST) {
+    while (count > MAX) {
       count -= oldest.next().size();
       oldest.remove();
     }

@@ -21,14 +21,14 @@ final class ExpiryKeeper {
   /** How much later a record may come than its time says. */
   private static final long LATE_MILLIS = 60_000;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final System.Logger LOG = System.getLogger(ExpiryKeeper.class.getName());
 
   private final Proposals proposals;
   private final HybridLogicalClock stamps;
   private final Clock clock;
-  private final AtomicBoolean underWay = new AtomicBoolean();
+  private final AtomicBoolean inFlight = new AtomicBoolean();
   private volatile long pauseUntilNanos;
 
   /** Up to which millisecond since 1970 nothing is left that has expired. */
@@ -61,17 +61,17 @@ final class ExpiryKeeper {
   @SuppressWarnings("FutureReturnValueIgnored") // What is done then does not fail.
   void tick(KeyspaceStateMachine machine) {
     long now = clock.nanos();
-    if (now - pauseUntilNanos < 0 || !underWay.compareAndSet(false, true)) {
+    if (now - pauseUntilNanos < 0 || !inFlight.compareAndSet(false, true)) {
       return;
     }
     long first = first(machine);
     if (first == KeyspaceStateMachine.NOTHING_EXPIRED) {
       pauseUntilNanos = now + PERIOD.toNanos();
-      underWay.set(false);
+      inFlight.set(false);
       return;
     }
     proposals
-        .submit(Submission.of(new Command.RemoveExpired(first)), now + PATIENCE.toNanos())
+        .submit(Submission.of(new Command.RemoveExpired(first)), now + TIMEOUT.toNanos())
         .whenComplete(
             (applied, failure) -> {
               boolean more =
@@ -79,7 +79,7 @@ final class ExpiryKeeper {
                       && applied.result() instanceof Result.Deleted deleted
                       && deleted.more();
               pauseUntilNanos = more ? clock.nanos() : clock.nanos() + PERIOD.toNanos();
-              underWay.set(false);
+              inFlight.set(false);
             });
   }
 }

@@ -36,7 +36,7 @@ final class Proposals {
   /**
    * With its own bytes, so that what an entry changes stays within what an engine takes at once.
    */
-  private static final long MOST_REWRITTEN_BYTES = 18L << 20;
+  private static final long MAX_REWRITTEN_BYTES = 18L << 20;
 
   /** All groups of a node propose their deferred commands at the same moments, to share a sync. */
   private static final long BEAT_NANOS = 25_000_000;
@@ -52,7 +52,7 @@ final class Proposals {
   private final ConcurrentLinkedQueue<PendingCommand> deferred = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private volatile boolean expiring;
   private volatile long beat;
   private volatile @Nullable KvException stopped;
@@ -207,7 +207,7 @@ final class Proposals {
       expiring = false;
       expireNow();
     }
-    while (!waiting.isEmpty() && underWay.get() < options.entriesUnderWay()) {
+    while (!waiting.isEmpty() && inFlight.get() < options.entriesInFlight()) {
       proposeNext();
     }
   }
@@ -225,7 +225,7 @@ final class Proposals {
         continue;
       }
       rewritten += next.command().rewrittenBytes();
-      boolean isFull = !commands.isEmpty() && rewritten > MOST_REWRITTEN_BYTES;
+      boolean isFull = !commands.isEmpty() && rewritten > MAX_REWRITTEN_BYTES;
       if (isFull || !EntryCodec.fits(commands.size(), size, next.encoded().length())) {
         break;
       }
@@ -239,14 +239,14 @@ final class Proposals {
     }
     Bytes payload = EntryCodec.encode(stamps.next(), encoded);
     PendingEntry entry = new PendingEntry(commands, this::decided, this::release);
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     proposed.add(entry);
     listener.proposed(commands.size(), payload.length());
     proposer.propose(payload, entry);
   }
 
   private void decided() {
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
     turns.run();
   }
 

@@ -3,12 +3,12 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ final class ReadBatcher {
   private final ReplicaListener listener;
   private final SerialTask turns;
   private List<Read> next = new ArrayList<>();
-  private List<Read> underWay = List.of();
+  private List<Read> inFlight = List.of();
   private boolean round;
   private @Nullable KvException stopped;
 
@@ -92,7 +92,7 @@ final class ReadBatcher {
       }
       reads = next;
       next = new ArrayList<>();
-      underWay = reads;
+      inFlight = reads;
       round = true;
     }
     long began = clock.nanos();
@@ -102,7 +102,7 @@ final class ReadBatcher {
             (index, failure) -> {
               synchronized (this) {
                 round = false;
-                underWay = List.of();
+                inFlight = List.of();
               }
               listener.readRound(reads.size(), clock.nanos() - began);
               turns.run();
@@ -121,7 +121,7 @@ final class ReadBatcher {
   }
 
   private static KvException known(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Futures.unwrap(failure);
     return cause instanceof KvException known
         ? known
         : new KvException(
@@ -133,7 +133,7 @@ final class ReadBatcher {
     List<Read> late = new ArrayList<>();
     synchronized (this) {
       next.removeIf(read -> read.deadlineNanos() - nowNanos <= 0 && late.add(read));
-      underWay.stream().filter(read -> read.deadlineNanos() - nowNanos <= 0).forEach(late::add);
+      inFlight.stream().filter(read -> read.deadlineNanos() - nowNanos <= 0).forEach(late::add);
     }
     if (!late.isEmpty()) {
       KvException why =
@@ -149,7 +149,7 @@ final class ReadBatcher {
     synchronized (this) {
       stopped = why;
       all = new ArrayList<>(next);
-      all.addAll(underWay);
+      all.addAll(inFlight);
       next.clear();
     }
     all.forEach(read -> read.fail(why));

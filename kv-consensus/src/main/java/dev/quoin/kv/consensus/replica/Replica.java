@@ -42,7 +42,7 @@ public final class Replica implements AutoCloseable {
   private final Proposals proposals;
   private final AppliedWaiters waiters;
   private final ReadBatcher batcher;
-  private final WaitingCommands waiting;
+  private final LockWaitQueue waiting;
   private final Applier applier;
   private final EntryTraces traces;
   private final SessionKeeper sessions;
@@ -61,7 +61,7 @@ public final class Replica implements AutoCloseable {
     this.stamps = new HybridLogicalClock(clock, machine.appliedTimestamp());
     this.proposals =
         new Proposals(parts.proposer(), parts.loop(), stamps, clock, options, listener);
-    this.waiting = new WaitingCommands(this::order, proposals::flush, this::leaderState, clock);
+    this.waiting = new LockWaitQueue(this::order, proposals::flush, this::leaderState, clock);
     this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::hurry);
     this.batcher =
         new ReadBatcher(parts.readIndex(), waiters, parts.loop(), clock, options.reads(), listener);

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param commands how many commands may be waiting or under way at once
  * @param commandBytes how many bytes they may have together
- * @param entriesUnderWay how many entries are proposed before one of them is committed; what comes
+ * @param entriesInFlight how many entries are proposed before one of them is committed; what comes
  *     meanwhile is combined into the next
  * @param reads how many reads may wait at once
  * @param queuedBytes how much of what is committed and not applied is kept in memory; the rest is
@@ -21,7 +21,7 @@ import java.time.Duration;
 public record ReplicaOptions(
     int commands,
     long commandBytes,
-    int entriesUnderWay,
+    int entriesInFlight,
     int reads,
     long queuedBytes,
     Duration syncInterval,
@@ -44,7 +44,7 @@ public record ReplicaOptions(
   public ReplicaOptions {
     positive("commands", commands);
     positive("commandBytes", commandBytes);
-    positive("entriesUnderWay", entriesUnderWay);
+    positive("entriesInFlight", entriesInFlight);
     positive("reads", reads);
     positive("queuedBytes", queuedBytes);
     positive("syncInterval", syncInterval.toNanos());
@@ -65,7 +65,7 @@ public record ReplicaOptions(
     return new ReplicaOptions(
         commands,
         commandBytes,
-        entriesUnderWay,
+        entriesInFlight,
         reads,
         queuedBytes,
         syncInterval,

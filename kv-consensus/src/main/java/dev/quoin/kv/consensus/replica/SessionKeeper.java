@@ -26,13 +26,13 @@ final class SessionKeeper {
   /** One session in so many is ended to make room, before all of it is taken. */
   private static final int PART = 16;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Proposals proposals;
   private final HybridLogicalClock stamps;
   private final Clock clock;
   private final ReplicaOptions options;
-  private final AtomicBoolean underWay = new AtomicBoolean();
+  private final AtomicBoolean inFlight = new AtomicBoolean();
   private volatile long lookedAtNanos;
 
   SessionKeeper(
@@ -51,7 +51,7 @@ final class SessionKeeper {
     }
     int present = machine.sessions();
     int spare = options.sessions() / PART;
-    if (present >= options.sessions() - spare && underWay.compareAndSet(false, true)) {
+    if (present >= options.sessions() - spare && inFlight.compareAndSet(false, true)) {
       end(machine.sessionsIdleSince(Math.max(1, spare)), more -> {});
     }
     return present < options.sessions()
@@ -66,13 +66,13 @@ final class SessionKeeper {
   void tick(KeyspaceStateMachine machine) {
     long now = clock.nanos();
     if (now - lookedAtNanos < options.sessionIdle().toNanos() / LOOKS
-        || !underWay.compareAndSet(false, true)) {
+        || !inFlight.compareAndSet(false, true)) {
       return;
     }
     long idleSince = stamps.now() - HybridLogicalClock.at(options.sessionIdle().toMillis());
     if (!machine.hasSessionsIdleSince(idleSince)) {
       lookedAtNanos = now;
-      underWay.set(false);
+      inFlight.set(false);
       return;
     }
     end(
@@ -89,14 +89,14 @@ final class SessionKeeper {
   private void end(long idleSince, Consumer<Boolean> ended) {
     Submission expire = Submission.of(new Command.ExpireSessions(idleSince));
     proposals
-        .submit(expire, clock.nanos() + PATIENCE.toNanos())
+        .submit(expire, clock.nanos() + TIMEOUT.toNanos())
         .whenComplete(
             (applied, failure) -> {
               ended.accept(
                   applied != null
                       && applied.result() instanceof Result.Deleted deleted
                       && deleted.more());
-              underWay.set(false);
+              inFlight.set(false);
             });
   }
 }

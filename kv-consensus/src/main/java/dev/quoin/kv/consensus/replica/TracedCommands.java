@@ -5,9 +5,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.trace.Span;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public final class TracedCommands {
     if (applied != null) {
       return applied.result() instanceof Result.Refused refused ? refused.code() : null;
     }
-    Throwable cause = why instanceof CompletionException ? why.getCause() : why;
+    Throwable cause = why == null ? null : Futures.unwrap(why);
     return cause instanceof KvException known ? known.code() : ErrorCode.INTERNAL;
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LeadershipHandoverTest {
   private static final NodeId B = new NodeId("b#1");
   private static final NodeId C = new NodeId("c#1").joined(9);
-  private final Map<String, Greeting> present = new TreeMap<>();
+  private final Map<String, NodeHeartbeat> present = new TreeMap<>();
 
   private void says(String node, int incarnation, boolean leaving, int leads) {
     Map<Long, Integer> led = new TreeMap<>();
@@ -21,7 +21,7 @@ class LeadershipHandoverTest {
     }
     NodeIdentity identity = NodeIdentity.fresh(node, 7).joins("c").incarnation(incarnation);
     Endpoint endpoint = new Endpoint("localhost", 1);
-    present.put(node, new Greeting(identity, endpoint, 1, leaving, 2, led, Map.of(), null));
+    present.put(node, new NodeHeartbeat(identity, endpoint, 1, leaving, 2, led, Map.of(), null));
   }
 
   @Test

@@ -56,9 +56,9 @@ class PeerNodesTest {
       nodes.add(this);
     }
 
-    private Greeting greeting() {
+    private NodeHeartbeat greeting() {
       NodeIdentity self = NodeIdentity.fresh(name, endpoint.port()).joins("c").incarnation(1);
-      return new Greeting(
+      return new NodeHeartbeat(
           self,
           endpoint,
           epoch,

@@ -25,7 +25,7 @@ final class Writers {
   private final int shards;
   private final List<Cluster> open = new CopyOnWriteArrayList<>();
   private final Map<Cluster, AtomicInteger> asked = new ConcurrentHashMap<>();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong next = new AtomicLong();
   private volatile boolean ended;
   final AtomicLong written = new AtomicLong();
@@ -63,7 +63,7 @@ final class Writers {
 
   void begin(int clients) {
     for (int i = 0; i < clients; i++) {
-      underWay.incrementAndGet();
+      inFlight.incrementAndGet();
       write();
     }
   }
@@ -73,7 +73,7 @@ final class Writers {
   }
 
   boolean haveEnded() {
-    return underWay.get() == 0;
+    return inFlight.get() == 0;
   }
 
   private void write() {
@@ -102,7 +102,7 @@ final class Writers {
                     failures.add(failure);
                   }
                   if (ended || failure != null) {
-                    underWay.decrementAndGet();
+                    inFlight.decrementAndGet();
                   } else {
                     write();
                   }

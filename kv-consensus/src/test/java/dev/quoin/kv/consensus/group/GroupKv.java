@@ -19,7 +19,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
@@ -200,7 +200,7 @@ final class GroupKv implements Kv {
       Consistency level =
           options.consistency() == null ? Consistency.LINEARIZABLE : options.consistency();
       long least = seen();
-      Reading reading =
+      ReadResult reading =
           ask(
               System.nanoTime() + timeout.toNanos(),
               false,

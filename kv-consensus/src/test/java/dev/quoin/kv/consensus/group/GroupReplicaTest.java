@@ -10,7 +10,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas of one group, as real as they are on three machines but for the network. */
 class GroupReplicaTest {
-  private static final long PATIENCE_NANOS = 20_000_000_000L;
+  private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   @TempDir Path directory;
   private final LoopbackTransport network = LoopbackTransport.in(Platform.system());
@@ -91,7 +91,7 @@ class GroupReplicaTest {
   }
 
   private static long deadline() {
-    return Platform.system().clock().nanos() + PATIENCE_NANOS;
+    return Platform.system().clock().nanos() + TIMEOUT_NANOS;
   }
 
   private static CompletableFuture<Applied> put(TestNode node, String key, String value) {
@@ -116,7 +116,7 @@ class GroupReplicaTest {
   private static String read(TestNode node, String key, Consistency consistency, long seen)
       throws Exception {
     Awaits.until(() -> node.replica.member().leader() != null);
-    Reading reading =
+    ReadResult reading =
         node.replica.read(new Query.Get(1, Bytes.utf8(key)), consistency, seen, deadline()).join();
     Entry entry = ((Response.Found) reading.response()).entry();
     return entry == null ? "" : entry.value().toUtf8();

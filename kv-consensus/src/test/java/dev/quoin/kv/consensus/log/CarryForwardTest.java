@@ -65,8 +65,8 @@ class CarryForwardTest {
     }
   }
 
-  private static TrimMark mark(long index, int term) {
-    return new TrimMark(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
+  private static SnapshotMetadata mark(long index, int term) {
+    return new SnapshotMetadata(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
   }
 
   private static void refused(ErrorCode code, ThrowingCallable call, String why) {
@@ -86,7 +86,7 @@ class CarryForwardTest {
     for (long index = 1; index <= 2000; index++) {
       append(group(2), 1, index, index);
       if (index % 10 == 0) {
-        group(2).saveTrimMark(mark(index, 1));
+        group(2).saveSnapshotMetadata(mark(index, 1));
         group(2).appliedDurably(index);
         world.carryAll();
         assertThat(world.log.bytes()).isLessThan(2 * LogWorld.TARGET_BYTES);
@@ -106,7 +106,7 @@ class CarryForwardTest {
     world.carryAll();
     assertThat(world.physical.firstPosition()).isEqualTo(first);
     append(group(2), 1, 1, 600);
-    group(2).saveTrimMark(mark(600, 1));
+    group(2).saveSnapshotMetadata(mark(600, 1));
     group(2).appliedDurably(600);
     world.carryAll();
     assertThat(world.physical.firstPosition()).isGreaterThan(first);
@@ -123,7 +123,7 @@ class CarryForwardTest {
   void aFailureWhileRoomIsMadeStopsTheLog() {
     append(group(1), 1, 1, 1);
     append(group(2), 1, 1, 200);
-    group(2).saveTrimMark(mark(200, 1));
+    group(2).saveSnapshotMetadata(mark(200, 1));
     group(2).appliedDurably(200);
     files.fail(FileOperation.SYNC);
     refused(ErrorCode.IO_ERROR, world::carryAll, "injected");
@@ -163,7 +163,7 @@ class CarryForwardTest {
     for (long index = 1; index <= 3000; index++) {
       append(group(2), 1, index, index);
       if (index % 50 == 0) {
-        group(2).saveTrimMark(mark(index, 1));
+        group(2).saveSnapshotMetadata(mark(index, 1));
         group(2).appliedDurably(index);
         world.carryAll();
       }
@@ -224,7 +224,7 @@ class CarryForwardTest {
     SharedLog log = SharedLog.open(hooked, LogWorld.TARGET_BYTES, SharedLogListener.NONE);
     append(log.group(1), 1, 1, 1);
     append(log.group(2), 1, 1, 200);
-    log.group(2).saveTrimMark(mark(200, 1));
+    log.group(2).saveSnapshotMetadata(mark(200, 1));
     log.group(2).appliedDurably(200);
     meanwhile.set(
         () -> {

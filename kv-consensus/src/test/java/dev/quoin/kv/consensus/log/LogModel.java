@@ -90,9 +90,13 @@ final class LogModel {
         seen.entries().stream().filter(entry -> entry.index() == index).findAny().orElse(null);
     boolean foreign = there == null || random.nextInt(4) == 0;
     int term = there == null ? state.term() : there.term() + (foreign ? 1 : 0);
-    TrimMark mark = new TrimMark(index, term, bytes(random, 9), List.of(bytes(random, 4)));
-    put(group, state.withTrimMark(mark, foreign ? index : state.discarded()), seen.entries());
-    return log -> log.group(group).saveTrimMark(mark);
+    SnapshotMetadata mark =
+        new SnapshotMetadata(index, term, bytes(random, 9), List.of(bytes(random, 4)));
+    put(
+        group,
+        state.withSnapshotMetadata(mark, foreign ? index : state.discarded()),
+        seen.entries());
+    return log -> log.group(group).saveSnapshotMetadata(mark);
   }
 
   private void put(long group, GroupState state, List<LoggedEntry> entries) {

@@ -23,7 +23,7 @@ class LogRecordTest {
           utf8("v"),
           null,
           utf8("m"),
-          new TrimMark(300, 8, utf8("n"), List.of(utf8("c"), Bytes.EMPTY)),
+          new SnapshotMetadata(300, 8, utf8("n"), List.of(utf8("c"), Bytes.EMPTY)),
           4,
           5);
 

@@ -59,8 +59,8 @@ class SharedLogTest {
     }
   }
 
-  private static TrimMark mark(long index, int term) {
-    return new TrimMark(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
+  private static SnapshotMetadata mark(long index, int term) {
+    return new SnapshotMetadata(index, term, utf8("members"), List.of(utf8("chunk"), Bytes.EMPTY));
   }
 
   private static void refused(ErrorCode code, ThrowingCallable call, String why) {
@@ -77,7 +77,7 @@ class SharedLogTest {
     group(1).saveMembers(utf8("we"));
     group(1).saveTerm(3, utf8("you"));
     append(group(1), 3, 1, 20);
-    group(1).saveTrimMark(mark(12, 3));
+    group(1).saveSnapshotMetadata(mark(12, 3));
     group(1).appliedDurably(7);
     append(group(-2), 1, 1, 3);
     group(-2).truncateFrom(2);
@@ -102,7 +102,7 @@ class SharedLogTest {
   @Test
   void entriesAreKeptForTheEngineBeyondTheTrimMark() {
     append(group(1), 1, 1, 10);
-    group(1).saveTrimMark(mark(8, 1));
+    group(1).saveSnapshotMetadata(mark(8, 1));
     assertThat(group(1).firstIndex()).isEqualTo(1);
     assertThat(group(1).entries(1, 8).map(LoggedEntry::index))
         .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
@@ -123,10 +123,10 @@ class SharedLogTest {
   @Test
   void aSnapshotFromElsewhereVoidsWhatMayBeAnotherHistory() {
     append(group(1), 1, 1, 10);
-    group(1).saveTrimMark(mark(8, 2));
+    group(1).saveSnapshotMetadata(mark(8, 2));
     assertThat(group(1).firstIndex()).isEqualTo(9);
     assertThat(group(1).lastIndex()).isEqualTo(10);
-    group(1).saveTrimMark(mark(50, 2));
+    group(1).saveSnapshotMetadata(mark(50, 2));
     assertThat(group(1).firstIndex()).isEqualTo(51);
     assertThat(group(1).lastIndex()).isEqualTo(50);
     append(group(1), 2, 51, 52);
@@ -146,9 +146,9 @@ class SharedLogTest {
             () -> group(1).saveTerm(1, null),
             () -> group(1).saveTerm(2, utf8("another")),
             () -> group(1).saveTerm(2, null),
-            () -> group(1).saveTrimMark(mark(2, 1)));
+            () -> group(1).saveSnapshotMetadata(mark(2, 1)));
     append(group(1), 1, 1, 3);
-    group(1).saveTrimMark(mark(2, 1));
+    group(1).saveSnapshotMetadata(mark(2, 1));
     group(1).saveTerm(2, utf8("one"));
     Map<Long, Seen> seen = world.seen();
     for (ThrowingCallable breach : breaches) {
@@ -224,10 +224,10 @@ class SharedLogTest {
     Bytes field = Bytes.copyOf(new byte[LogRecord.MAX_FIELD_BYTES + 1]);
     refused(ErrorCode.TOO_LARGE, () -> group(1).saveIdentity(field), "65537");
     refused(ErrorCode.TOO_LARGE, () -> group(1).saveTerm(1, field), "65537");
-    Bytes chunk = Bytes.copyOf(new byte[TrimMark.MAX_CHUNKS_BYTES + 1]);
+    Bytes chunk = Bytes.copyOf(new byte[SnapshotMetadata.MAX_CHUNKS_BYTES + 1]);
     refused(
         ErrorCode.TOO_LARGE,
-        () -> new TrimMark(1, 1, Bytes.EMPTY, List.of(chunk)),
+        () -> new SnapshotMetadata(1, 1, Bytes.EMPTY, List.of(chunk)),
         "1 of 4194305 bytes");
     assertThat(world.failures).isEmpty();
     assertThat(group(1).isFresh()).isTrue();
@@ -283,7 +283,7 @@ class SharedLogTest {
     refused(ErrorCode.DAMAGED, () -> new LogWorld(disk.afterKill()), "entry 2 is missing");
     CrashableFiles short1 = new CrashableFiles();
     try (LogWorld other = new LogWorld(short1)) {
-      GroupState state = GroupState.EMPTY.withTrimMark(mark(4, 1), 0).withApplied(2);
+      GroupState state = GroupState.EMPTY.withSnapshotMetadata(mark(4, 1), 0).withApplied(2);
       other.physical.append(LogRecord.state(1, state));
       other.physical.append(LogRecord.entry(1, new LoggedEntry(3, 1, 1, data(3))));
     }

@@ -15,7 +15,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage;
@@ -59,7 +59,7 @@ class ShardCallsTest {
   private static final class Replica implements LocalShard {
     final List<Object> asked = new ArrayList<>();
     CompletableFuture<Applied> applied = new CompletableFuture<>();
-    CompletableFuture<Reading> reading = new CompletableFuture<>();
+    CompletableFuture<ReadResult> reading = new CompletableFuture<>();
     CompletableFuture<Long> index = completedFuture(77L);
 
     @Override
@@ -69,7 +69,7 @@ class ShardCallsTest {
     }
 
     @Override
-    public CompletableFuture<Reading> read(
+    public CompletableFuture<ReadResult> read(
         Query query, Consistency consistency, long seen, long deadlineNanos) {
       asked.addAll(List.of(query, consistency, seen, deadlineNanos));
       return reading;
@@ -193,11 +193,11 @@ class ShardCallsTest {
                                 13, one.key(), one.value(), one.version(), 1L << 40, null),
                             new Response.Changed(
                                 14, one.key(), null, one.version(), 5, one.value()))))))) {
-      replica.reading = completedFuture(new Reading(41, response));
-      CompletableFuture<Reading> call =
+      replica.reading = completedFuture(new ReadResult(41, response));
+      CompletableFuture<ReadResult> call =
           calls.read("b", GROUP, COUNT, Consistency.SEQUENTIAL, 40, soon);
       pair.time.run();
-      assertThat(call).isCompletedWithValue(new Reading(41, response));
+      assertThat(call).isCompletedWithValue(new ReadResult(41, response));
     }
     assertThat(replica.asked.subList(0, 4))
         .containsExactly(COUNT, Consistency.SEQUENTIAL, 40L, soon);
@@ -205,7 +205,7 @@ class ShardCallsTest {
 
   @Test
   void aReadThatFailsChangedNothing() {
-    CompletableFuture<Reading> lost =
+    CompletableFuture<ReadResult> lost =
         calls.read("b", GROUP, COUNT, Consistency.LINEARIZABLE, 0, soon);
     pair.time.advance(Duration.ofSeconds(1));
     pair.a.tick();
@@ -255,7 +255,8 @@ class ShardCallsTest {
     pair.b.serve(Kind.SUBMIT, (from, request) -> completedFuture(Bytes.EMPTY));
     pair.b.serve(Kind.READ, (from, request) -> completedFuture(utf8("?")));
     CompletableFuture<Applied> write = calls.submit("b", GROUP, PUT, soon);
-    CompletableFuture<Reading> read = calls.read("b", GROUP, COUNT, Consistency.EVENTUAL, 0, soon);
+    CompletableFuture<ReadResult> read =
+        calls.read("b", GROUP, COUNT, Consistency.EVENTUAL, 0, soon);
     pair.time.run();
     assertFailed(write, ErrorCode.INVALID_ARGUMENT, Outcome.IN_DOUBT);
     assertFailed(read, ErrorCode.FORMAT_TOO_NEW, Outcome.NOT_APPLIED);
@@ -263,10 +264,10 @@ class ShardCallsTest {
 
   @Test
   void onlyAnswersOfQueriesHaveAForm() {
-    Reading reading = new Reading(1, Response.Done.INSTANCE);
-    assertThatThrownBy(() -> ReadingCodec.encode(reading))
+    ReadResult reading = new ReadResult(1, Response.Done.INSTANCE);
+    assertThatThrownBy(() -> ReadResultCodec.encode(reading))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> ReadingCodec.decode(Bytes.copyOf(new byte[] {1, 1, 9})))
+    assertThatThrownBy(() -> ReadResultCodec.decode(Bytes.copyOf(new byte[] {1, 1, 9})))
         .hasMessageContaining("kind: 9 (expected: 1 to 7)");
   }
 }

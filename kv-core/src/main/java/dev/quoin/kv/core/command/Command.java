@@ -37,11 +37,11 @@ public sealed interface Command {
    */
   record Traced(Command command, String trace) implements Command {
     /** Enough for the trace parent and the 512 characters of state that are passed on. */
-    private static final int MOST_CHARS = 1024;
+    private static final int MAX_CHARS = 1024;
 
     /** Returns a command as part of a trace, or alone if there is none that can be told of. */
     public static Command of(Command command, @Nullable String trace) {
-      return trace == null || trace.length() > MOST_CHARS || command instanceof RegisterSession
+      return trace == null || trace.length() > MAX_CHARS || command instanceof RegisterSession
           ? command
           : new Traced(command, trace);
     }

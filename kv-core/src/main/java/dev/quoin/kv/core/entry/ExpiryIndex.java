@@ -29,7 +29,7 @@ public final class ExpiryIndex {
   public static final int KEYSPACE = 0;
 
   private static final int AT_KEY = Long.BYTES + Integer.BYTES;
-  private static final int MOST_KEY_BYTES = EngineLimits.GUARANTEED_KEY_BYTES - AT_KEY;
+  private static final int MAX_KEY_BYTES = EngineLimits.GUARANTEED_KEY_BYTES - AT_KEY;
   private static final int PARTS = 32;
 
   private ExpiryIndex() {}
@@ -47,8 +47,8 @@ public final class ExpiryIndex {
     long step = Long.highestOneBit(Math.max(1, (expiresAtMillis - now) / PARTS));
     long notBefore = Math.max(now, (expiresAtMillis + step - 1) & -step);
     boolean isCut = isCut(key);
-    Bytes part = isCut ? key.slice(0, MOST_KEY_BYTES - Long.BYTES) : key;
-    ByteBuffer record = ByteBuffer.allocate(AT_KEY + Math.min(key.length(), MOST_KEY_BYTES));
+    Bytes part = isCut ? key.slice(0, MAX_KEY_BYTES - Long.BYTES) : key;
+    ByteBuffer record = ByteBuffer.allocate(AT_KEY + Math.min(key.length(), MAX_KEY_BYTES));
     record.putLong(notBefore).putInt(keyspace).put(part.asByteBuffer());
     if (isCut) {
       record.putLong(KeyHash.of(key));
@@ -62,7 +62,7 @@ public final class ExpiryIndex {
   }
 
   private static boolean isCut(Bytes key) {
-    return key.length() > MOST_KEY_BYTES;
+    return key.length() > MAX_KEY_BYTES;
   }
 
   /**

@@ -20,7 +20,7 @@ public final class EngineExport {
   /** The page of a keyspace without entries. */
   public static final Export.Entries NOTHING = new Export.Entries(List.of(), null, 0);
 
-  private static final long MOST_SKEW_MILLIS = 60_000;
+  private static final long MAX_SKEW_MILLIS = 60_000;
 
   /** The expiry by which eventual pools mark a removal. */
   private static final long TOMBSTONE = 1;
@@ -63,7 +63,7 @@ public final class EngineExport {
    */
   public static long timeAfter(HybridLogicalClock stamps, long millis, long reachedMillis) {
     long now = Math.max(reachedMillis, HybridLogicalClock.millis(stamps.now()));
-    if (millis < 0 || millis - now > MOST_SKEW_MILLIS) {
+    if (millis < 0 || millis - now > MAX_SKEW_MILLIS) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
           "clocks disagree: one shows %s, another %s (expected: less than a minute apart); synchronize the clocks of the nodes"

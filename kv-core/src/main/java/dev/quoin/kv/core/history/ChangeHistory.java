@@ -41,13 +41,13 @@ public final class ChangeHistory {
   private static final Duration PREVIOUS = Duration.ofMinutes(1);
 
   /** What is looked at for one answer; whoever finds nothing in that asks on from there. */
-  private static final int MOST_LOOKED_AT = 100_000;
+  private static final int MAX_LOOKED_AT = 100_000;
 
   /** From how many bytes on recent writes are packed into one block. */
   private static final int BLOCK_BYTES = 32 << 10;
 
   /** More than this is not copied into a block: it is a few large values, or a huge batch. */
-  private static final int MOST_PACKED_BYTES = 1 << 20;
+  private static final int MAX_PACKED_BYTES = 1 << 20;
 
   /** From how many waiting queries on it pays to sort the keys that have changed. */
   private static final int MANY_WAITING = 16;
@@ -115,7 +115,7 @@ public final class ChangeHistory {
       }
       if (!changes.isEmpty()) {
         // Watchers that are about to be told would each unpack the block.
-        if (recentBytes >= (isToTell.get() ? MOST_PACKED_BYTES / 2 : BLOCK_BYTES)) {
+        if (recentBytes >= (isToTell.get() ? MAX_PACKED_BYTES / 2 : BLOCK_BYTES)) {
           pack();
         }
         ChangeBlock block = ChangeBlock.Recent.of(changes);
@@ -134,7 +134,7 @@ public final class ChangeHistory {
   private void pack() {
     SortedMap<Long, ChangeBlock> recent = written.tailMap(packed, false);
     packed = written.lastKey();
-    if (recentBytes <= MOST_PACKED_BYTES) {
+    if (recentBytes <= MAX_PACKED_BYTES) {
       ChangeBlock block = ChangeBlock.Packed.of(recent.values());
       recent.values().forEach(this::forget);
       recent.clear();
@@ -392,7 +392,7 @@ public final class ChangeHistory {
                   query.previous() ? change.changed() : change.changed().withoutPrevious()));
           size += change.bytes();
         }
-        if (size >= query.bytes() || ++looked == MOST_LOOKED_AT) {
+        if (size >= query.bytes() || ++looked == MAX_LOOKED_AT) {
           return new Part(query.group(), position, found);
         }
       }

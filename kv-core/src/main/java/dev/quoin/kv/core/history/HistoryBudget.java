@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * changes, so that groups that are written rarely keep theirs. Thread-safe.
  */
 public final class HistoryBudget {
-  private static final long MOST_BYTES = 256L << 20;
+  private static final long MAX_BYTES = 256L << 20;
   private static final int SHARE_OF_HEAP = 16;
 
   /** Room is made in steps, as finding the longest history takes the lock of each. */
@@ -27,8 +27,7 @@ public final class HistoryBudget {
 
   /** Returns the usual one: a sixteenth of the heap, and 256 MiB at most. */
   public static HistoryBudget usual() {
-    return new HistoryBudget(
-        Math.min(MOST_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
+    return new HistoryBudget(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
   }
 
   void join(ChangeHistory history) {

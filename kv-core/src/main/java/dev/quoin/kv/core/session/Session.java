@@ -153,7 +153,7 @@ final class Session {
   private void acknowledge(long seen) {
     if (seen > acknowledged) {
       acknowledged = seen;
-      window.headMap(seen, true).values().removeIf(slot -> !slot.isUnderWay());
+      window.headMap(seen, true).values().removeIf(slot -> !slot.isInFlight());
       unwritten.headMap(seen, true).clear();
     }
   }
@@ -223,7 +223,7 @@ final class Session {
   boolean endIdle(long nowNanos, long idleNanos, Runnable removal) {
     lock.lock();
     try {
-      boolean busy = window.values().stream().anyMatch(Slot::isUnderWay);
+      boolean busy = window.values().stream().anyMatch(Slot::isInFlight);
       if (ended || busy || nowNanos - lastUsedNanos < idleNanos) {
         return false;
       }

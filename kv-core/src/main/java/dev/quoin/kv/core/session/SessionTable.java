@@ -35,7 +35,7 @@ public final class SessionTable implements AutoCloseable {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
   /** After how many records no further session is ended to make room: others wait for that. */
-  private static final int MOST_ENDED_RECORDS = 8192;
+  private static final int MAX_ENDED_RECORDS = 8192;
 
   private final StorageEngine engine;
   private final Durability durability;
@@ -181,7 +181,7 @@ public final class SessionTable implements AutoCloseable {
       int ended = 0;
       try (WriteBatch batch = engine.newBatch()) {
         for (Session session : IdleSessions.toEnd(sessions.values(), options.limit())) {
-          if (batch.count() < MOST_ENDED_RECORDS
+          if (batch.count() < MAX_ENDED_RECORDS
               && session.endIdle(clock.nanos(), 0, () -> remove(session.number(), batch))) {
             sessions.remove(session.number(), session);
             listener.expired(session.number());

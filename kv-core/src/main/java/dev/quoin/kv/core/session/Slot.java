@@ -22,7 +22,7 @@ final class Slot {
     end.complete(result);
   }
 
-  boolean isUnderWay() {
+  boolean isInFlight() {
     return !end.isDone();
   }
 

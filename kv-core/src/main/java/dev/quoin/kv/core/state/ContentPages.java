@@ -20,10 +20,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a {@link MergedStore} has, in the order of keyspaces and keys, so that another one can
- * find out what it lacks: first the sums are compared, then one page after the other is gone
- * through. The one who asks says in a few bytes for each key what he has; whoever answers says the
- * rest. Thread-safe.
+ * All that a {@link LastWriteWinsStore} has, in the order of keyspaces and keys, so that another
+ * one can find out what it lacks: first the sums are compared, then one page after the other is
+ * gone through. The one who asks says in a few bytes for each key what he has; whoever answers says
+ * the rest. Thread-safe.
  */
 public final class ContentPages implements AutoCloseable {
   /** Before all keys. */
@@ -112,7 +112,7 @@ public final class ContentPages implements AutoCloseable {
           content,
           new Place(keyspace, Bytes.EMPTY),
           cell -> {
-            digest.add(hash(cell), MergedStore.weight(cell));
+            digest.add(hash(cell), LastWriteWinsStore.weight(cell));
             return true;
           });
     }
@@ -148,7 +148,7 @@ public final class ContentPages implements AutoCloseable {
         engine,
         new Place(keyspace, Bytes.EMPTY),
         cell -> {
-          digest.add(hash(cell), -MergedStore.weight(cell));
+          digest.add(hash(cell), -LastWriteWinsStore.weight(cell));
           return true;
         });
   }

@@ -52,7 +52,7 @@ public final class KeyspaceStateMachine {
   private final Durability durability;
   private final Tables tables;
   private final Sessions sessions;
-  private final HeldTransactions transactions;
+  private final PreparedTransactions transactions;
   private volatile long appliedIndex;
   private volatile long appliedTimestamp;
   private volatile long visibleIndex;
@@ -74,7 +74,7 @@ public final class KeyspaceStateMachine {
     }
     this.sessions = new Sessions(engine, tables.session());
     this.transactions =
-        new HeldTransactions(engine, tables.hasTransactions() ? tables.transaction() : null);
+        new PreparedTransactions(engine, tables.hasTransactions() ? tables.transaction() : null);
   }
 
   /**
@@ -295,7 +295,7 @@ public final class KeyspaceStateMachine {
   }
 
   /** Returns whether a transaction holds something that a command needs. For any thread. */
-  public boolean isHeld(Footprint footprint) {
+  public boolean isHeld(ReadWriteSet footprint) {
     return transactions.holds(footprint);
   }
 

@@ -141,7 +141,7 @@ final class Overlay implements WriteView {
    * @param held what must stay a little longer
    * @return how many there were, and whether there are more
    */
-  Result removeExpired(long from, HeldTransactions held) {
+  Result removeExpired(long from, PreparedTransactions held) {
     List<ExpiryIndex.Place> places = new ArrayList<>();
     List<Bytes> records = new ArrayList<>();
     long bytes = 0;

@@ -23,7 +23,7 @@ final class TransactionRecords {
   private static final byte PREPARED = 1;
   private static final byte DECIDED = 2;
   private static final int KEY_BYTES = 1 + 2 * Long.BYTES;
-  private static final int MOST_BYTES = 64 << 20;
+  private static final int MAX_BYTES = 64 << 20;
 
   private TransactionRecords() {}
 
@@ -56,17 +56,17 @@ final class TransactionRecords {
     return new TransactionId(fields.getLong(1), fields.getLong(1 + Long.BYTES));
   }
 
-  static Bytes encode(HeldTransactions.Held held) {
+  static Bytes encode(PreparedTransactions.Held held) {
     BinaryWriter out = new BinaryWriter().number(held.since());
     out.bytes(CommandCodec.encode(Submission.of(held.prepared())));
     return sealed(preparedKey(held.prepared().id()), out);
   }
 
-  static HeldTransactions.Held held(Bytes key, Bytes record) {
+  static PreparedTransactions.Held held(Bytes key, Bytes record) {
     BinaryReader in = open(key, record);
     long since = in.number();
-    Bytes command = in.bytes("command", MOST_BYTES);
-    return new HeldTransactions.Held(
+    Bytes command = in.bytes("command", MAX_BYTES);
+    return new PreparedTransactions.Held(
         (Command.Prepare) CommandCodec.decode(command).command(), since);
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Carries transactions out, or the parts of them that concern one group. */
 final class TransactionSteps {
   /** The most bytes of values that a transaction reads. */
-  private static final long MOST_READ_BYTES = 256 << 10;
+  private static final long MAX_READ_BYTES = 256 << 10;
 
   /** The version of what a transaction has written, as long as it is under way. */
   private static final Version UNWRITTEN = new Version(0, 0);
@@ -63,11 +63,11 @@ final class TransactionSteps {
       }
       results.add(result instanceof Result.Written ? new Result.Done() : result);
     }
-    if (read > MOST_READ_BYTES) {
+    if (read > MAX_READ_BYTES) {
       return new Result.Refused(
           ErrorCode.TOO_LARGE,
           Outcome.NOT_APPLIED,
-          "the transaction reads %s bytes (expected: <= %s)".formatted(read, MOST_READ_BYTES));
+          "the transaction reads %s bytes (expected: <= %s)".formatted(read, MAX_READ_BYTES));
     }
     if (isDone) {
       staged.writeThrough();

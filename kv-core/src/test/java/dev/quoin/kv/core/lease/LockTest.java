@@ -75,7 +75,7 @@ class LockTest {
     first.close();
     first.close();
     assertThat(first.isValid()).isFalse();
-    try (Hold second = other.lock(World.PATIENCE)) {
+    try (Hold second = other.lock(World.TIMEOUT)) {
       assertThat(second.token()).isGreaterThan(first.token());
       assertThat(entries())
           .singleElement()
@@ -99,7 +99,7 @@ class LockTest {
       waiting.add(
           CompletableFuture.runAsync(
               () -> {
-                try (Hold hold = lock.lock(World.PATIENCE)) {
+                try (Hold hold = lock.lock(World.TIMEOUT)) {
                   order.add(number);
                   tokens.add(hold.token());
                 }
@@ -119,7 +119,7 @@ class LockTest {
   void theNextHasItWhenTheHolderAndWhoWasBeforeHimDie() throws Exception {
     assertThat(world.leaseOfTheDead().lock("billing").tryLock()).isPresent();
     Lock dead = world.leaseOfTheDead().lock("billing");
-    Thread waitsForEver = new Thread(() -> dead.lock(World.PATIENCE));
+    Thread waitsForEver = new Thread(() -> dead.lock(World.TIMEOUT));
     waitsForEver.setUncaughtExceptionHandler((thread, ended) -> {});
     waitsForEver.start();
     awaitQueue(2);
@@ -128,7 +128,7 @@ class LockTest {
     awaitQueue(1);
     Lease lease = world.lease();
     CompletableFuture<Hold> next =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.PATIENCE));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.TIMEOUT));
     awaitQueue(2);
     assertThat(next).isNotDone();
     for (int i = 0; i < 11; i++) {
@@ -160,7 +160,7 @@ class LockTest {
     Hold held = world.lease().lock("billing").tryLock().orElseThrow();
     Lease lease = world.lease();
     CompletableFuture<Hold> waits =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.PATIENCE));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.TIMEOUT));
     awaitQueue(2);
     lease.close();
     assertThatThrownBy(waits::join).hasMessageContaining("the lease is closed");
@@ -173,7 +173,7 @@ class LockTest {
     Hold held = world.lease().lock("billing").tryLock().orElseThrow();
     Lease lease = world.lease();
     CompletableFuture<Hold> waits =
-        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.PATIENCE));
+        CompletableFuture.supplyAsync(() -> lease.lock("billing").lock(World.TIMEOUT));
     awaitQueue(2);
     world.kv.keyspace(Leases.KEYSPACE).delete(utf8(entries().get(1).split(" ", -1)[0]));
     world.passUntil("it queues again", () -> entries().size() == 2);
@@ -196,7 +196,7 @@ class LockTest {
     failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there"));
     failing.failures.add(doubt);
     failing.failures.add(KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody is there"));
-    assertThat(lock.lock(World.PATIENCE).token()).isEqualTo(2);
+    assertThat(lock.lock(World.TIMEOUT).token()).isEqualTo(2);
   }
 
   @Test
@@ -208,7 +208,7 @@ class LockTest {
     failing.failures.add(doubt);
     assertThatThrownBy(lock::tryLock).isSameAs(doubt);
     failing.failures.add(KvException.notApplied(ErrorCode.FORBIDDEN, "write:locks"));
-    assertThatThrownBy(() -> lock.lock(World.PATIENCE)).hasMessage("write:locks");
+    assertThatThrownBy(() -> lock.lock(World.TIMEOUT)).hasMessage("write:locks");
     assertThat(held.isValid()).isTrue();
   }
 
@@ -216,7 +216,7 @@ class LockTest {
   void permitsOfTheDeadAreFreeAgain() {
     Semaphore semaphore = world.lease().semaphore("gpu", 3);
     assertThat(semaphore.name() + semaphore.permits()).isEqualTo("gpu3");
-    Hold first = semaphore.acquire(World.PATIENCE);
+    Hold first = semaphore.acquire(World.TIMEOUT);
     assertThat(world.leaseOfTheDead().semaphore("gpu", 3).tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isPresent();
     assertThat(semaphore.tryAcquire()).isEmpty();
@@ -236,7 +236,7 @@ class LockTest {
     world.time.advance(Duration.ofSeconds(2));
     assertThat(election.name()).isEqualTo("scheduler");
     assertThat(election.leader()).isEmpty();
-    Hold hold = election.campaign("10.0.0.7:80 in hall 2", World.PATIENCE);
+    Hold hold = election.campaign("10.0.0.7:80 in hall 2", World.TIMEOUT);
     Leader leader = new Leader("10.0.0.7:80 in hall 2", hold.token());
     assertThat(world.lease().election("scheduler").leader()).contains(leader);
     world.time.advance(World.TIME.multipliedBy(2));
@@ -253,7 +253,7 @@ class LockTest {
     lease.election("scheduler").onChange(leader -> told.incrementAndGet());
     world.time.advance(Duration.ofSeconds(2));
     lease.close();
-    Hold hold = world.lease().election("scheduler").campaign("n1", World.PATIENCE);
+    Hold hold = world.lease().election("scheduler").campaign("n1", World.TIMEOUT);
     world.time.advance(Duration.ofSeconds(2));
     assertThat(told).hasValue(1);
     assertThat(hold.isValid()).isTrue();
@@ -278,8 +278,7 @@ class LockTest {
 
     List<Long> tokens = new ArrayList<>();
     for (Lock next : List.of(earlier, current, earlier, current)) {
-      CompletableFuture<Hold> waits =
-          CompletableFuture.supplyAsync(() -> next.lock(World.PATIENCE));
+      CompletableFuture<Hold> waits = CompletableFuture.supplyAsync(() -> next.lock(World.TIMEOUT));
       awaitQueue(2);
       world.time.advance(World.TIME.multipliedBy(2));
       assertThat(waits).isNotDone();

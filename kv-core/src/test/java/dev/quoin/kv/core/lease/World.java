@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** A store whose time passes when a test says so, and what its users go through. */
 final class World implements AutoCloseable {
   static final Duration TIME = Duration.ofSeconds(10);
-  static final Duration PATIENCE = Duration.ofHours(1);
+  static final Duration TIMEOUT = Duration.ofHours(1);
 
   final VirtualTime time = new VirtualTime(1);
   final EmbeddedKv kv;

@@ -41,7 +41,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   /** What is said beside a token where a name must be: "default" is that of Redis clients. */
   private static final Set<String> ANY_NAME = Set.of("", "default");
 
-  private static final int MOST_PROVEN = 10_000;
+  private static final int MAX_PROVEN = 10_000;
 
   private final RequestHandler node;
   private final SecurityConfig config;
@@ -49,7 +49,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   private final AuditLog audit;
   private final DispatchListener listener;
   private final PasswordChecks checks;
-  private final Proofs proofs = new Proofs();
+  private final CredentialHasher proofs = new CredentialHasher();
 
   /**
    * Who has said his password or token by what, so that it is not looked at for each connection.
@@ -178,7 +178,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         throw unknown("the token of '%s' is not one of '%s'".formatted(found.name(), said.name()));
       }
       audit.login(found.name(), client, true);
-      if (proven.size() < MOST_PROVEN) {
+      if (proven.size() < MAX_PROVEN) {
         proven.put(proof, found);
       }
       return CompletableFuture.completedFuture(found);
@@ -293,7 +293,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     Responder audited = audit.watch(request, told);
     if (request instanceof Request.Scan || request instanceof Request.Watch) {
       audited =
-          new LastingRights(
+          new StreamAuthorizer(
               () -> missing(responder.identity(), request), why -> refuse(arrival, why), audited);
     }
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Asks a node for its accounts, as a client would. */
 final class AccountReader implements Responder {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final List<Entry> entries = new ArrayList<>();
   private final CompletableFuture<List<Entry>> all = new CompletableFuture<>();
@@ -35,7 +35,7 @@ final class AccountReader implements Responder {
   static CompletableFuture<List<Entry>> ask(RequestHandler node, Clock clock, Request request) {
     AccountReader reader = new AccountReader();
     try {
-      node.handle(RequestContext.until(clock.nanos() + PATIENCE.toNanos()), request, reader);
+      node.handle(RequestContext.until(clock.nanos() + TIMEOUT.toNanos()), request, reader);
     } catch (RuntimeException e) {
       reader.all.completeExceptionally(e);
     }

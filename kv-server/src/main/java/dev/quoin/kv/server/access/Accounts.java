@@ -29,7 +29,7 @@ public final class Accounts {
   /** The role that is always there, and may do everything. */
   public static final String ADMIN = "admin";
 
-  private static final int MOST_PASSWORD_BYTES = 1024;
+  private static final int MAX_PASSWORD_BYTES = 1024;
 
   private final Keyspace keyspace;
 
@@ -101,10 +101,10 @@ public final class Accounts {
 
   static String checked(String password) {
     int length = Bytes.utf8(password).length();
-    if (length == 0 || length > MOST_PASSWORD_BYTES) {
+    if (length == 0 || length > MAX_PASSWORD_BYTES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "a password of %s bytes (expected: 1 to %s)".formatted(length, MOST_PASSWORD_BYTES));
+          "a password of %s bytes (expected: 1 to %s)".formatted(length, MAX_PASSWORD_BYTES));
     }
     return password;
   }

@@ -31,7 +31,7 @@ final class AuditLog implements AutoCloseable {
   private static final int SHOWN_KEY_BYTES = 256;
   private static final int SHOWN_KEYS = 16;
   private static final long AGAIN_MILLIS = 60_000;
-  private static final int MOST_LOGINS = 10_000;
+  private static final int MAX_LOGINS = 10_000;
 
   private final @Nullable RotatedFile file;
   private final boolean reads;
@@ -243,7 +243,7 @@ final class AuditLog implements AutoCloseable {
     if (file != null) {
       Map<String, Object> fields = begin(name, client);
       fields.put("what", "login");
-      if (logins.size() >= MOST_LOGINS) {
+      if (logins.size() >= MAX_LOGINS) {
         logins.clear();
       }
       if (isRight) {

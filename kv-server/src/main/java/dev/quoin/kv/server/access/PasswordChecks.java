@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class PasswordChecks {
-  private static final int MOST_WAITING = 1_000;
+  private static final int MAX_WAITING = 1_000;
 
   private final Scheduler scheduler;
 
@@ -32,7 +32,7 @@ final class PasswordChecks {
   /** Has a check made later, for somebody at a host; returns whether there is room for it. */
   boolean add(String host, Runnable check) {
     synchronized (waiting) {
-      if (count >= MOST_WAITING) {
+      if (count >= MAX_WAITING) {
         return false;
       }
       count++;

@@ -18,7 +18,7 @@ final class PasswordHash {
   /** What OWASP advises for this algorithm. */
   private static final int ROUNDS = 210_000;
 
-  private static final int MOST_ROUNDS = 10_000_000;
+  private static final int MAX_ROUNDS = 10_000_000;
   private static final int SALT_BYTES = 16;
   private static final int HASH_BITS = 256;
 
@@ -38,7 +38,7 @@ final class PasswordHash {
     String[] parts = hash.split(":", -1);
     try {
       int rounds = parts.length == 4 ? Integer.parseInt(parts[1]) : 0;
-      if (!parts[0].equals(SCHEME) || rounds < 1 || rounds > MOST_ROUNDS) {
+      if (!parts[0].equals(SCHEME) || rounds < 1 || rounds > MAX_ROUNDS) {
         return false;
       }
       byte[] expected = Base64.getDecoder().decode(parts[3]);

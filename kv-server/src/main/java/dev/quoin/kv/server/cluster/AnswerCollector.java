@@ -2,13 +2,13 @@ package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Answers of several shards as one, once all of them have come. */
 final class AnswerCollector {
@@ -35,7 +35,7 @@ final class AnswerCollector {
                   answers.add(part.join());
                   nothingHappened = false;
                 } catch (CompletionException e) {
-                  KvException why = known(cause(e));
+                  KvException why = known(Futures.unwrap(e));
                   nothingHappened &= why.outcome() == Outcome.NOT_APPLIED;
                   failure = failure == null ? why : failure;
                 }
@@ -67,16 +67,5 @@ final class AnswerCollector {
       seen = seen.merge(answer.seen());
     }
     return seen;
-  }
-
-  /** Returns what a future failed with, without what it was wrapped in on its way. */
-  static Throwable cause(Throwable failure) {
-    Throwable cause = failure;
-    @Nullable Throwable next = cause instanceof CompletionException ? cause.getCause() : null;
-    while (next != null) {
-      cause = next;
-      next = cause instanceof CompletionException ? cause.getCause() : null;
-    }
-    return cause;
   }
 }

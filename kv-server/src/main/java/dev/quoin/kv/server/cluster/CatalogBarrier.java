@@ -2,6 +2,7 @@ package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.internal.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogBarrier {
   private final Cluster cluster;
-  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
   private @Nullable CompletableFuture<Void> next;
 
   CatalogBarrier(Cluster cluster) {
@@ -26,14 +27,14 @@ final class CatalogBarrier {
       CompletableFuture<Void> own = new CompletableFuture<>();
       next = own;
       joined = own;
-      var unused = underWay.whenComplete((done, failure) -> begin(own, deadlineNanos));
+      var unused = inFlight.whenComplete((done, failure) -> begin(own, deadlineNanos));
     }
     return joined;
   }
 
   private void begin(CompletableFuture<Void> barrier, long deadlineNanos) {
     synchronized (this) {
-      underWay = barrier;
+      inFlight = barrier;
       next = null;
     }
     var unused =
@@ -48,7 +49,7 @@ final class CatalogBarrier {
                   if (failure == null) {
                     barrier.complete(null);
                   } else {
-                    barrier.completeExceptionally(AnswerCollector.cause(failure));
+                    barrier.completeExceptionally(Futures.unwrap(failure));
                   }
                 });
   }

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the cluster is asked of itself, and told to become. */
 final class CatalogVerbs {
-  private static final int MOST_SHARDS = 4096;
+  private static final int MAX_SHARDS = 4096;
 
   private final Cluster cluster;
   private final int valueLimitBytes;
@@ -40,7 +40,7 @@ final class CatalogVerbs {
     this.valueLimitBytes = valueLimitBytes;
   }
 
-  Response map(Inquiry asked, Request.GetShardMap get) {
+  Response map(RoutingContext asked, Request.GetShardMap get) {
     if (get.epoch() >= asked.map().epoch()) {
       return Response.Done.INSTANCE;
     }
@@ -64,12 +64,12 @@ final class CatalogVerbs {
     return new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());
   }
 
-  static Response keyspaces(Inquiry asked) {
+  static Response keyspaces(RoutingContext asked) {
     return new Response.Names(List.copyOf(asked.map().keyspaces().keySet()));
   }
 
   /** Places the shards of a pool beside those there are. */
-  CompletableFuture<Answer> createPool(Inquiry asked, Request.CreatePool create) {
+  CompletableFuture<Answer> createPool(RoutingContext asked, Request.CreatePool create) {
     Names.check("pool", create.name());
     CatalogState state = cluster.catalog();
     CatalogState.Pool first = state.pools().get(firstPool(asked.map()));
@@ -80,10 +80,10 @@ final class CatalogVerbs {
               .formatted(create.engine(), first == null ? "none" : first.engine()));
     }
     int shards = create.shards() == 0 ? first.groups().size() : create.shards();
-    if (shards < 1 || shards > MOST_SHARDS) {
+    if (shards < 1 || shards > MAX_SHARDS) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "shards: %s (expected: 1 to %s)".formatted(shards, MOST_SHARDS));
+          "shards: %s (expected: 1 to %s)".formatted(shards, MAX_SHARDS));
     }
     List<PlacedGroup> groups = new ArrayList<>(state.placed());
     for (long group = state.lastGroup() + 1; group <= state.lastGroup() + shards; group++) {
@@ -99,20 +99,20 @@ final class CatalogVerbs {
         new CatalogCommand.CreatePool(create.name(), first.engine(), replicas, create.mode()));
   }
 
-  CompletableFuture<Answer> create(Inquiry asked, Request.CreateKeyspace create) {
+  CompletableFuture<Answer> create(RoutingContext asked, Request.CreateKeyspace create) {
     return change(asked, creation(asked, create, CatalogCommand.CreateKeyspace.NO_LIMIT));
   }
 
   /**
    * Creates a keyspace if there are fewer than {@code limit}. Only feature level 6 enforces that.
    */
-  CompletableFuture<Answer> create(Inquiry asked, Request.CreateKeyspace create, int limit) {
+  CompletableFuture<Answer> create(RoutingContext asked, Request.CreateKeyspace create, int limit) {
     return cluster
         .change(creation(asked, create, limit), asked.deadlineNanos())
         .thenApply(accepted -> Answer.of(Response.Done.INSTANCE));
   }
 
-  private CatalogCommand creation(Inquiry asked, Request.CreateKeyspace create, int limit) {
+  private CatalogCommand creation(RoutingContext asked, Request.CreateKeyspace create, int limit) {
     boolean isEnforced = cluster.catalog().featureLevel() >= FeatureLevel.IDENTITIES;
     String pool = create.pool().isEmpty() ? firstPool(asked.map()) : create.pool();
     return new CatalogCommand.CreateKeyspace(
@@ -133,11 +133,11 @@ final class CatalogVerbs {
         .orElse("");
   }
 
-  CompletableFuture<Answer> drop(Inquiry asked, Request.DropKeyspace drop) {
+  CompletableFuture<Answer> drop(RoutingContext asked, Request.DropKeyspace drop) {
     return change(asked, new CatalogCommand.DropKeyspace(drop.name()));
   }
 
-  CompletableFuture<Answer> changeNode(Inquiry asked, Request.ChangeNode change) {
+  CompletableFuture<Answer> changeNode(RoutingContext asked, Request.ChangeNode change) {
     return change(
         asked,
         switch (change.change()) {
@@ -147,12 +147,12 @@ final class CatalogVerbs {
         });
   }
 
-  CompletableFuture<Answer> finishUpgrade(Inquiry asked) {
+  CompletableFuture<Answer> finishUpgrade(RoutingContext asked) {
     return change(asked, new CatalogCommand.RaiseFeatureLevel(FeatureLevel.LATEST));
   }
 
   /** The administrator's next request may go to another node, and should see the change. */
-  private CompletableFuture<Answer> change(Inquiry asked, CatalogCommand command) {
+  private CompletableFuture<Answer> change(RoutingContext asked, CatalogCommand command) {
     return cluster
         .change(command, asked.deadlineNanos())
         .thenCompose(accepted -> cluster.spread(accepted.epoch(), asked.deadlineNanos()))

@@ -7,6 +7,7 @@ import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -25,8 +26,8 @@ public final class ClusterRequests implements RequestService {
   private final Supplier<Map<String, String>> facts;
   private final Executor executor;
   private final Shards shards;
-  private final KeyVerbs keys;
-  private final WideVerbs wide;
+  private final SingleKeyOperations keys;
+  private final MultiShardOperations wide;
   private final CatalogVerbs catalog;
   private final SessionOpening sessions;
   private final ClusterTransactions transactions;
@@ -59,8 +60,8 @@ public final class ClusterRequests implements RequestService {
     this.facts = facts;
     this.executor = executor;
     this.shards = new Shards(cluster);
-    this.keys = new KeyVerbs(shards);
-    this.wide = new WideVerbs(shards);
+    this.keys = new SingleKeyOperations(shards);
+    this.wide = new MultiShardOperations(shards);
     this.catalog = new CatalogVerbs(cluster, keyspaces.valueLimitBytes());
     this.sessions = new SessionOpening(shards, clock);
     this.transactions = new ClusterTransactions(shards, cluster.node(), clock);
@@ -76,7 +77,7 @@ public final class ClusterRequests implements RequestService {
     } else if (request instanceof Request.ListReplicas) {
       caller.answer(new Response.Replicas(cluster.replicas()));
     } else {
-      Inquiry asked = Inquiry.of(context, shards.map());
+      RoutingContext asked = RoutingContext.of(context, shards.map());
       var unused =
           answer(asked, request)
               .whenComplete(
@@ -84,7 +85,7 @@ public final class ClusterRequests implements RequestService {
                     if (failure == null) {
                       caller.answer(asked.envelope(answer));
                     } else {
-                      caller.fail(AnswerCollector.cause(failure));
+                      caller.fail(Futures.unwrap(failure));
                     }
                   });
     }
@@ -98,16 +99,16 @@ public final class ClusterRequests implements RequestService {
 
   @Override
   public Pages scan(RequestContext context, Request.Scan scan) {
-    Inquiry asked = Inquiry.of(context, shards.map());
+    RoutingContext asked = RoutingContext.of(context, shards.map());
     return UnknownKeyspaces.concerns(asked, scan)
-        ? new LatePages(
+        ? new DeferredScan(
             unknown.find(asked, scan),
             () -> scan(context, scan),
             asked.envelope(Answer.of(EmptyKeyspace.answer(scan))))
         : new MergedPages(shards, asked, scan, executor);
   }
 
-  private CompletableFuture<Answer> answer(Inquiry asked, Request request) {
+  private CompletableFuture<Answer> answer(RoutingContext asked, Request request) {
     if (request instanceof Request.Watch watch) {
       return watches.watch(asked, watch);
     }
@@ -135,7 +136,7 @@ public final class ClusterRequests implements RequestService {
         : answerKnown(asked, request);
   }
 
-  private CompletableFuture<Answer> answerKnown(Inquiry asked, Request request) {
+  private CompletableFuture<Answer> answerKnown(RoutingContext asked, Request request) {
     if (request instanceof Request.Transact transact) {
       // A client that is told UNSUPPORTED falls back to counted fencing tokens, which are smaller.
       // A stale copy of the catalog must not cause that.
@@ -165,7 +166,7 @@ public final class ClusterRequests implements RequestService {
     return ofCatalog(asked, request);
   }
 
-  private CompletableFuture<Answer> ofCatalog(Inquiry asked, Request request) {
+  private CompletableFuture<Answer> ofCatalog(RoutingContext asked, Request request) {
     if (request instanceof Request.CreatePool create) {
       return catalog.createPool(asked, create);
     } else if (request instanceof Request.CreateKeyspace create) {
@@ -185,7 +186,7 @@ public final class ClusterRequests implements RequestService {
   }
 
   /** All at once; each has a result of its own, and each write its own place in the session. */
-  private CompletableFuture<Answer> many(Inquiry asked, Request.Many many) {
+  private CompletableFuture<Answer> many(RoutingContext asked, Request.Many many) {
     boolean inSession = asked.context().session() != RequestContext.NO_SESSION;
     long sequence = asked.context().sequence();
     List<CompletableFuture<Answer>> parts = new ArrayList<>(many.requests().size());
@@ -195,10 +196,9 @@ public final class ClusterRequests implements RequestService {
     return AnswerCollector.reads(parts, ClusterRequests::together);
   }
 
-  private CompletableFuture<Answer> part(Inquiry asked, Request request) {
+  private CompletableFuture<Answer> part(RoutingContext asked, Request request) {
     try {
-      return answer(asked, request)
-          .exceptionally(failure -> failed(AnswerCollector.cause(failure)));
+      return answer(asked, request).exceptionally(failure -> failed(Futures.unwrap(failure)));
     } catch (KvException e) {
       return CompletableFuture.completedFuture(failed(e));
     }

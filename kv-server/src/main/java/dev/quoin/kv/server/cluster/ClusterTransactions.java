@@ -69,7 +69,7 @@ final class ClusterTransactions {
     this.numbers = new AtomicLong(KeyHash.of(Bytes.utf8(node)));
   }
 
-  CompletableFuture<Answer> transact(Inquiry asked, Request.Transact request) {
+  CompletableFuture<Answer> transact(RoutingContext asked, Request.Transact request) {
     shards.checkFeatures(request);
     TransactionPlan.keyspaces(request)
         .forEach(name -> shards.checkOrdered(asked.keyspace(name), "a transaction"));
@@ -85,7 +85,7 @@ final class ClusterTransactions {
   }
 
   private CompletableFuture<Answer> ofOneGroup(
-      Inquiry asked, Request.Transact request, long group) {
+      RoutingContext asked, Request.Transact request, long group) {
     TransactionPlan.Part then =
         TransactionPlan.of(
                 asked, request.checks(), request.then(), Result.Transacted.ALL_HOLD, group)
@@ -118,7 +118,7 @@ final class ClusterTransactions {
 
   /** One branch of a transaction over several groups. */
   private final class Attempt {
-    private final Inquiry asked;
+    private final RoutingContext asked;
     private final Request.Transact request;
     private final long decider;
     private final int refuted;
@@ -136,7 +136,7 @@ final class ClusterTransactions {
      *
      * @param refuted the check that must not hold, so that the alternative is done
      */
-    Attempt(Inquiry asked, Request.Transact request, long decider, int refuted) {
+    Attempt(RoutingContext asked, Request.Transact request, long decider, int refuted) {
       this.asked = asked;
       this.request = request;
       this.decider = decider;

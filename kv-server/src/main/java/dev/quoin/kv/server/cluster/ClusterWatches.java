@@ -43,7 +43,7 @@ final class ClusterWatches {
     this.clock = clock;
   }
 
-  CompletableFuture<Answer> watch(Inquiry asked, Request.Watch whole) {
+  CompletableFuture<Answer> watch(RoutingContext asked, Request.Watch whole) {
     Request.Watch request = whole.within(asked.deadlineNanos() - clock.nanos());
     Arguments.checkKeyspace(request.keyspace());
     KeyspaceRoute keyspace = asked.map().keyspaces().get(request.keyspace());
@@ -103,7 +103,7 @@ final class ClusterWatches {
 
   /** Waits after all, if there was nothing to tell. */
   private CompletableFuture<Answer> goOn(
-      Inquiry asked, Request.Watch request, WatchToken token, Answer brief) {
+      RoutingContext asked, Request.Watch request, WatchToken token, Answer brief) {
     Response.Changes changes = (Response.Changes) brief.response();
     if (!changes.isEmpty()) {
       return CompletableFuture.completedFuture(brief);
@@ -134,7 +134,7 @@ final class ClusterWatches {
   }
 
   /** Returns all shards that can be watched. */
-  private List<Shard> shards(Inquiry asked) {
+  private List<Shard> shards(RoutingContext asked) {
     return asked.map().pools().entrySet().stream()
         .filter(pool -> !shards.isEventual(pool.getKey()))
         .flatMap(pool -> pool.getValue().shards().stream())
@@ -146,7 +146,8 @@ final class ClusterWatches {
    * Waits for a keyspace that is not there. If none comes, the watch goes on from where the shards
    * were before this node has made sure of that.
    */
-  private CompletableFuture<Answer> look(Inquiry asked, Request.Watch request, long endNanos) {
+  private CompletableFuture<Answer> look(
+      RoutingContext asked, Request.Watch request, long endNanos) {
     Shard any = shards(asked).get(0);
     Query.ReadChanges pause =
         new Query.ReadChanges(

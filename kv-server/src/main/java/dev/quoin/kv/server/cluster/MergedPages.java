@@ -7,6 +7,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.server.dispatch.RequestService;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -43,7 +44,7 @@ final class MergedPages implements RequestService.Pages {
   private final double[] shares;
 
   /** With what the pages so far have seen: the next one never goes back behind it. */
-  private Inquiry asked;
+  private RoutingContext asked;
 
   private @Nullable Scan rest;
   private int pages;
@@ -54,7 +55,7 @@ final class MergedPages implements RequestService.Pages {
    *
    * @param executor where pages are put together, which takes longer than an answer's thread has
    */
-  MergedPages(Shards shards, Inquiry asked, Request.Scan request, Executor executor) {
+  MergedPages(Shards shards, RoutingContext asked, Request.Scan request, Executor executor) {
     Scan scan = request.scan();
     this.shards = shards;
     this.asked = asked;
@@ -88,7 +89,7 @@ final class MergedPages implements RequestService.Pages {
                     asked = asked.having(answer.seen());
                     caller.answer(asked.envelope(answer));
                   } else {
-                    caller.fail(AnswerCollector.cause(failure));
+                    caller.fail(Futures.unwrap(failure));
                   }
                 });
   }

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -21,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SessionOpening {
   /** How long the first attempt may take; each further one has twice the time of the one before. */
-  private static final long PATIENCE_NANOS = Duration.ofMillis(250).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofMillis(250).toNanos();
 
   /** A shard that has no leader after an attempt of this length is not waited for. */
-  private static final long LAST_PATIENCE_NANOS = 4 * PATIENCE_NANOS;
+  private static final long LAST_TIMEOUT_NANOS = 4 * TIMEOUT_NANOS;
 
   private final Shards shards;
   private final Clock clock;
@@ -34,22 +35,22 @@ final class SessionOpening {
     this.clock = clock;
   }
 
-  CompletableFuture<Answer> open(Inquiry asked, Request.OpenSession open) {
+  CompletableFuture<Answer> open(RoutingContext asked, Request.OpenSession open) {
     if (open.session() == RequestContext.NO_SESSION) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT, "session: 0 (expected: another number)");
     }
-    Inquiry plain = asked.withoutSession();
+    RoutingContext plain = asked.withoutSession();
     List<CompletableFuture<Answer>> parts = new ArrayList<>();
     for (ShardMap.Shard shard : ofClients(asked.map())) {
-      parts.add(register(plain, shard, open, PATIENCE_NANOS));
+      parts.add(register(plain, shard, open, TIMEOUT_NANOS));
     }
     return AnswerCollector.writes(parts, answers -> Answer.of(Response.Done.INSTANCE))
         .exceptionallyCompose(
             failure ->
                 isOpenWhereItCanBe(parts)
                     ? CompletableFuture.completedFuture(Answer.of(Response.Done.INSTANCE))
-                    : CompletableFuture.failedFuture(AnswerCollector.cause(failure)));
+                    : CompletableFuture.failedFuture(Futures.unwrap(failure)));
   }
 
   /**
@@ -69,7 +70,7 @@ final class SessionOpening {
   }
 
   private static boolean isUnavailable(Throwable failure) {
-    return AnswerCollector.cause(failure) instanceof KvException why
+    return Futures.unwrap(failure) instanceof KvException why
         && why.code() == ErrorCode.UNAVAILABLE;
   }
 
@@ -81,9 +82,9 @@ final class SessionOpening {
   }
 
   private CompletableFuture<Answer> register(
-      Inquiry asked, ShardMap.Shard shard, Request.OpenSession open, long patienceNanos) {
+      RoutingContext asked, ShardMap.Shard shard, Request.OpenSession open, long timeoutNanos) {
     long began = clock.nanos();
-    long end = began + patienceNanos;
+    long end = began + timeoutNanos;
     boolean isLast = end - asked.deadlineNanos() >= 0;
     return shards
         .write(
@@ -94,30 +95,30 @@ final class SessionOpening {
         .exceptionallyCompose(
             failure -> {
               // What fails at once would do so again.
-              boolean tookItsTime = clock.nanos() - began >= patienceNanos / 2;
+              boolean tookItsTime = clock.nanos() - began >= timeoutNanos / 2;
               return isLast
                       || !tookItsTime
                       || !isRetryable(failure)
-                      || isGivenUp(shard, patienceNanos)
-                  ? CompletableFuture.<Answer>failedFuture(AnswerCollector.cause(failure))
-                  : register(asked, shard, open, 2 * patienceNanos);
+                      || isGivenUp(shard, timeoutNanos)
+                  ? CompletableFuture.<Answer>failedFuture(Futures.unwrap(failure))
+                  : register(asked, shard, open, 2 * timeoutNanos);
             });
   }
 
   private static boolean isRetryable(Throwable failure) {
-    return AnswerCollector.cause(failure) instanceof KvException why && why.code().isRetryable();
+    return Futures.unwrap(failure) instanceof KvException why && why.code().isRetryable();
   }
 
   /**
    * One that is cut off knows of no leader at all; where one node is lost, others lead, and soon
    * this shard too if it can.
    */
-  private boolean isGivenUp(ShardMap.Shard shard, long patienceNanos) {
+  private boolean isGivenUp(ShardMap.Shard shard, long timeoutNanos) {
     List<ShardMap.Shard> leaderless =
         ofClients(shards.map()).stream().filter(one -> one.leader() == null).toList();
     boolean isAlone = leaderless.size() == ofClients(shards.map()).size();
     return isAlone
-        || (patienceNanos >= LAST_PATIENCE_NANOS
+        || (timeoutNanos >= LAST_TIMEOUT_NANOS
             && leaderless.stream().anyMatch(one -> one.group() == shard.group()));
   }
 }

@@ -3,6 +3,7 @@ package dev.quoin.kv.server.cluster;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.history.PendingChanges;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class ShardPoll {
   private final List<Query.ReadChanges> queries;
   private final long beganNanos;
   private final AtomicReferenceArray<@Nullable Part> parts;
-  private final AtomicReferenceArray<@Nullable CompletableFuture<Part>> underWay;
+  private final AtomicReferenceArray<@Nullable CompletableFuture<Part>> inFlight;
   private final AtomicInteger unanswered;
   private final CompletableFuture<List<Part>> answer = new CompletableFuture<>();
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -41,7 +42,7 @@ final class ShardPoll {
     this.queries = queries;
     this.beganNanos = clock.nanos();
     this.parts = new AtomicReferenceArray<>(queries.size());
-    this.underWay = new AtomicReferenceArray<>(queries.size());
+    this.inFlight = new AtomicReferenceArray<>(queries.size());
     this.unanswered = new AtomicInteger(queries.size());
   }
 
@@ -72,14 +73,14 @@ final class ShardPoll {
     } catch (RuntimeException e) {
       asked = CompletableFuture.failedFuture(e);
     }
-    underWay.set(shard, asked);
+    inFlight.set(shard, asked);
     var unused =
         asked.whenComplete(
             (part, failure) -> {
               if (failure == null) {
                 answered(shard, part);
               } else {
-                failed(shard, AnswerCollector.cause(failure));
+                failed(shard, Futures.unwrap(failure));
               }
             });
   }
@@ -140,8 +141,8 @@ final class ShardPoll {
     if (ended.getAndSet(true)) {
       return false;
     }
-    for (int shard = 0; shard < underWay.length(); shard++) {
-      CompletableFuture<Part> asked = underWay.get(shard);
+    for (int shard = 0; shard < inFlight.length(); shard++) {
+      CompletableFuture<Part> asked = inFlight.get(shard);
       if (asked instanceof PendingChanges local) {
         local.stopWaiting();
       } else if (asked != null) {

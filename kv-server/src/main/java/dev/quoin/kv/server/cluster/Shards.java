@@ -16,6 +16,7 @@ import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -25,7 +26,6 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,7 @@ final class Shards {
 
   /** Has a command carried out that is the whole request. */
   CompletableFuture<Answer> writeOne(
-      Inquiry asked, ShardMap.Shard where, Request request, Command command) {
+      RoutingContext asked, ShardMap.Shard where, Request request, Command command) {
     Shard shard = cluster.shard(where.group());
     return isToAskElsewhere(asked)
         ? orElsewhere(
@@ -102,12 +102,12 @@ final class Shards {
 
   /** Has a command carried out, by whatever node leads. */
   CompletableFuture<Answer> write(
-      Inquiry asked, ShardMap.Shard where, Request request, Command command) {
+      RoutingContext asked, ShardMap.Shard where, Request request, Command command) {
     return write(asked, cluster.shard(where.group()), request, command);
   }
 
   private static CompletableFuture<Answer> write(
-      Inquiry asked, Shard target, Request request, Command command) {
+      RoutingContext asked, Shard target, Request request, Command command) {
     long stamp = asked.context().stamp();
     Shard shard = stamp == RequestContext.NO_STAMP ? target : target.stamped(stamp);
     Submission submission = asked.submission(command);
@@ -128,7 +128,7 @@ final class Shards {
 
   /** Does a read that is the whole request. */
   CompletableFuture<Answer> readOne(
-      Inquiry asked, ShardMap.Shard where, Query query, Consistency consistency) {
+      RoutingContext asked, ShardMap.Shard where, Query query, Consistency consistency) {
     Shard shard = cluster.shard(where.group());
     return consistency == Consistency.LINEARIZABLE && isToAskElsewhere(asked)
         ? orElsewhere(
@@ -141,26 +141,26 @@ final class Shards {
 
   /** Reads, wherever a replica is. */
   CompletableFuture<Answer> read(
-      Inquiry asked, ShardMap.Shard where, Query query, Consistency consistency) {
+      RoutingContext asked, ShardMap.Shard where, Query query, Consistency consistency) {
     return read(asked, cluster.shard(where.group()), query, consistency);
   }
 
   private static CompletableFuture<Answer> read(
-      Inquiry asked, Shard shard, Query query, Consistency consistency) {
+      RoutingContext asked, Shard shard, Query query, Consistency consistency) {
     return shard
         .read(query, consistency, asked.seen().index(shard.group()), asked.deadlineNanos())
         .thenApply(reading -> new Answer(reading.response(), seen(asked, shard, reading.index())));
   }
 
   /** Few want to know, and it is not free. */
-  private static ReadToken seen(Inquiry asked, Shard shard, long index) {
+  private static ReadToken seen(RoutingContext asked, Shard shard, long index) {
     return asked.context().readToken() == null || index < 1
         ? ReadToken.NOTHING
         : new ReadToken(Map.of(shard.group(), index));
   }
 
   /** One who goes by a map asks the leader himself; what was sent on once is not sent on again. */
-  private static boolean isToAskElsewhere(Inquiry asked) {
+  private static boolean isToAskElsewhere(RoutingContext asked) {
     RequestContext context = asked.context();
     return context.mapEpoch() != 0 || context.hops() >= RequestContext.MAX_HOPS;
   }
@@ -171,13 +171,13 @@ final class Shards {
    * @param patiently does the same, but waits for a transaction that holds the same keys
    */
   private CompletableFuture<Answer> orElsewhere(
-      Inquiry asked,
+      RoutingContext asked,
       Shard shard,
       CompletableFuture<Answer> answer,
       Supplier<CompletableFuture<Answer>> patiently) {
     return answer.exceptionallyCompose(
         failure -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          Throwable cause = Futures.unwrap(failure);
           if (cause instanceof KvException why && why.outcome() == Outcome.NOT_APPLIED) {
             if (why.code() == ErrorCode.CONFLICT) {
               return patiently.get();

@@ -44,7 +44,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
    * @param decider the group that decides, whatever it has to do
    */
   static TransactionPlan of(
-      Inquiry asked, List<Check> checks, List<Request> steps, int refuted, long decider) {
+      RoutingContext asked, List<Check> checks, List<Request> steps, int refuted, long decider) {
     TransactionPlan plan = new TransactionPlan(new TreeMap<>());
     plan.at(decider);
     for (int i = 0; i < checks.size(); i++) {
@@ -67,7 +67,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
     return Objects.requireNonNull(parts.get(group));
   }
 
-  private void add(Inquiry asked, Check check, int index, boolean isNegated) {
+  private void add(RoutingContext asked, Check check, int index, boolean isNegated) {
     KeyspaceRoute keyspace = asked.keyspace(check.keyspace());
     List<Long> groups = groups(asked, check);
     for (long group : groups) {
@@ -100,7 +100,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
   }
 
   /** Returns the groups that a check concerns. */
-  static List<Long> groups(Inquiry asked, Check check) {
+  static List<Long> groups(RoutingContext asked, Check check) {
     KeyspaceRoute keyspace = asked.keyspace(check.keyspace());
     return check instanceof Check.Unchanged one
         ? List.of(group(asked, keyspace, one.key()))
@@ -109,7 +109,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
             .toList();
   }
 
-  static long group(Inquiry asked, KeyspaceRoute keyspace, Bytes key) {
+  static long group(RoutingContext asked, KeyspaceRoute keyspace, Bytes key) {
     return asked.map().shard(keyspace, key).group();
   }
 }

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -41,7 +42,7 @@ final class UnknownKeyspaces {
   }
 
   /** Returns whether a request is for a keyspace that this node does not know. */
-  static boolean concerns(Inquiry asked, Request request) {
+  static boolean concerns(RoutingContext asked, Request request) {
     String name = request.keyspace();
     return name != null && !asked.map().keyspaces().containsKey(name);
   }
@@ -50,7 +51,7 @@ final class UnknownKeyspaces {
    * Returns a write of nothing to a keyspace that a transaction names and this node does not know,
    * or null if there is none: what is compared has to be somewhere, though it be absent.
    */
-  static @Nullable Request missing(Inquiry asked, Request.Transact request) {
+  static @Nullable Request missing(RoutingContext asked, Request.Transact request) {
     for (String name : TransactionPlan.keyspaces(request)) {
       if (!asked.map().keyspaces().containsKey(name)) {
         // Renewing a lease must not bring a dropped keyspace back.
@@ -68,7 +69,7 @@ final class UnknownKeyspaces {
    *
    * @return whether there is one, which this node then knows; fails with NOT_APPLIED
    */
-  CompletableFuture<Boolean> find(Inquiry asked, Request request) {
+  CompletableFuture<Boolean> find(RoutingContext asked, Request request) {
     String name = String.valueOf(request.keyspace());
     Arguments.checkKeyspace(name);
     if (!request.makesKeyspace()) {
@@ -88,19 +89,19 @@ final class UnknownKeyspaces {
                   if (failure == null) {
                     made.complete(found);
                   } else {
-                    made.completeExceptionally(notMade(name, AnswerCollector.cause(failure)));
+                    made.completeExceptionally(notMade(name, Futures.unwrap(failure)));
                   }
                 });
     return made;
   }
 
-  private CompletableFuture<Boolean> look(Inquiry asked, String name) {
+  private CompletableFuture<Boolean> look(RoutingContext asked, String name) {
     return barrier
         .pass(asked.deadlineNanos())
         .thenApply(known -> cluster.catalog().keyspaces().containsKey(name));
   }
 
-  private CompletableFuture<Boolean> make(Inquiry asked, String name) {
+  private CompletableFuture<Boolean> make(RoutingContext asked, String name) {
     int present = cluster.catalog().keyspaces().size();
     // The application did not choose to create the keyspace of locks.
     int limit = name.equals(Leases.KEYSPACE) ? CatalogCommand.CreateKeyspace.NO_LIMIT : most;
@@ -122,7 +123,7 @@ final class UnknownKeyspaces {
         .thenApply(created -> true)
         .exceptionallyCompose(
             failure -> {
-              Throwable cause = AnswerCollector.cause(failure);
+              Throwable cause = Futures.unwrap(failure);
               return cause instanceof KvException why && why.code() == ErrorCode.CONDITION_FAILED
                   // Gone again, if it is not found: somebody drops what is being made.
                   ? look(asked, name).thenCompose(found -> found ? DONE : make(asked, name))

@@ -36,7 +36,7 @@ public record BackupConfig(
     BackupSchedule schedule,
     @Nullable UnaryOperator<Instant> nextTrial,
     Path trialDirectory) {
-  private static final int MOST_KEPT = 100_000;
+  private static final int MAX_KEPT = 100_000;
 
   private static final Map<String, String> CRON_SHORTCUTS =
       Map.of(
@@ -65,11 +65,11 @@ public record BackupConfig(
         log.duration("interval", Duration.ofMillis(200), BackupSchedule.LONGEST_INTERVAL);
     Retention retention =
         new Retention(
-            keep.number("last", 0, MOST_KEPT),
-            keep.number("days", 0, MOST_KEPT),
-            keep.number("weeks", 0, MOST_KEPT),
-            keep.number("months", 0, MOST_KEPT),
-            Duration.ofDays(log.number("days", 0, MOST_KEPT)));
+            keep.number("last", 0, MAX_KEPT),
+            keep.number("days", 0, MAX_KEPT),
+            keep.number("weeks", 0, MAX_KEPT),
+            keep.number("months", 0, MAX_KEPT),
+            Duration.ofDays(log.number("days", 0, MAX_KEPT)));
     BackupConfig config =
         new BackupConfig(
             platform -> Backups.target(to, environment, platform),

@@ -39,7 +39,7 @@ public record ClusterConfig(
   /** The id of a cluster that was given none. */
   static final String DEFAULT_ID = "quoin";
 
-  private static final int MOST_SHARDS = 4096;
+  private static final int MAX_SHARDS = 4096;
   private static final Set<String> ANY = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
   /** Keeps an ordered copy of the founders. */
@@ -109,7 +109,7 @@ public record ClusterConfig(
     }
     peers.refuseOthers();
     String host = settings.text("host");
-    int shards = settings.number("shards", 1, MOST_SHARDS);
+    int shards = settings.number("shards", 1, MAX_SHARDS);
     Duration heartbeat =
         settings.duration("heartbeat", Duration.ofMillis(10), Duration.ofSeconds(1));
     long logBytes = settings.size("log-size", 1 << 20, 1L << 50);

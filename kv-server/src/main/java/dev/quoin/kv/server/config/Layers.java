@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.EditDistance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -76,7 +77,8 @@ final class Layers {
           ErrorCode.INVALID_ARGUMENT,
           "the configuration is malformed: "
               + Settings.place(origin)
-              + ": a syntax error next to a secret (expected: HOCON, with the secret in double quotes)");
+              + ": a syntax error next to a secret (expected: HOCON, with the secret in double"
+              + " quotes)");
     }
     return refused("the configuration is malformed: " + failure.getMessage(), failure);
   }
@@ -179,7 +181,7 @@ final class Layers {
         .root()
         .forEach(
             (name, value) -> {
-              if (!given || Spelling.distance(name, ROOT) == 1) {
+              if (!given || EditDistance.of(name, ROOT) == 1) {
                 throw KvException.notApplied(
                     ErrorCode.INVALID_ARGUMENT,
                     "%s: %s (expected: a block quoin { … })"

@@ -134,13 +134,13 @@ public record NodeConfig(
             cluster != null,
             store.durability());
     Settings shutdown = settings.block("shutdown");
-    Duration patience = shutdown.duration("patience");
+    Duration timeout = shutdown.duration("patience");
     shutdown.refuseOthers();
     SecurityConfig security = SecurityConfig.read(settings.block("security"));
     BackupConfig backup = BackupConfig.read(settings.block("backup"), store.data(), environment);
     settings.refuseOthers();
     return new NodeConfig(
-        name, clusterId, cluster, store, sessions, listeners, dispatch, patience, security, backup);
+        name, clusterId, cluster, store, sessions, listeners, dispatch, timeout, security, backup);
   }
 
   private static String clusterId(Settings node, boolean inCluster) {
@@ -183,8 +183,8 @@ public record NodeConfig(
     }
     Limits limits =
         new Limits(
-            settings.number("requests", 1, DispatchOptions.MOST_REQUESTS),
-            settings.size("bytes", largest, DispatchOptions.MOST_BYTES));
+            settings.number("requests", 1, DispatchOptions.MAX_REQUESTS),
+            settings.size("bytes", largest, DispatchOptions.MAX_BYTES));
     settings.refuseOthers();
     return limits;
   }

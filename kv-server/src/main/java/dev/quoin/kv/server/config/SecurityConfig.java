@@ -18,7 +18,7 @@ public record SecurityConfig(
   static final SecurityConfig OFF =
       new SecurityConfig(false, "admin", "", new Audit(null, false, 1, 1));
 
-  private static final int MOST_FILES = 1000;
+  private static final int MAX_FILES = 1000;
 
   /**
    * The audit log.
@@ -70,7 +70,7 @@ public record SecurityConfig(
             audit.text("file").isEmpty() ? null : audit.path("file"),
             audit.flag("reads"),
             audit.size("max-size", 1 << 10, 1L << 40),
-            audit.number("files", 1, MOST_FILES));
+            audit.number("files", 1, MAX_FILES));
     audit.refuseOthers();
     Settings tokens = settings.block("tokens");
     Tokens taken =

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.EditDistance;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Locale;
 import java.util.Map;
@@ -113,7 +114,7 @@ final class Variables {
   private static void refuseTypingError(String variable, Set<String> known, Set<String> blocks) {
     Optional<String> meant =
         Stream.concat(known.stream(), known.stream().map(each -> each + ValueFile.SUFFIX))
-            .filter(each -> Spelling.distance(variable, each) <= TYPING_ERROR)
+            .filter(each -> EditDistance.of(variable, each) <= TYPING_ERROR)
             .findFirst();
     boolean inBlock =
         blocks.stream().anyMatch(block -> variable.startsWith(PREFIX + of(block) + "_"));

@@ -109,8 +109,8 @@ final class AdaptiveModel implements ExecutionModel {
   }
 
   @Override
-  public boolean close(Duration patience) {
-    boolean isDoneHere = here.close(patience);
-    return pool.close(patience) && isDoneHere;
+  public boolean close(Duration timeout) {
+    boolean isDoneHere = here.close(timeout);
+    return pool.close(timeout) && isDoneHere;
   }
 }

@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Admission {
   /** The most requests there can be room for. */
-  static final int MOST_REQUESTS = (1 << 23) - 1;
+  static final int MAX_REQUESTS = (1 << 23) - 1;
 
   /** The most bytes there can be room for. */
-  static final long MOST_BYTES = (1L << 40) - 1;
+  static final long MAX_BYTES = (1L << 40) - 1;
 
   private static final int BYTES_BITS = 40;
 
@@ -21,16 +21,16 @@ final class Admission {
   private final String noRoom;
 
   /** The number of requests above the number of their bytes. */
-  private final AtomicLong underWay = new AtomicLong();
+  private final AtomicLong inFlight = new AtomicLong();
 
   Admission(int requestLimit, long byteLimit) {
-    if (requestLimit < 1 || requestLimit > MOST_REQUESTS) {
+    if (requestLimit < 1 || requestLimit > MAX_REQUESTS) {
       throw new IllegalArgumentException(
-          "requests: " + requestLimit + " (expected: 1 to " + MOST_REQUESTS + ")");
+          "requests: " + requestLimit + " (expected: 1 to " + MAX_REQUESTS + ")");
     }
-    if (byteLimit < 1 || byteLimit > MOST_BYTES) {
+    if (byteLimit < 1 || byteLimit > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "bytes: " + byteLimit + " (expected: 1 to " + MOST_BYTES + ")");
+          "bytes: " + byteLimit + " (expected: 1 to " + MAX_BYTES + ")");
     }
     this.requestLimit = requestLimit;
     this.byteLimit = byteLimit;
@@ -41,26 +41,26 @@ final class Admission {
 
   /** Lets a request in, to {@link #leave} later; false if there is no room. */
   boolean enter(long bytes) {
-    long now = underWay.get();
+    long now = inFlight.get();
     while (requests(now) < requestLimit && bytes <= byteLimit - bytes(now)) {
-      if (underWay.compareAndSet(now, now + (1L << BYTES_BITS) + bytes)) {
+      if (inFlight.compareAndSet(now, now + (1L << BYTES_BITS) + bytes)) {
         return true;
       }
-      now = underWay.get();
+      now = inFlight.get();
     }
     return false;
   }
 
   void leave(long bytes) {
-    underWay.addAndGet(-(1L << BYTES_BITS) - bytes);
+    inFlight.addAndGet(-(1L << BYTES_BITS) - bytes);
   }
 
   int requests() {
-    return requests(underWay.get());
+    return requests(inFlight.get());
   }
 
   long bytes() {
-    return bytes(underWay.get());
+    return bytes(inFlight.get());
   }
 
   /** Returns what whoever finds no room is told, made before: it is told often when it is. */
@@ -73,6 +73,6 @@ final class Admission {
   }
 
   private static long bytes(long packed) {
-    return packed & MOST_BYTES;
+    return packed & MAX_BYTES;
   }
 }

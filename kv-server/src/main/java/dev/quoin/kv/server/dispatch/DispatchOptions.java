@@ -44,10 +44,10 @@ public record DispatchOptions(
           AdaptiveModel.NAME);
 
   /** The most requests that can be let in. */
-  public static final int MOST_REQUESTS = Admission.MOST_REQUESTS;
+  public static final int MAX_REQUESTS = Admission.MAX_REQUESTS;
 
   /** The most bytes that can be let in. */
-  public static final long MOST_BYTES = Admission.MOST_BYTES;
+  public static final long MAX_BYTES = Admission.MAX_BYTES;
 
   /**
    * Returns the name of the model that fits.
@@ -59,7 +59,7 @@ public record DispatchOptions(
   }
 
   /** The queue is allocated in full. */
-  private static final int MOST_QUEUED_WATCHES = 1 << 16;
+  private static final int MAX_QUEUED_WATCHES = 1 << 16;
 
   private static final OperatingSystemMXBean SYSTEM =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -91,6 +91,6 @@ public record DispatchOptions(
   ExecutionModel newWatchModel() {
     return longThreads == 0
         ? new EventLoopModel()
-        : new PoolModel("quoin-watch", longThreads, Math.min(requestLimit, MOST_QUEUED_WATCHES));
+        : new PoolModel("quoin-watch", longThreads, Math.min(requestLimit, MAX_QUEUED_WATCHES));
   }
 }

@@ -47,7 +47,7 @@ public final class Dispatcher implements RequestHandler {
   /** As much room again for those who only wait, so that they take none from the others. */
   private final Admission watchAdmission;
 
-  private final QueueDelay delay;
+  private final CoDel delay;
   private final String waitedTooLong;
   private final boolean writesWait;
   private final ExecutionModel threads;
@@ -77,7 +77,7 @@ public final class Dispatcher implements RequestHandler {
     this.slow = new SlowCalls(clock);
     this.admission = new Admission(options.requestLimit(), options.byteLimit());
     this.watchAdmission = new Admission(options.requestLimit(), options.byteLimit());
-    this.delay = new QueueDelay(options.queueDelay().toNanos(), options.queueInterval().toNanos());
+    this.delay = new CoDel(options.queueDelay().toNanos(), options.queueInterval().toNanos());
     this.waitedTooLong =
         "the request has waited too long for a thread (expected: <= %s ms while more comes than can be done)"
             .formatted(options.queueDelay().toMillis());
@@ -106,25 +106,25 @@ public final class Dispatcher implements RequestHandler {
   public void handle(RequestContext context, Request request, Responder responder) {
     Call call = letIn(context, request, responder);
     if (call != null) {
-      submit(threadsFor(call.kind()), new Run(this, call));
+      submit(threadsFor(call.kind()), new CallBatch(this, call));
     }
   }
 
   /** Several short requests are one task: handing it over costs more than carrying one out. */
   @Override
   public void handleAll(List<Arrival> arrivals) {
-    Run run = null;
+    CallBatch run = null;
     for (Arrival arrival : arrivals) {
       Call call = letIn(arrival.context(), arrival.request(), arrival.responder());
       if (call == null) {
         continue;
       }
       if (service.takesLong(call.kind())) {
-        submit(threadsFor(call.kind()), new Run(this, call));
+        submit(threadsFor(call.kind()), new CallBatch(this, call));
       } else if (!threads.takesRuns() || (writesWait && call.request().isWrite())) {
-        submit(threads, new Run(this, call));
+        submit(threads, new CallBatch(this, call));
       } else if (run == null) {
-        run = new Run(this, call);
+        run = new CallBatch(this, call);
       } else {
         run.add(call);
       }
@@ -145,7 +145,7 @@ public final class Dispatcher implements RequestHandler {
     return service.takesLong(kind) ? longThreads : threads;
   }
 
-  private void submit(ExecutionModel model, Run run) {
+  private void submit(ExecutionModel model, CallBatch run) {
     boolean waits = writesWait && run.isWrite();
     if (!(waits ? model.executeWaiting(run) : model.execute(run))) {
       if (model == threads) {
@@ -249,11 +249,11 @@ public final class Dispatcher implements RequestHandler {
 
   /**
    * Turns away what comes from now on, ends streams, has what was let in carried out and answered,
-   * and ends the threads. Blocks for at most {@code patience}.
+   * and ends the threads. Blocks for at most {@code timeout}.
    *
    * @return whether everything was answered in time
    */
-  public boolean close(Duration patience) {
+  public boolean close(Duration timeout) {
     closed = true;
     Cancellable due = sweep;
     if (due != null) {
@@ -264,10 +264,10 @@ public final class Dispatcher implements RequestHandler {
     }
     endWatches();
     long began = clock.nanos();
-    boolean all = threads.close(patience);
-    all &= longThreads.close(left(patience, began));
-    all &= watchThreads.close(left(patience, began));
-    return awaitIdle(left(patience, began)) && all;
+    boolean all = threads.close(timeout);
+    all &= longThreads.close(left(timeout, began));
+    all &= watchThreads.close(left(timeout, began));
+    return awaitIdle(left(timeout, began)) && all;
   }
 
   /**
@@ -281,18 +281,18 @@ public final class Dispatcher implements RequestHandler {
     }
   }
 
-  private Duration left(Duration patience, long beganNanos) {
-    Duration left = patience.minusNanos(clock.nanos() - beganNanos);
+  private Duration left(Duration timeout, long beganNanos) {
+    Duration left = timeout.minusNanos(clock.nanos() - beganNanos);
     return left.isNegative() ? Duration.ZERO : left;
   }
 
   /** Waits for those who are answered by no thread of the models. */
-  private boolean awaitIdle(Duration patience) {
+  private boolean awaitIdle(Duration timeout) {
     if (admission.requests() == 0) {
       return true;
     }
     try {
-      idle.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      idle.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException | ExecutionException e) {
       return false;

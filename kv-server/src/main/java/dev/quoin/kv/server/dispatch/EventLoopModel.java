@@ -32,7 +32,7 @@ final class EventLoopModel implements ExecutionModel {
   }
 
   @Override
-  public boolean close(Duration patience) {
+  public boolean close(Duration timeout) {
     closed = true;
     return true;
   }

@@ -31,9 +31,9 @@ public interface ExecutionModel {
 
   /**
    * Takes no more tasks and ends the threads when they have run the accepted ones. Blocks for at
-   * most {@code patience}.
+   * most {@code timeout}.
    *
    * @return whether all threads have ended
    */
-  boolean close(Duration patience);
+  boolean close(Duration timeout);
 }

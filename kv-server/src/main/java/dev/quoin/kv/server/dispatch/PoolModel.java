@@ -75,9 +75,9 @@ final class PoolModel implements ExecutionModel {
   }
 
   @Override
-  public boolean close(Duration patience) {
+  public boolean close(Duration timeout) {
     closed = true;
-    long nanos = patience.toNanos();
+    long nanos = timeout.toNanos();
     long began = System.nanoTime();
     boolean all = true;
     try {

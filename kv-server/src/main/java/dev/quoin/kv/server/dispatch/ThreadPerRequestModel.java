@@ -89,10 +89,10 @@ final class ThreadPerRequestModel implements ExecutionModel {
   }
 
   @Override
-  public boolean close(Duration patience) {
+  public boolean close(Duration timeout) {
     threads.shutdown();
     try {
-      return threads.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+      return threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -52,10 +52,10 @@ final class WorkStealingModel implements ExecutionModel {
   }
 
   @Override
-  public boolean close(Duration patience) {
+  public boolean close(Duration timeout) {
     pool.shutdown();
     try {
-      return pool.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+      return pool.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Overviews implements RequestService, AutoCloseable {
   /** How long another node may take; one that is well takes no time. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final int SLOWEST = 20;
 
@@ -142,7 +142,7 @@ public final class Overviews implements RequestService, AutoCloseable {
   }
 
   private CompletableFuture<Answer> ask(Cluster cluster, String node) {
-    long deadline = platform.clock().nanos() + PATIENCE.toNanos();
+    long deadline = platform.clock().nanos() + TIMEOUT.toNanos();
     CompletableFuture<Bytes> asked = cluster.report(node, deadline);
     return asked
         .thenApply(bytes -> new Answer(NodeReport.decode(bytes), ""))

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 record TrafficSum(List<Long> boundNanos) {
   /** By how many steps a node may be behind for the others to be shown only as far as it is. */
-  private static final int PATIENCE = 3;
+  private static final int TIMEOUT = 3;
 
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -25,7 +25,7 @@ record TrafficSum(List<Long> boundNanos) {
     long end =
         nodes.stream()
             .mapToLong(TrafficSum::last)
-            .filter(last -> newest - last <= PATIENCE)
+            .filter(last -> newest - last <= TIMEOUT)
             .min()
             .orElse(0);
     Map<Long, List<Step>> byNumber = new TreeMap<>();

@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.Applied;
-import dev.quoin.kv.consensus.replica.Reading;
+import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
@@ -93,7 +93,7 @@ final class FakeShard implements Shard {
     }
 
     @Override
-    public CompletableFuture<Reading> read(
+    public CompletableFuture<ReadResult> read(
         Query query, Consistency consistency, long seen, long deadlineNanos) {
       return CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.UNAVAILABLE, "no"));
     }
@@ -120,7 +120,7 @@ final class FakeShard implements Shard {
   }
 
   @Override
-  public CompletableFuture<Reading> read(
+  public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     reads.add(new Read(query, consistency, seen));
     if (failure != null) {
@@ -128,7 +128,7 @@ final class FakeShard implements Shard {
     }
     try {
       return CompletableFuture.completedFuture(
-          new Reading(machine.visibleIndex(), machine.read(query, 0, () -> false)));
+          new ReadResult(machine.visibleIndex(), machine.read(query, 0, () -> false)));
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -2,17 +2,18 @@ package dev.quoin.kv.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.spi.internal.EditDistance;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SpellingTest {
   @Test
   void distancesAreCountedInEdits() {
-    assertThat(Spelling.distance("", "abc")).isEqualTo(3);
-    assertThat(Spelling.distance("queue", "queue")).isZero();
-    assertThat(Spelling.distance("queue", "quee")).isEqualTo(1);
-    assertThat(Spelling.distance("modle", "model")).as("swapped").isEqualTo(1);
-    assertThat(Spelling.distance("kitten", "sitting")).isEqualTo(3);
+    assertThat(EditDistance.of("", "abc")).isEqualTo(3);
+    assertThat(EditDistance.of("queue", "queue")).isZero();
+    assertThat(EditDistance.of("queue", "quee")).isEqualTo(1);
+    assertThat(EditDistance.of("modle", "model")).as("swapped").isEqualTo(1);
+    assertThat(EditDistance.of("kitten", "sitting")).isEqualTo(3);
   }
 
   @Test

@@ -31,27 +31,27 @@ class AdmissionTest {
 
   @Test
   void theLargestBoundsCanBeFilled() {
-    Admission admission = new Admission(Admission.MOST_REQUESTS, Admission.MOST_BYTES);
-    assertThat(admission.enter(Admission.MOST_BYTES)).isTrue();
+    Admission admission = new Admission(Admission.MAX_REQUESTS, Admission.MAX_BYTES);
+    assertThat(admission.enter(Admission.MAX_BYTES)).isTrue();
     assertThat(admission.enter(1)).isFalse();
-    for (int i = 1; i < Admission.MOST_REQUESTS; i++) {
+    for (int i = 1; i < Admission.MAX_REQUESTS; i++) {
       admission.enter(0);
     }
-    assertThat(admission.requests()).isEqualTo(Admission.MOST_REQUESTS);
-    assertThat(admission.bytes()).isEqualTo(Admission.MOST_BYTES);
+    assertThat(admission.requests()).isEqualTo(Admission.MAX_REQUESTS);
+    assertThat(admission.bytes()).isEqualTo(Admission.MAX_BYTES);
     assertThat(admission.enter(0)).isFalse();
-    admission.leave(Admission.MOST_BYTES);
-    assertThat(admission.requests()).isEqualTo(Admission.MOST_REQUESTS - 1);
+    admission.leave(Admission.MAX_BYTES);
+    assertThat(admission.requests()).isEqualTo(Admission.MAX_REQUESTS - 1);
     assertThat(admission.bytes()).isZero();
   }
 
   @Test
   void boundsThatMakeNoSenseAreRefused() {
     assertThatThrownBy(() -> new Admission(0, 1)).hasMessageContaining("requests: 0");
-    assertThatThrownBy(() -> new Admission(Admission.MOST_REQUESTS + 1, 1))
+    assertThatThrownBy(() -> new Admission(Admission.MAX_REQUESTS + 1, 1))
         .hasMessageContaining("requests");
     assertThatThrownBy(() -> new Admission(1, 0)).hasMessageContaining("bytes: 0");
-    assertThatThrownBy(() -> new Admission(1, Admission.MOST_BYTES + 1))
+    assertThatThrownBy(() -> new Admission(1, Admission.MAX_BYTES + 1))
         .hasMessageContaining("bytes");
   }
 

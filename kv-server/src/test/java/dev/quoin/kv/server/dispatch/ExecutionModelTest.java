@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExecutionModelTest {
   private static final int THREADS = 3;
   private static final int QUEUE = 8;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   static Stream<String> models() {
     return DispatchOptions.MODELS.stream();
@@ -69,13 +69,13 @@ class ExecutionModelTest {
     for (int i = 0; i < 1000; i++) {
       accepted += model.execute(run::incrementAndGet) ? 1 : 0;
     }
-    assertThat(model.close(PATIENCE)).isTrue();
+    assertThat(model.close(TIMEOUT)).isTrue();
     assertThat(accepted).isPositive();
     assertThat(run.get()).isEqualTo(accepted);
     assertThat(model.waiting()).isZero();
     assertThat(model.execute(run::incrementAndGet)).as("after it was closed").isFalse();
     assertThat(run.get()).isEqualTo(accepted);
-    assertThat(model.close(PATIENCE)).as("twice").isTrue();
+    assertThat(model.close(TIMEOUT)).as("twice").isTrue();
   }
 
   @ParameterizedTest
@@ -102,7 +102,7 @@ class ExecutionModelTest {
     gate.countDown();
     int all = accepted;
     Awaits.until(() -> run.get() == all);
-    assertThat(model.close(PATIENCE)).isTrue();
+    assertThat(model.close(TIMEOUT)).isTrue();
   }
 
   @ParameterizedTest
@@ -122,7 +122,7 @@ class ExecutionModelTest {
           .isTrue();
     }
     await(together);
-    assertThat(model.close(PATIENCE)).isTrue();
+    assertThat(model.close(TIMEOUT)).isTrue();
     assertThat(threads).hasSize(THREADS).doesNotContain(Thread.currentThread());
   }
 
@@ -140,7 +140,7 @@ class ExecutionModelTest {
     ExecutionModel model = options(ThreadPerRequestModel.NAME).newModel(Platform.system().clock());
     AtomicReference<Thread> ran = new AtomicReference<>();
     model.execute(() -> ran.set(Thread.currentThread()));
-    assertThat(model.close(PATIENCE)).isTrue();
+    assertThat(model.close(TIMEOUT)).isTrue();
     assertThat(Thread.class.getMethod("isVirtual").invoke(ran.get())).isEqualTo(true);
   }
 

@@ -12,6 +12,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Semaphore;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.spi.event.ListenerGuard;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Closers;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -220,12 +220,14 @@ final class RunningLease implements Lease {
                   if (each.equals(byPlace.get(place))) {
                     lose(each.loss(), null);
                   }
-                } else if (cause(failure) instanceof KvException why
+                } else if (failure != null
+                    && Futures.unwrap(failure) instanceof KvException why
                     && PERMANENT.contains(why.code())
                     && !each.isHeld()) {
                   LOG.log(
                       System.Logger.Level.WARNING,
-                      "entries of a lease cannot be renewed and will expire; the lease goes on without them",
+                      "entries of a lease cannot be renewed and will expire; the lease goes on"
+                          + " without them",
                       why);
                   byPlace.remove(place, each);
                 } else {
@@ -237,13 +239,10 @@ final class RunningLease implements Lease {
     }
   }
 
-  private static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
-  }
-
   /** Returns whether a failed write certainly had no effect. */
   static boolean isCertain(Throwable failure) {
-    return cause(failure) instanceof KvException why && why.outcome() == Outcome.NOT_APPLIED;
+    return Futures.unwrap(failure) instanceof KvException why
+        && why.outcome() == Outcome.NOT_APPLIED;
   }
 
   /** Records a renewal, unless its answer came so late that callers were told the lease is over. */

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * the nodes say. The braces keep a queue in one shard if the keyspace's route is {@code tag}.
  */
 final class TicketQueue {
-  private static final int MOST_PLACES = 1_000;
-  private static final int MOST_NAME_BYTES = 200;
+  private static final int MAX_PLACES = 1_000;
+  private static final int MAX_NAME_BYTES = 200;
 
   private final RunningLease lease;
   private final boolean isCounted;
@@ -54,16 +54,16 @@ final class TicketQueue {
    */
   TicketQueue(RunningLease lease, String kind, String name, int places) {
     int length = utf8(name).length();
-    if (length < 1 || length > MOST_NAME_BYTES || name.contains("{") || name.contains("}")) {
+    if (length < 1 || length > MAX_NAME_BYTES || name.contains("{") || name.contains("}")) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "%s: \"%s\" (expected: 1 to %s bytes, without braces)"
-              .formatted(kind, name, MOST_NAME_BYTES));
+              .formatted(kind, name, MAX_NAME_BYTES));
     }
-    if (places < 1 || places > MOST_PLACES) {
+    if (places < 1 || places > MAX_PLACES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s %s: %s permits (expected: 1 to %s)".formatted(kind, name, places, MOST_PLACES));
+          "%s %s: %s permits (expected: 1 to %s)".formatted(kind, name, places, MAX_PLACES));
     }
     this.lease = lease;
     this.isCounted = kind.equals("election");
@@ -172,7 +172,7 @@ final class TicketQueue {
       for (int looks = 0; !claim.isHeld(); looks++) {
         lease.checkValid();
         List<Entry> ahead =
-            waiting.insist(what, () -> read(upToOwn, places + Waiting.MOST_BEFORE + 1));
+            waiting.insist(what, () -> read(upToOwn, places + Waiting.MAX_BEFORE + 1));
         if (ahead.isEmpty() || !ahead.get(0).key().equals(claim.key()) || !claim.isKept()) {
           claim.release();
           return null;

@@ -18,10 +18,10 @@ final class Waiting {
   /** For whoever is next; this much more for each who is before him. */
   private static final long LONGEST_PAUSE_NANOS = 256_000_000;
 
-  private static final int MOST_DOUBLINGS = 10;
+  private static final int MAX_DOUBLINGS = 10;
 
   /** More before somebody make no difference. */
-  static final int MOST_BEFORE = 8;
+  static final int MAX_BEFORE = 8;
 
   private final Platform platform;
   private final Consumer<Duration> pause;
@@ -60,8 +60,8 @@ final class Waiting {
     long left = left(what).toNanos();
     long most =
         Math.min(
-            FIRST_PAUSE_NANOS << Math.min(looks, MOST_DOUBLINGS),
-            LONGEST_PAUSE_NANOS * (1 + Math.min(before, MOST_BEFORE)));
+            FIRST_PAUSE_NANOS << Math.min(looks, MAX_DOUBLINGS),
+            LONGEST_PAUSE_NANOS * (1 + Math.min(before, MAX_BEFORE)));
     long half = most / 2;
     long nanos = half + Math.floorMod(platform.random().nextLong(), half);
     pause.accept(Duration.ofNanos(Math.min(nanos, left)));

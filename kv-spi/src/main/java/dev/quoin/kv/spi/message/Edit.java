@@ -16,7 +16,7 @@ public sealed interface Edit {
    */
   record Increment(long delta) implements Edit {
     /** The longest decimal text of 64 bits. */
-    private static final int MOST_DIGITS = 20;
+    private static final int MAX_DIGITS = 20;
 
     /**
      * Returns what the entry becomes.
@@ -45,7 +45,7 @@ public sealed interface Edit {
 
     /** One number has one form: without a plus sign, leading zeros or blanks. */
     private static @Nullable Long number(Bytes value) {
-      if (value.isEmpty() || value.length() > MOST_DIGITS) {
+      if (value.isEmpty() || value.length() > MAX_DIGITS) {
         return null;
       }
       String text = value.toUtf8();

@@ -317,11 +317,11 @@ public sealed interface Request {
   record Watch(String keyspace, KeyRange range, Bytes token, boolean previous, int waitMillis)
       implements Request {
     /** Nobody is waited for longer, who may have gone meanwhile. */
-    private static final long MOST_MILLIS = 30_000;
+    private static final long MAX_MILLIS = 30_000;
 
     /** Returns the same, which waits so long at most that its answer comes in time. */
     public Watch within(long nanosLeft) {
-      long most = Math.min(MOST_MILLIS, nanosLeft / 1_000_000 / 8 * 7);
+      long most = Math.min(MAX_MILLIS, nanosLeft / 1_000_000 / 8 * 7);
       return new Watch(
           keyspace, range, token, previous, (int) Math.max(0, Math.min(waitMillis, most)));
     }

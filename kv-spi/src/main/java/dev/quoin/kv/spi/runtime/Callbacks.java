@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * scheduler, so that one that blocks holds up no event loop, no timer and no other user's.
  *
  * <p>As long as all are quick one thread runs them, in the order in which they came, and is woken
- * once for all that come together. Whenever none has begun for {@link #PATIENCE} though some wait,
+ * once for all that come together. Whenever none has begun for {@link #TIMEOUT} though some wait,
  * another thread helps. Thread-safe.
  */
 public final class Callbacks implements Executor {
-  private static final Duration PATIENCE = Duration.ofMillis(10);
+  private static final Duration TIMEOUT = Duration.ofMillis(10);
 
   /** From how many threads on it takes longer until there is one more: they may just be busy. */
   private static final int MANY = 64;
@@ -66,7 +66,7 @@ public final class Callbacks implements Executor {
 
   private void watch() {
     if (watched.compareAndSet(false, true)) {
-      scheduler.schedule(this::look, PATIENCE);
+      scheduler.schedule(this::look, TIMEOUT);
     }
   }
 

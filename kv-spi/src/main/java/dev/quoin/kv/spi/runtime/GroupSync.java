@@ -24,7 +24,7 @@ public final class GroupSync {
    * microseconds, and with many threads on few processors being woken costs more than that many
    * turns: measured with 64 writers on two.
    */
-  private static final int PATIENCE = 256;
+  private static final int TIMEOUT = 256;
 
   /** What is synced. */
   @FunctionalInterface
@@ -75,7 +75,7 @@ public final class GroupSync {
    */
   @SuppressWarnings("ThreadPriorityCheck") // a hint is all it is meant to be
   public void syncTo(long position) {
-    int patience = PATIENCE;
+    int timeout = TIMEOUT;
     boolean queued = false;
     boolean interrupted = false;
     try {
@@ -87,8 +87,8 @@ public final class GroupSync {
           queued = true;
           waiting.incrementAndGet();
           waiters.add(new Waiter(Thread.currentThread(), position));
-        } else if (patience > 0) {
-          patience--;
+        } else if (timeout > 0) {
+          timeout--;
           Thread.yield();
         } else if (leading.get()) {
           LockSupport.park(this);

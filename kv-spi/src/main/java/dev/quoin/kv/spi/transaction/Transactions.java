@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transactions {
   private static final long FIRST_PAUSE_NANOS = 500_000;
-  private static final int MOST_DOUBLINGS = 4;
+  private static final int MAX_DOUBLINGS = 4;
 
   private final TransactionalStore store;
   private final Platform platform;
@@ -116,7 +116,7 @@ public final class Transactions {
 
   /** Gives way to other processes, after the first attempt to nobody: it has had its turn. */
   private void pause(int attempt, long end, Check conflict) {
-    long most = attempt == 0 ? 1 : FIRST_PAUSE_NANOS << Math.min(attempt, MOST_DOUBLINGS);
+    long most = attempt == 0 ? 1 : FIRST_PAUSE_NANOS << Math.min(attempt, MAX_DOUBLINGS);
     long pause = Math.floorMod(platform.random().nextLong(), most);
     if (platform.clock().nanos() + pause - end >= 0) {
       throw late(conflict, null);

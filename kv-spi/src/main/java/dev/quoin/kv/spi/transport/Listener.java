@@ -12,11 +12,11 @@ public interface Listener extends AutoCloseable {
 
   /**
    * Takes no more connections, tells those there are to make no more calls, lets what is under way
-   * be answered, and closes. Blocks for at most {@code patience}.
+   * be answered, and closes. Blocks for at most {@code timeout}.
    *
    * @return whether everything under way was answered in time
    */
-  boolean drain(Duration patience);
+  boolean drain(Duration timeout);
 
   /** Closes everything at once; returns when the port is free. May be called twice. */
   @Override

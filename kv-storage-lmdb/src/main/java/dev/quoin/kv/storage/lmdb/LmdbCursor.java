@@ -14,12 +14,12 @@ import org.lmdbjava.SeekOp;
 /**
  * A walk in chunks: the gate and the view's lock are taken once per chunk, the native cursor stays
  * where it is in between, and what the caller sees are copies. Chunks begin small, for those who
- * want a few entries, and grow fourfold up to {@link #MOST_ENTRIES} or {@link #MOST_BYTES}.
+ * want a few entries, and grow fourfold up to {@link #MAX_ENTRIES} or {@link #MAX_BYTES}.
  */
 final class LmdbCursor implements Cursor {
   private static final int FIRST_ENTRIES = 16;
-  private static final int MOST_ENTRIES = 1024;
-  private static final int MOST_BYTES = 256 << 10;
+  private static final int MAX_ENTRIES = 1024;
+  private static final int MAX_BYTES = 256 << 10;
 
   private final View view;
   private final LmdbTable table;
@@ -180,7 +180,7 @@ final class LmdbCursor implements Cursor {
       keyLengths[count] = keyLength;
       count++;
       bytes += entry.length;
-      if (count == limit || bytes >= MOST_BYTES) {
+      if (count == limit || bytes >= MAX_BYTES) {
         break;
       }
       there = open.seek(step);
@@ -188,7 +188,7 @@ final class LmdbCursor implements Cursor {
     if (count > 0) {
       last = UnsafeBytes.wrap(entries[count - 1], 0, keyLengths[count - 1]);
     }
-    limit = Math.min(limit * 4, MOST_ENTRIES);
+    limit = Math.min(limit * 4, MAX_ENTRIES);
     if (!there) {
       atEnd = true;
       closeNative();

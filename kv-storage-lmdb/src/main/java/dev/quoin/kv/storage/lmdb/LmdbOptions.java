@@ -16,7 +16,7 @@ public final class LmdbOptions {
   private static final long LEAST_MAP_BYTES = 64 << 10;
 
   /** Doubled twice it is still a long. */
-  private static final long MOST_MAP_BYTES = Long.MAX_VALUE / 4;
+  private static final long MAX_MAP_BYTES = Long.MAX_VALUE / 4;
 
   private static final long LONGEST_MILLIS = 86_400_000;
 
@@ -120,7 +120,7 @@ public final class LmdbOptions {
      * {@link #writeMap} 1 GiB.
      */
     public Builder mapBytes(long value) {
-      mapBytes = SettingsReader.inRange("mapBytes", value, LEAST_MAP_BYTES, MOST_MAP_BYTES);
+      mapBytes = SettingsReader.inRange("mapBytes", value, LEAST_MAP_BYTES, MAX_MAP_BYTES);
       return this;
     }
 

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 final class WriteQueue {
   /** A transaction's worth; LMDB would begin to spill pages of larger ones. */
-  private static final long MOST_BYTES_TOGETHER = 16L << 20;
+  private static final long MAX_BYTES_TOGETHER = 16L << 20;
 
   private final Scheduler scheduler;
   private final Consumer<List<WriteRequest>> committer;
@@ -138,7 +138,7 @@ final class WriteQueue {
     }
     for (WriteRequest next = waiting.peek(); next != null; next = waiting.peek()) {
       bytes += next.bytes();
-      if (!group.isEmpty() && (next.alone() != null || bytes > MOST_BYTES_TOGETHER)) {
+      if (!group.isEmpty() && (next.alone() != null || bytes > MAX_BYTES_TOGETHER)) {
         return;
       }
       group.add(next);

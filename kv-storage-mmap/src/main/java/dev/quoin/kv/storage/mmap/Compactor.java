@@ -130,7 +130,7 @@ final class Compactor {
     watching.set(false);
     settling = lull.lasts();
     try {
-      emptySpares(settling ? 0 : SpareSegments.MOST, -1);
+      emptySpares(settling ? 0 : SpareSegments.MAX, -1);
     } catch (IOException e) {
       listener.backgroundFailed(e);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells, once, of a cursor or snapshot that keeps files on the disk as nobody closes it. */
 final class LeakDetector {
   /** Long enough for a copy of all entries, as a rule. */
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final int FRAMES = 8;
   private static final Set<String> OURS =
@@ -36,7 +36,7 @@ final class LeakDetector {
 
   /** Looks for one. */
   synchronized void look() {
-    OpenViews.Epoch epoch = told ? null : spares.heldFor(PATIENCE.toNanos());
+    OpenViews.Epoch epoch = told ? null : spares.heldFor(TIMEOUT.toNanos());
     if (epoch == null) {
       return;
     }
@@ -44,7 +44,7 @@ final class LeakDetector {
     if (place != null || !noted) {
       listener.hint(
           "a cursor or snapshot that was not closed for %s s keeps removed data on the disk; %s"
-              .formatted(PATIENCE.toSeconds(), where(place)));
+              .formatted(TIMEOUT.toSeconds(), where(place)));
     }
     told = place != null;
     noted = true;

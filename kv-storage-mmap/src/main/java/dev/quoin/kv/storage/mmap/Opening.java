@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Opening {
   /** Enough to remove some ten thousand keys on a full disk. */
-  private static final int MOST_RESERVED = 1 << 20;
+  private static final int MAX_RESERVED = 1 << 20;
 
   private final MmapOptions options;
   private final EngineDirectory directory;
@@ -123,7 +123,7 @@ final class Opening {
       EngineDirectory.mark(files, path, MmapEngine.NAME, Manifest.FORMAT);
     }
     SpaceReserve reserve =
-        new SpaceReserve(files, path, Math.min(MOST_RESERVED, options.segmentBytes() / 16));
+        new SpaceReserve(files, path, Math.min(MAX_RESERVED, options.segmentBytes() / 16));
     ManifestFile manifest = ManifestFile.open(files, reserve, path, damages);
     TableCatalog tables = new TableCatalog(segments, manifest);
     openSegments(manifest.current());

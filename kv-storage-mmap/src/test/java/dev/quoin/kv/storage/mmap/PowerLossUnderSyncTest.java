@@ -24,7 +24,7 @@ class PowerLossUnderSyncTest {
   private static final int KEYS = 10;
 
   /** Enough for some segments, and a round of compaction. */
-  private static final int MOST_OPERATIONS = 1500;
+  private static final int MAX_OPERATIONS = 1500;
 
   @Test
   void whatWasAcknowledgedIsThere() {
@@ -32,7 +32,7 @@ class PowerLossUnderSyncTest {
     Random random = new Random(seed);
     for (int round = 0; round < Seeds.rounds(10); round++) {
       CrashableFiles disk = new CrashableFiles();
-      disk.losePowerAt(random.nextInt(MOST_OPERATIONS));
+      disk.losePowerAt(random.nextInt(MAX_OPERATIONS));
       AtomicIntegerArray begun = new AtomicIntegerArray(THREADS * KEYS);
       AtomicIntegerArray acknowledged = new AtomicIntegerArray(THREADS * KEYS);
       try {

@@ -36,7 +36,7 @@ final class DiskSpace {
   private static final long OFTEN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** RocksDB looks every 5 seconds whether a disk that was full has room again. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(7);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
   /** Writes that remove data. */
   interface Removal {
@@ -107,7 +107,7 @@ final class DiskSpace {
         removal.run();
         return;
       } catch (RocksDBException e) {
-        if (RocksErrors.codeOf(e) != ErrorCode.NO_SPACE || clock.nanos() - began > PATIENCE_NANOS) {
+        if (RocksErrors.codeOf(e) != ErrorCode.NO_SPACE || clock.nanos() - began > TIMEOUT_NANOS) {
           throw e;
         }
         credit = 0;
@@ -125,7 +125,7 @@ final class DiskSpace {
     try {
       while (usableBytes() < LEAST_BYTES) {
         if (!reserve.giveWay()) {
-          if (clock.nanos() - began > PATIENCE_NANOS) {
+          if (clock.nanos() - began > TIMEOUT_NANOS) {
             throw full(LEAST_BYTES);
           }
           pause();

@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Linearization {
-  private static final int MOST_AT_ONCE = Long.SIZE;
-  private static final int MOST_SITUATIONS = 1 << 18;
+  private static final int MAX_AT_ONCE = Long.SIZE;
+  private static final int MAX_SITUATIONS = 1 << 18;
 
   /**
    * What the store may be like.
    *
    * @param place the place of the last put of known version that has happened
    * @param state the state of the key
-   * @param done which of {@link #underWay} have happened, as bits
+   * @param done which of {@link #inFlight} have happened, as bits
    */
   private record Situation(int place, int state, long done) {}
 
@@ -86,7 +86,7 @@ final class Linearization {
   private final BitSet begun = new BitSet();
 
   /** Calls without a version that must happen before they end; null where there is room. */
-  private final @Nullable Step[] underWay = new Step[MOST_AT_ONCE];
+  private final @Nullable Step[] inFlight = new Step[MAX_AT_ONCE];
 
   private Needed inDoubt = new Needed(0, 0, 0);
   private final BitSet removalsInDoubt = new BitSet();
@@ -131,7 +131,7 @@ final class Linearization {
     if (step.place() > 0) {
       begun.set(step.place());
     } else if (step.isCertain()) {
-      underWay[free()] = step;
+      inFlight[free()] = step;
     } else if (step.last() != Integer.MAX_VALUE) {
       // In doubt, and for one version only, which comes once if ever: nothing to be counted.
       (step.effect() == Effect.PUT ? putsInDoubt : removalsInDoubt).set(Math.max(0, step.last()));
@@ -147,17 +147,17 @@ final class Linearization {
   }
 
   private int free() {
-    int slot = Arrays.asList(underWay).indexOf(null);
+    int slot = Arrays.asList(inFlight).indexOf(null);
     if (slot < 0) {
       throw new IllegalStateException(
-          "calls under way on one key: more than %s (expected: fewer)".formatted(MOST_AT_ONCE));
+          "calls under way on one key: more than %s (expected: fewer)".formatted(MAX_AT_ONCE));
     }
     return slot;
   }
 
   /** Returns what the store may be like when this call has ended as it did. */
   private List<Candidate> explaining(Step end) {
-    long bit = end.place() > 0 ? 0 : 1L << Arrays.asList(underWay).indexOf(end);
+    long bit = end.place() > 0 ? 0 : 1L << Arrays.asList(inFlight).indexOf(end);
     Candidates seen = new Candidates();
     Candidates found = new Candidates();
     Deque<Candidate> open = new ArrayDeque<>();
@@ -178,14 +178,14 @@ final class Linearization {
             open.add(next);
           }
         }
-        if (seen.size > MOST_SITUATIONS) {
+        if (seen.size > MAX_SITUATIONS) {
           throw new IllegalStateException(
               "too much is in doubt to explain: %s".formatted(end.operation()));
         }
       }
     }
     if (bit != 0) {
-      underWay[Long.numberOfTrailingZeros(bit)] = null;
+      inFlight[Long.numberOfTrailingZeros(bit)] = null;
     }
     return found.list();
   }
@@ -208,8 +208,8 @@ final class Linearization {
     if (put != null && begun.get(put.getKey()) && put.getValue().needs().test(state)) {
       next.add(new Candidate(new Situation(put.getKey(), put.getKey(), done), needed));
     }
-    for (int slot = 0; slot < MOST_AT_ONCE; slot++) {
-      Step step = underWay[slot];
+    for (int slot = 0; slot < MAX_AT_ONCE; slot++) {
+      Step step = inFlight[slot];
       long bit = 1L << slot;
       if (step != null
           && step.effect() == Effect.REMOVE
@@ -241,8 +241,8 @@ final class Linearization {
   /** Returns the calls under way that change nothing and may be answered in this state. */
   private long readsOf(int state) {
     long reads = 0;
-    for (int slot = 0; slot < MOST_AT_ONCE; slot++) {
-      Step step = underWay[slot];
+    for (int slot = 0; slot < MAX_AT_ONCE; slot++) {
+      Step step = inFlight[slot];
       if (step != null && step.effect() == Effect.NONE && step.needs().test(state)) {
         reads |= 1L << slot;
       }

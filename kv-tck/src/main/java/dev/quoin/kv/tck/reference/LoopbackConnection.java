@@ -24,7 +24,7 @@ final class LoopbackConnection implements Connection {
   private final LoopbackClient owner;
   private final LoopbackLane towardsNode;
   private final LoopbackLane towardsCaller;
-  private final Set<LoopbackCall> underWay = new LinkedHashSet<>();
+  private final Set<LoopbackCall> inFlight = new LinkedHashSet<>();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
 
   /** What is said to who calls although no more calls can be made; null while they can. */
@@ -53,10 +53,10 @@ final class LoopbackConnection implements Connection {
     LoopbackCall call = new LoopbackCall(this, context, request, listener);
     long remaining = context.remainingNanos(platform.clock().nanos());
     KvException refused = refuse(request, remaining);
-    synchronized (underWay) {
+    synchronized (inFlight) {
       refused = refusal != null ? refusal : refused;
       if (refused == null) {
-        underWay.add(call);
+        inFlight.add(call);
         towardsNode(() -> call.arrive(node));
       }
     }
@@ -83,14 +83,14 @@ final class LoopbackConnection implements Connection {
 
   @Override
   public int callsUnderWay() {
-    synchronized (underWay) {
-      return underWay.size();
+    synchronized (inFlight) {
+      return inFlight.size();
     }
   }
 
   @Override
   public boolean isOpen() {
-    synchronized (underWay) {
+    synchronized (inFlight) {
       return refusal == null;
     }
   }
@@ -120,8 +120,8 @@ final class LoopbackConnection implements Connection {
   }
 
   void ended(LoopbackCall call) {
-    synchronized (underWay) {
-      underWay.remove(call);
+    synchronized (inFlight) {
+      inFlight.remove(call);
     }
     leaveIfIdle();
   }
@@ -138,9 +138,9 @@ final class LoopbackConnection implements Connection {
     List<LoopbackCall> calls;
     KvException why = KvException.notApplied(code, message);
     refuseFrom(why);
-    synchronized (underWay) {
+    synchronized (inFlight) {
       gone = true;
-      calls = List.copyOf(underWay);
+      calls = List.copyOf(inFlight);
     }
     calls.forEach(call -> call.abandon(code, message));
     leave();
@@ -148,14 +148,14 @@ final class LoopbackConnection implements Connection {
   }
 
   private void refuseFrom(KvException why) {
-    synchronized (underWay) {
+    synchronized (inFlight) {
       refusal = refusal == null ? why : refusal;
     }
   }
 
   private void leaveIfIdle() {
-    synchronized (underWay) {
-      if (refusal == null || gone || !underWay.isEmpty()) {
+    synchronized (inFlight) {
+      if (refusal == null || gone || !inFlight.isEmpty()) {
         return;
       }
       gone = true;

@@ -92,13 +92,13 @@ final class LoopbackListener implements Listener, LoopbackPort {
   }
 
   @Override
-  public boolean drain(Duration patience) {
+  public boolean drain(Duration timeout) {
     List<LoopbackConnection> told = stop();
     told.forEach(LoopbackConnection::drain);
     if (connections() == 0) {
       empty.complete(true);
     }
-    var timer = network.platform().scheduler().schedule(() -> empty.complete(false), patience);
+    var timer = network.platform().scheduler().schedule(() -> empty.complete(false), timeout);
     boolean answered = empty.join();
     timer.cancel();
     close();

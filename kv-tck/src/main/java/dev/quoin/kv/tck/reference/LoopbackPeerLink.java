@@ -7,9 +7,9 @@ import dev.quoin.kv.spi.transport.PeerLink;
 /** A link to another node; connected when it finds a listener of its cluster. */
 final class LoopbackPeerLink implements PeerLink {
   /** How much may wait for a handler that is slow before messages are dropped. */
-  private static final long MOST_WAITING_BYTES = 64L << 20;
+  private static final long MAX_WAITING_BYTES = 64L << 20;
 
-  private static final int MOST_WAITING_MESSAGES = 100_000;
+  private static final int MAX_WAITING_MESSAGES = 100_000;
 
   private final LoopbackTransport network;
   private final Endpoint endpoint;
@@ -31,8 +31,8 @@ final class LoopbackPeerLink implements PeerLink {
   @Override
   public synchronized boolean send(long group, Bytes payload) {
     if (closed
-        || waitingMessages >= MOST_WAITING_MESSAGES
-        || waitingBytes + payload.length() > MOST_WAITING_BYTES
+        || waitingMessages >= MAX_WAITING_MESSAGES
+        || waitingBytes + payload.length() > MAX_WAITING_BYTES
         || !(network.at(endpoint) instanceof LoopbackPeerListener node)
         || !node.takes(this, clusterId, payload)) {
       return false;

@@ -74,7 +74,7 @@ final class LoopbackPeerListener implements Listener, LoopbackPort {
 
   /** Closes: messages have no answers to wait for. */
   @Override
-  public boolean drain(Duration patience) {
+  public boolean drain(Duration timeout) {
     close();
     return true;
   }

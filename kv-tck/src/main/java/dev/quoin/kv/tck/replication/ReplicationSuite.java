@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class ReplicationSuite {
   /** How long a call may take that is made while nodes are ill. */
-  static final Duration PATIENCE = Duration.ofSeconds(5);
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** What clients may be told while nodes are ill; anything else is a defect. */
   private static final Set<ErrorCode> EXPECTED =
@@ -80,7 +80,7 @@ abstract class ReplicationSuite {
 
   private Keyspace of(Kv client) {
     clients.add(client);
-    return client.keyspace(ReplicatedStore.KEYSPACE).withTimeout(PATIENCE);
+    return client.keyspace(ReplicatedStore.KEYSPACE).withTimeout(TIMEOUT);
   }
 
   /** Returns the keyspace through a client, with a session, of its own. */

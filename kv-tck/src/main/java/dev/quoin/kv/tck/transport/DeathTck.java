@@ -22,7 +22,7 @@ abstract class DeathTck extends TransportSuite {
   }
 
   /** A read and a write that have arrived and are not answered. */
-  private record UnderWay(
+  private record InFlight(
       Heard read, Heard write, TestNode.Arrival readArrival, TestNode.Arrival writeArrival) {
     void assertFailedWith(ErrorCode code) throws Exception {
       assertFailed(read.failure(), code, Outcome.NOT_APPLIED);
@@ -40,10 +40,10 @@ abstract class DeathTck extends TransportSuite {
     }
   }
 
-  private UnderWay underWay(Connection on) throws Exception {
+  private InFlight inFlight(Connection on) throws Exception {
     Heard read = call(on, within(LONG), read(1));
     Heard write = call(on, within(LONG), write(2));
-    return new UnderWay(read, write, node.next(), node.next());
+    return new InFlight(read, write, node.next(), node.next());
   }
 
   private void assertRefusesCalls(Connection on, ErrorCode code) throws Exception {
@@ -58,7 +58,7 @@ abstract class DeathTck extends TransportSuite {
   void whenTheNodeDiesCallsUnderWayFail() throws Exception {
     assertThat(connection.isOpen()).isTrue();
     assertThat(connection.closed()).isNotDone();
-    UnderWay calls = underWay(connection);
+    InFlight calls = inFlight(connection);
     listener.close();
     calls.assertFailedWith(ErrorCode.UNAVAILABLE);
     Awaits.until("the connection is known to be broken", connection.closed()::isDone);
@@ -93,7 +93,7 @@ abstract class DeathTck extends TransportSuite {
     Connection other = connect(client, listener.endpoint());
     Heard unhurt = call(other, within(LONG), write(9));
     TestNode.Arrival unhurtArrival = node.next();
-    UnderWay calls = underWay(connection);
+    InFlight calls = inFlight(connection);
     connection.close();
     calls.assertFailedWith(ErrorCode.CLOSED);
     Awaits.until("the connection is closed", connection.closed()::isDone);
@@ -113,8 +113,8 @@ abstract class DeathTck extends TransportSuite {
     ClientTransport closing = newClient();
     Connection first = connect(closing, listener.endpoint());
     Connection second = connect(closing, listener.endpoint());
-    UnderWay calls = underWay(first);
-    UnderWay more = underWay(second);
+    InFlight calls = inFlight(first);
+    InFlight more = inFlight(second);
     closing.close();
     calls.assertFailedWith(ErrorCode.CLOSED);
     more.assertFailedWith(ErrorCode.CLOSED);
@@ -152,7 +152,7 @@ abstract class DeathTck extends TransportSuite {
   void theDeathOfOneNodeLeavesTheOthersAlone() throws Exception {
     Listener dying = listen(options(), node);
     Connection toDying = connect(client, dying.endpoint());
-    UnderWay calls = underWay(toDying);
+    InFlight calls = inFlight(toDying);
     Heard unhurt = call(write(9));
     TestNode.Arrival arrival = node.next();
     dying.close();

@@ -22,13 +22,13 @@ abstract class DrainTck extends TransportSuite {
     super(kit);
   }
 
-  private CompletableFuture<Boolean> draining(Duration patience) {
+  private CompletableFuture<Boolean> draining(Duration timeout) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     Thread thread =
         new Thread(
             () -> {
               try {
-                result.complete(listener.drain(patience));
+                result.complete(listener.drain(timeout));
               } catch (RuntimeException e) {
                 result.completeExceptionally(e);
               }
@@ -100,7 +100,7 @@ abstract class DrainTck extends TransportSuite {
   }
 
   @Test
-  void patienceEnds() throws Exception {
+  void timeoutEnds() throws Exception {
     Heard read = call(read(1));
     Heard write = call(write(2));
     TestNode.Arrival readArrival = node.next();

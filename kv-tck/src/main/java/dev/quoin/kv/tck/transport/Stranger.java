@@ -13,9 +13,9 @@ import java.time.Duration;
 final class Stranger implements AutoCloseable {
   private final Socket socket;
 
-  Stranger(Endpoint to, Duration patience) throws IOException {
+  Stranger(Endpoint to, Duration timeout) throws IOException {
     socket = new Socket(to.host(), to.port());
-    socket.setSoTimeout(Math.toIntExact(patience.toMillis()));
+    socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
   }
 
   static byte[] ascii(String text) {

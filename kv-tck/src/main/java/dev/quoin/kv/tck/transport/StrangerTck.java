@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 abstract class StrangerTck extends TransportSuite {
   private static final Duration HANDSHAKE = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   StrangerTck(TransportTck kit) {
     super(kit);
@@ -27,7 +27,7 @@ abstract class StrangerTck extends TransportSuite {
 
   @Override
   ListenOptions options() {
-    return super.options().timeouts(HANDSHAKE, PATIENCE);
+    return super.options().timeouts(HANDSHAKE, TIMEOUT);
   }
 
   @BeforeEach
@@ -37,7 +37,7 @@ abstract class StrangerTck extends TransportSuite {
   }
 
   private Stranger stranger() throws Exception {
-    return closing(new Stranger(listener.endpoint(), PATIENCE));
+    return closing(new Stranger(listener.endpoint(), TIMEOUT));
   }
 
   private void assertHungUpOn(Stranger stranger, String what) throws Exception {
@@ -100,7 +100,7 @@ abstract class StrangerTck extends TransportSuite {
     while (stranger.say(new byte[] {'P'})) {
       assertThat(Duration.ofNanos(System.nanoTime() - began))
           .as("how long one may dribble where %s are given", HANDSHAKE)
-          .isLessThan(PATIENCE);
+          .isLessThan(TIMEOUT);
       Thread.sleep(20);
     }
     assertOnlyOursIsLeft();

@@ -113,28 +113,28 @@ final class SimulatedRegister {
   }
 
   private void run(int clients, int calls) {
-    @Nullable Pending[] underWay = new Pending[clients];
+    @Nullable Pending[] inFlight = new Pending[clients];
     int begun = 0;
     while (operations.size() < calls) {
       int client = random.nextInt(clients);
-      Pending pending = underWay[client];
+      Pending pending = inFlight[client];
       if (!late.isEmpty() && random.nextInt(4) == 0) {
         late.remove(random.nextInt(late.size())).takeEffect();
       }
       if (pending == null) {
-        underWay[client] = begun++ < calls ? new Pending("c" + client) : null;
+        inFlight[client] = begun++ < calls ? new Pending("c" + client) : null;
       } else if (pending.doubtful) {
         operations.add(
             new Operation(pending.session, KEY, pending.began, Operation.NEVER, pending.nothing()));
         if (random.nextBoolean()) {
           late.add(pending);
         }
-        underWay[client] = null;
+        inFlight[client] = null;
       } else if (pending.answer == null) {
         pending.takeEffect();
       } else {
         operations.add(new Operation(pending.session, KEY, pending.began, now++, pending.answer));
-        underWay[client] = null;
+        inFlight[client] = null;
       }
     }
   }

@@ -20,19 +20,19 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 /** The kit is run against stores that are broken on purpose; each test that must notice does. */
 @Tag("campaign")
 class StoreMutantsTest {
-  private static final String PATIENCE = "quoin.tck.patience";
+  private static final String TIMEOUT = "quoin.tck.patience";
 
   /** Some defects show only when two things happen at once. */
   private static final int ATTEMPTS = 20;
 
   @BeforeEach
   void beImpatient() {
-    System.setProperty(PATIENCE, "2");
+    System.setProperty(TIMEOUT, "2");
   }
 
   @AfterEach
   void clean() {
-    System.clearProperty(PATIENCE);
+    System.clearProperty(TIMEOUT);
     StoreMutantSubject.current = Defect.NONE;
   }
 

@@ -163,19 +163,19 @@ final class EndMutants {
             inner ->
                 new Forwarding.Listening(inner) {
                   @Override
-                  public boolean drain(Duration patience) {
+                  public boolean drain(Duration closeTimeout) {
                     return inner.drain(Duration.ofNanos(1));
                   }
                 }),
         WireMutant.listening(
             "draining is always a success",
             draining,
-            "patienceEnds",
+            "timeoutEnds",
             inner ->
                 new Forwarding.Listening(inner) {
                   @Override
-                  public boolean drain(Duration patience) {
-                    return inner.drain(patience) || connections() == 0;
+                  public boolean drain(Duration closeTimeout) {
+                    return inner.drain(closeTimeout) || connections() == 0;
                   }
                 }),
         WireMutant.connection(

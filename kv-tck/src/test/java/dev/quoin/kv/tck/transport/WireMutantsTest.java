@@ -25,7 +25,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  */
 @Tag("campaign")
 class WireMutantsTest {
-  private static final String PATIENCE = "quoin.tck.patience";
+  private static final String TIMEOUT = "quoin.tck.patience";
 
   static List<WireMutant> mutants() {
     return Stream.of(MessageMutants.all(), CallMutants.all(), EndMutants.all(), PeerMutants.all())
@@ -39,12 +39,12 @@ class WireMutantsTest {
   /** What never comes is not to be waited for as long as usual, once for every mutant. */
   @BeforeEach
   void beImpatient() {
-    System.setProperty(PATIENCE, "1");
+    System.setProperty(TIMEOUT, "1");
   }
 
   @AfterEach
   void clean() {
-    System.clearProperty(PATIENCE);
+    System.clearProperty(TIMEOUT);
     EndMutants.endLeaked();
     WireMutantSubject.current = WireMutant.Wire.SOUND;
   }
@@ -66,7 +66,7 @@ class WireMutantsTest {
   /** What mutants are wrapped in, without the defect: nothing may be wrong with it. */
   @Test
   void whatIsNotBrokenIsNotCaught() {
-    System.clearProperty(PATIENCE);
+    System.clearProperty(TIMEOUT);
     WireMutant.Wire healthy =
         new WireMutant.Wire(Forwarding.Server::new, Forwarding.Client::new, Forwarding.Peers::new);
     List<DiscoverySelector> selectors =

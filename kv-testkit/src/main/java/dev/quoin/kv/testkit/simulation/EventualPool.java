@@ -13,6 +13,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.history.History;
@@ -28,7 +29,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -46,7 +46,7 @@ final class EventualPool {
   private static final int CLIENTS = 2;
   private static final int KEYS = 6;
   private static final int LONGEST_PAUSE_NANOS = 30_000_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final VirtualCluster cluster;
   private final RandomCalls.Surroundings around;
@@ -95,7 +95,7 @@ final class EventualPool {
   }
 
   private void change(CatalogCommand command) {
-    cluster.await(cluster.node(cluster.nodes().get(0)).change(command, PATIENCE));
+    cluster.await(cluster.node(cluster.nodes().get(0)).change(command, TIMEOUT));
   }
 
   private static List<Bytes> keys() {
@@ -197,8 +197,7 @@ final class EventualPool {
       var unused =
           call.whenComplete(
               (done, failure) -> {
-                Throwable cause =
-                    failure instanceof CompletionException ? failure.getCause() : failure;
+                Throwable cause = failure == null ? null : Futures.unwrap(failure);
                 if (cause != null
                     && !(cause instanceof KvException why && why.code() != ErrorCode.INTERNAL)) {
                   around.defects().accept(cause);

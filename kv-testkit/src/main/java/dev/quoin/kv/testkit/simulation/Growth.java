@@ -21,7 +21,7 @@ enum Growth {
   /** Another node joins, and gets the replicas of one that goes. */
   EXCHANGE;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int LATEST_MILLIS = 2_000;
 
@@ -93,7 +93,7 @@ enum Growth {
         };
     var unused =
         asked
-            .change(command, PATIENCE)
+            .change(command, TIMEOUT)
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
@@ -104,6 +104,6 @@ enum Growth {
                   }
                 });
     // Whoever was asked may have ended meanwhile.
-    after(cluster, 2 * PATIENCE.toMillis(), again);
+    after(cluster, 2 * TIMEOUT.toMillis(), again);
   }
 }

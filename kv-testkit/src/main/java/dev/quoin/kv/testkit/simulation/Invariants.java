@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Invariants {
   /** For how many looks a leader may lead on beside a later one: two and a half seconds. */
-  private static final int MOST_LOOKS_BESIDE = 50;
+  private static final int MAX_LOOKS_BESIDE = 50;
 
   private final Trace trace;
 
@@ -86,7 +86,7 @@ final class Invariants {
     int last = latest.getOrDefault(replica.group(), 0);
     if (isPaused || !node.equals(replica.leader()) || replica.term() >= last) {
       beside.remove(place);
-    } else if (beside.merge(place, 1, Integer::sum) == MOST_LOOKS_BESIDE) {
+    } else if (beside.merge(place, 1, Integer::sum) == MAX_LOOKS_BESIDE) {
       broken(
           "%s leads on, though there is a leader of term %s: %s".formatted(node, last, replica),
           null);

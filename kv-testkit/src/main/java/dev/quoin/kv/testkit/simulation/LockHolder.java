@@ -15,7 +15,7 @@ final class LockHolder implements Runnable {
   /** Longer than clocks are apart and nodes are held still. */
   static final Duration LEASE = Duration.ofSeconds(12);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /** What the lock is for: it refuses who comes with a smaller token than it has seen. */
   static final class Register {
@@ -79,7 +79,7 @@ final class LockHolder implements Runnable {
 
   private void use() {
     try (Lease lease = kv.lease(LEASE);
-        Hold hold = lease.lock("register").lock(PATIENCE)) {
+        Hold hold = lease.lock("register").lock(TIMEOUT)) {
       register.got(hold.token());
       for (int i = random.nextInt(4); i >= 0 && hold.isValid(); i--) {
         if (!register.write(hold.token())) {

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /** Drives a loop by tasks of a scheduler, a turn each. Syncs take the time they are told to. */
 final class ScheduledLoop implements LoopDriver {
   /** Whoever waits is served after a few turns, or never. */
-  private static final int MOST_TURNS = 100_000;
+  private static final int MAX_TURNS = 100_000;
 
   private final Scheduler scheduler;
   private final RaftLoop loop;
@@ -34,7 +34,7 @@ final class ScheduledLoop implements LoopDriver {
   private void turnUntil(CompletableFuture<?> done) {
     for (int turns = 0; !done.isDone(); turns++) {
       boolean worked = loop.runTurn();
-      if (!worked || turns == MOST_TURNS) {
+      if (!worked || turns == MAX_TURNS) {
         throw new IllegalStateException(
             "the loop has %s to do, and somebody waits for it"
                 .formatted(worked ? "always something" : "nothing"));

@@ -36,8 +36,8 @@ final class SimulatedNode {
   private static final int KEYSPACE_LIMIT = 100;
   private static final int VALUE_LIMIT_BYTES = 1 << 20;
 
-  private static final int MOST_REQUESTS = 10_000;
-  private static final long MOST_REQUEST_BYTES = 64 << 20;
+  private static final int MAX_REQUESTS = 10_000;
+  private static final long MAX_REQUEST_BYTES = 64 << 20;
 
   /** How long a sync takes that nothing is wrong with, at most. */
   private static final int SYNC_NANOS = 1_500_000;
@@ -155,14 +155,14 @@ final class SimulatedNode {
     return new DispatchOptions(
         DispatchOptions.modelFor(true),
         1,
-        MOST_REQUESTS,
+        MAX_REQUESTS,
         Duration.ofSeconds(10),
         Duration.ofSeconds(10),
         0,
-        MOST_REQUESTS,
+        MAX_REQUESTS,
         false,
-        MOST_REQUESTS,
-        MOST_REQUEST_BYTES);
+        MAX_REQUESTS,
+        MAX_REQUEST_BYTES);
   }
 
   private ClusterListener listener() {
@@ -212,14 +212,14 @@ final class SimulatedNode {
   }
 
   /** Returns a deadline on the clock of this node. */
-  long deadline(Duration patience) {
-    return running().life.nanos() + patience.toNanos();
+  long deadline(Duration timeout) {
+    return running().life.nanos() + timeout.toNanos();
   }
 
   /** Has the catalog changed over this node. */
-  CompletableFuture<?> change(CatalogCommand command, Duration patience) {
+  CompletableFuture<?> change(CatalogCommand command, Duration timeout) {
     Running now = running();
-    long deadline = deadline(patience);
+    long deadline = deadline(timeout);
     CompletableFuture<Object> changed = new CompletableFuture<>();
     now.life.run(
         () -> {

@@ -10,7 +10,7 @@ import java.util.Locale;
  * want to read of it.
  */
 final class Trace {
-  private static final int MOST_LINES = 10_000;
+  private static final int MAX_LINES = 10_000;
   private static final long FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
   private final VirtualTime time;
@@ -32,7 +32,7 @@ final class Trace {
   void say(String what) {
     mix(what.hashCode());
     lines.add(String.format(Locale.ROOT, "%9.3f ms  %s", (time.nanos() - beganNanos) / 1e6, what));
-    if (lines.size() > MOST_LINES) {
+    if (lines.size() > MAX_LINES) {
       lines.remove();
     }
   }

@@ -38,10 +38,10 @@ import java.util.function.BooleanSupplier;
  * #thread}.
  */
 public final class VirtualCluster implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Nodes that do so much in one moment keep each other busy for ever. */
-  private static final int MOST_AT_ONCE = 1_000_000;
+  private static final int MAX_AT_ONCE = 1_000_000;
 
   private static final Duration LOOK = Duration.ofMillis(50);
   private static final int FIRST_PORT = 7_000;
@@ -198,18 +198,17 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Lets time pass until a condition holds; fails if it does not within two minutes. */
   public void until(String what, BooleanSupplier condition) {
-    long end = world.time().nanos() + PATIENCE.toNanos();
+    long end = world.time().nanos() + TIMEOUT.toNanos();
     long moment = 0;
     int events = 0;
     while (!condition.getAsBoolean()) {
       long now = world.time().nanos();
       events = now == moment ? events + 1 : 0;
       moment = now;
-      if (now > end || events > MOST_AT_ONCE || !world.time().runNext()) {
+      if (now > end || events > MAX_AT_ONCE || !world.time().runNext()) {
         throw new AssertionError(
             "waited in vain for %s%s%s"
-                .formatted(
-                    what, events > MOST_AT_ONCE ? ", as time stands still" : "", standing()));
+                .formatted(what, events > MAX_AT_ONCE ? ", as time stands still" : "", standing()));
       }
       world.invariants().check();
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Watcher implements Runnable {
   private static final Duration QUIET = Duration.ofSeconds(5);
-  private static final int MOST_CHANGES = 100;
+  private static final int MAX_CHANGES = 100;
 
   private final Keyspace keyspace;
   private final LongSupplier ticks;
@@ -79,7 +79,7 @@ final class Watcher implements Runnable {
         since = ticks.getAsLong();
         token = watch.token();
       }
-      for (int left = random.nextInt(1, MOST_CHANGES); left > 0; left--) {
+      for (int left = random.nextInt(1, MAX_CHANGES); left > 0; left--) {
         Optional<Change> next = watch.next(QUIET);
         if (next.isEmpty()) {
           return true;

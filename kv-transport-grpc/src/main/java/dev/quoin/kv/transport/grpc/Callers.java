@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.grpc;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
@@ -12,7 +13,6 @@ import io.grpc.ServerCall;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class Callers {
   }
 
   private static KvException reason(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.unwrap(failure);
     return cause instanceof KvException known
         ? known
         : KvException.notApplied(ErrorCode.INTERNAL, "the node has failed: " + cause);

@@ -28,7 +28,7 @@ final class Deadlines {
   private static final long SHORTEST_NANOS = 1_000_000;
 
   /** The protocol has room for eight digits. */
-  private static final long MOST = 99_999_999;
+  private static final long MAX = 99_999_999;
 
   private final Clock clock;
   private final ScheduledExecutorService timers;
@@ -61,9 +61,9 @@ final class Deadlines {
 
   private static String text(long remainingNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(remainingNanos - 1) + 1;
-    return millis <= MOST
+    return millis <= MAX
         ? millis + "m"
-        : Math.min(MOST, TimeUnit.MILLISECONDS.toSeconds(millis)) + "S";
+        : Math.min(MAX, TimeUnit.MILLISECONDS.toSeconds(millis)) + "S";
   }
 
   /** Is told of a call that was begun; it may have ended already. */

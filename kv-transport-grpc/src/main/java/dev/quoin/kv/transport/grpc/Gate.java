@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Sharable
 final class Gate extends ChannelInboundHandlerAdapter {
   /** How many are told why at a time, as each of them takes a descriptor meanwhile. */
-  private static final int MOST_FAREWELLS = 16;
+  private static final int MAX_FAREWELLS = 16;
 
   private static final Attributes.Key<ConnectionGuard> GUARD =
       Attributes.Key.create("dev.quoin.guard");
@@ -82,7 +82,7 @@ final class Gate extends ChannelInboundHandlerAdapter {
   }
 
   private void turnAway(Channel connection) {
-    if (farewells.incrementAndGet() > MOST_FAREWELLS) {
+    if (farewells.incrementAndGet() > MAX_FAREWELLS) {
       farewells.decrementAndGet();
       connection.unsafe().closeForcibly();
       return;

@@ -51,7 +51,7 @@ final class GrpcConnection implements Connection {
   private final boolean knowsEventualPools;
   private final boolean knowsLeases;
   private final boolean knowsWatches;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
   private volatile State state = State.OPEN;
 
@@ -108,7 +108,7 @@ final class GrpcConnection implements Connection {
     ClientCall<Q, A> made = channel.newCall(verb.method(), options);
     GrpcCall<Q, A> call =
         new GrpcCall<>(this, verb, listener, leaving, context.deadlineNanos(), made);
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     Metadata headers = Deadlines.headers(remaining);
     Authorization.put(headers, authorization);
     Contexts.putTrace(headers, context.trace());
@@ -168,7 +168,7 @@ final class GrpcConnection implements Connection {
 
   /** Is told that a call has ended. */
   void ended(GrpcCall<?, ?> call) {
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
     deadlines.remove(call);
   }
 
@@ -178,7 +178,7 @@ final class GrpcConnection implements Connection {
 
   @Override
   public int callsUnderWay() {
-    return underWay.get();
+    return inFlight.get();
   }
 
   @Override

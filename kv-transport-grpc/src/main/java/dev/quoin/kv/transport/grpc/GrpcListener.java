@@ -22,19 +22,19 @@ import java.util.List;
  * reflection service that tools such as grpcurl ask.
  */
 final class GrpcListener implements Listener {
-  private final UnderWay underWay;
+  private final InFlightCalls inFlight;
   private final HelloHandler hello;
   private final WatchHandler watches;
   private final HealthStatusManager health;
   private final ListenerServer server;
 
   private GrpcListener(
-      UnderWay underWay,
+      InFlightCalls inFlight,
       HelloHandler hello,
       WatchHandler watches,
       HealthStatusManager health,
       ListenerServer server) {
-    this.underWay = underWay;
+    this.inFlight = inFlight;
     this.hello = hello;
     this.watches = watches;
     this.health = health;
@@ -43,19 +43,19 @@ final class GrpcListener implements Listener {
 
   static GrpcListener open(
       ListenOptions options, GrpcOptions own, RequestHandler handler, MemoryBudget room) {
-    UnderWay underWay = new UnderWay();
+    InFlightCalls inFlight = new InFlightCalls();
     HelloHandler hello = new HelloHandler(options, handler);
     WatchHandler watches = new WatchHandler(handler, own.platform());
     HealthStatusManager health = new HealthStatusManager();
     health.setStatus(ServiceFile.KV.name(), ServingStatus.SERVING);
     List<ServerServiceDefinition> services =
         List.of(
-            kv(handler, underWay, hello, watches, own),
+            kv(handler, inFlight, hello, watches, own),
             health.getHealthService().bindService(),
             ProtoReflectionServiceV1.newInstance().bindService(),
             reflectionForOlderTools());
     ListenerServer server = ListenerServer.open("quoin-grpc-server", options, own, services, room);
-    return new GrpcListener(underWay, hello, watches, health, server);
+    return new GrpcListener(inFlight, hello, watches, health, server);
   }
 
   @SuppressWarnings("deprecation") // Many tools still ask for nothing else.
@@ -65,7 +65,7 @@ final class GrpcListener implements Listener {
 
   private static ServerServiceDefinition kv(
       RequestHandler handler,
-      UnderWay underWay,
+      InFlightCalls inFlight,
       HelloHandler hello,
       WatchHandler watches,
       GrpcOptions own) {
@@ -77,15 +77,15 @@ final class GrpcListener implements Listener {
         ServerServiceDefinition.builder(ServiceFile.KV.describe(methods))
             .addMethod(HelloHandler.METHOD, hello)
             .addMethod(WatchHandler.METHOD, watches);
-    Verbs.ALL.forEach(verb -> service.addMethod(method(verb, handler, underWay, own)));
+    Verbs.ALL.forEach(verb -> service.addMethod(method(verb, handler, inFlight, own)));
     return service.build();
   }
 
   private static <R extends Request, Q extends Message, A extends Message>
       ServerMethodDefinition<Q, A> method(
-          Verb<R, Q, A> verb, RequestHandler handler, UnderWay underWay, GrpcOptions own) {
+          Verb<R, Q, A> verb, RequestHandler handler, InFlightCalls inFlight, GrpcOptions own) {
     return ServerMethodDefinition.create(
-        verb.method(), new VerbHandler<>(verb, handler, underWay, own));
+        verb.method(), new VerbHandler<>(verb, handler, inFlight, own));
   }
 
   @Override
@@ -99,12 +99,12 @@ final class GrpcListener implements Listener {
   }
 
   @Override
-  public boolean drain(Duration patience) {
+  public boolean drain(Duration timeout) {
     takeNoMore();
     hello.drain();
     watches.drain();
     server.stopListening();
-    boolean all = underWay.awaitNone(patience.toNanos());
+    boolean all = inFlight.awaitNone(timeout.toNanos());
     if (all) {
       server.awaitFarewell();
     }
@@ -119,7 +119,7 @@ final class GrpcListener implements Listener {
   }
 
   private void takeNoMore() {
-    if (underWay.drain()) {
+    if (inFlight.drain()) {
       health.enterTerminalState();
     }
   }

@@ -33,7 +33,7 @@ public record GrpcOptions(
     Duration keepAlive,
     Duration defaultTimeout,
     @Nullable Tls tls) {
-  private static final int MOST_THREADS = 8;
+  private static final int MAX_THREADS = 8;
 
   /** Refuses what makes no sense with an IllegalArgumentException. */
   public GrpcOptions {
@@ -64,7 +64,7 @@ public record GrpcOptions(
   public static GrpcOptions defaults() {
     return new GrpcOptions(
         Platform.system(),
-        Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors()),
+        Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()),
         ListenOptions.DEFAULT_MAX_FRAME_BYTES,
         "",
         Duration.ofSeconds(30),

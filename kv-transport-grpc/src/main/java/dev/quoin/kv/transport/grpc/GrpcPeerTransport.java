@@ -83,7 +83,7 @@ final class GrpcPeerTransport implements PeerTransport {
 
     /** One-way messages are never under way: there is nothing to wait for. */
     @Override
-    public boolean drain(Duration patience) {
+    public boolean drain(Duration timeout) {
       close();
       return true;
     }

@@ -17,9 +17,9 @@ import java.util.Queue;
  */
 final class LinkStream extends ClientCall.Listener<LinkResponse> {
   /** Room for a few of the largest messages, or for many small ones. */
-  private static final long MOST_BYTES_WAITING = 32L << 20;
+  private static final long MAX_BYTES_WAITING = 32L << 20;
 
-  private static final int MOST_MESSAGES_WAITING = 10_000;
+  private static final int MAX_MESSAGES_WAITING = 10_000;
 
   private final GrpcPeerLink link;
   private final ManagedChannel channel;
@@ -48,8 +48,8 @@ final class LinkStream extends ClientCall.Listener<LinkResponse> {
     }
     int size = message.getSerializedSize();
     boolean full =
-        waiting.size() >= MOST_MESSAGES_WAITING
-            || (bytesWaiting > 0 && bytesWaiting + size > MOST_BYTES_WAITING);
+        waiting.size() >= MAX_MESSAGES_WAITING
+            || (bytesWaiting > 0 && bytesWaiting + size > MAX_BYTES_WAITING);
     if (full) {
       return false;
     }

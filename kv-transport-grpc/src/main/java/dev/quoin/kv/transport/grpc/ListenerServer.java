@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** A gRPC server on one port, with event loops of its own and a {@link Gate} before it. */
 final class ListenerServer implements AutoCloseable {
   /** More than a client of ours ever has; further calls wait in the client. */
-  private static final int MOST_CALLS_PER_CONNECTION = 8_192;
+  private static final int MAX_CALLS_PER_CONNECTION = 8_192;
 
   private static final int MAX_HEADER_BYTES = 16 << 10;
   private static final long SHORTEST_KEEP_ALIVE_SECONDS = 5;
@@ -68,7 +68,7 @@ final class ListenerServer implements AutoCloseable {
               .directExecutor()
               .maxInboundMessageSize(options.maxFrameBytes())
               .maxInboundMetadataSize(MAX_HEADER_BYTES)
-              .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)
+              .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
               .permitKeepAliveTime(SHORTEST_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
               .permitKeepAliveWithoutCalls(true)
               .addTransportFilter(gate.filter())

@@ -23,14 +23,15 @@ final class VerbHandler<R extends Request, Q extends Message, A extends Message>
     implements ServerCallHandler<Q, A> {
   private final Verb<R, Q, A> verb;
   private final RequestHandler handler;
-  private final UnderWay underWay;
+  private final InFlightCalls inFlight;
   private final Clock clock;
   private final long defaultTimeoutNanos;
 
-  VerbHandler(Verb<R, Q, A> verb, RequestHandler handler, UnderWay underWay, GrpcOptions options) {
+  VerbHandler(
+      Verb<R, Q, A> verb, RequestHandler handler, InFlightCalls inFlight, GrpcOptions options) {
     this.verb = verb;
     this.handler = handler;
-    this.underWay = underWay;
+    this.inFlight = inFlight;
     this.clock = options.platform().clock();
     this.defaultTimeoutNanos = options.defaultTimeout().toNanos();
   }
@@ -41,7 +42,7 @@ final class VerbHandler<R extends Request, Q extends Message, A extends Message>
     KvException refusal =
         !memory.hold(0)
             ? CallMemory.noRoom()
-            : !underWay.begin()
+            : !inFlight.begin()
                 ? KvException.notApplied(
                     ErrorCode.UNAVAILABLE, "the node is about to stop and takes no more calls")
                 : null;
@@ -175,7 +176,7 @@ final class VerbHandler<R extends Request, Q extends Message, A extends Message>
 
     @Override
     public void onCancel() {
-      underWay.end();
+      inFlight.end();
       if (responder != null) {
         responder.cancelled();
       }
@@ -183,7 +184,7 @@ final class VerbHandler<R extends Request, Q extends Message, A extends Message>
 
     @Override
     public void onComplete() {
-      underWay.end();
+      inFlight.end();
     }
   }
 }

@@ -23,7 +23,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
   /**
    * How many changes a message has: each has a token, and clients take 4 MiB unless told otherwise.
    */
-  private static final int MOST_CHANGES = 1_000;
+  private static final int MAX_CHANGES = 1_000;
 
   private final WatchHandler watches;
   private final ServerCall<WatchRequest, WatchResponse> call;
@@ -83,9 +83,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
 
   private void tell(List<Change> changes, String token) {
     int from = 0;
-    for (; changes.size() - from > MOST_CHANGES; from += MOST_CHANGES) {
-      List<Change> some = changes.subList(from, from + MOST_CHANGES);
-      send(Watches.told(some, some.get(MOST_CHANGES - 1).token()));
+    for (; changes.size() - from > MAX_CHANGES; from += MAX_CHANGES) {
+      List<Change> some = changes.subList(from, from + MAX_CHANGES);
+      send(Watches.told(some, some.get(MAX_CHANGES - 1).token()));
     }
     send(Watches.told(changes.subList(from, changes.size()), token));
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 final class BrokenFramesTest {
   private static final long FRAMES = Long.getLong("quoin.grpc.frames", 20_000);
-  private static final int MOST_DOUBLINGS = 10;
+  private static final int MAX_DOUBLINGS = 10;
   private static final int THREADS = 2;
   private static final long REPORTS = 10;
   private static final long MAY_BE_LEFT_BYTES = 32L << 20;
@@ -131,7 +131,7 @@ final class BrokenFramesTest {
 
   private void connect(long itsSeed) {
     BrokenFrames broken = new BrokenFrames(itsSeed);
-    int frames = 1 << Math.floorMod(itsSeed, MOST_DOUBLINGS);
+    int frames = 1 << Math.floorMod(itsSeed, MAX_DOUBLINGS);
     byte[] answer = new Http2Bytes().number(itsSeed, 8).toByteArray();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port())) {
       socket.setSoTimeout(60_000);

@@ -39,7 +39,7 @@ final class WatchTest {
   private static final int VALUE_BYTES = 256 << 10;
 
   /** What gRPC and the sockets may hold. */
-  private static final int MOST_AHEAD = 60;
+  private static final int MAX_AHEAD = 60;
 
   private final AtomicInteger asked = new AtomicInteger();
 
@@ -136,7 +136,7 @@ final class WatchTest {
       Iterator<WatchResponse> stream = watch(client, WatchRequest.getDefaultInstance());
       for (int heard = 1; heard <= 200; heard++) {
         assertThat(stream.next().getChanges(0).getKey()).isEqualTo(utf8("k" + (heard * 2 - 1)));
-        assertThat(asked.get()).isBetween(heard, heard + MOST_AHEAD);
+        assertThat(asked.get()).isBetween(heard, heard + MAX_AHEAD);
       }
     }
   }

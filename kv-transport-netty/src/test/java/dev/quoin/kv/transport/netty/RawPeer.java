@@ -14,13 +14,13 @@ import java.net.SocketException;
 
 /** Somebody at the other end of a socket who sends what he likes. */
 final class RawPeer implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 20_000;
+  private static final int TIMEOUT_MILLIS = 20_000;
 
   private final Socket socket;
 
   RawPeer(Endpoint endpoint) throws IOException {
     socket = new Socket(endpoint.host(), endpoint.port());
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
   }
 

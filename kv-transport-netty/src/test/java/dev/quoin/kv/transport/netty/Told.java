@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 
 /** The one end of a call, to be waited for. */
 final class Told implements AnswerListener {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final CompletableFuture<Response> end = new CompletableFuture<>();
 
   /** Makes a call and returns what will be told. */
   static Told of(Connection connection, Request request) {
-    return of(connection, request, PATIENCE);
+    return of(connection, request, TIMEOUT);
   }
 
   static Told of(Connection connection, Request request, Duration within) {
@@ -46,7 +46,7 @@ final class Told implements AnswerListener {
   }
 
   Response answer() throws Exception {
-    return end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return end.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   KvException failure() throws Exception {

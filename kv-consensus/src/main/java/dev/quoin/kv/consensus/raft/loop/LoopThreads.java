@@ -174,9 +174,9 @@ public final class LoopThreads implements LoopDriver {
     private int syncsSeen;
 
     /** Sleeps, unless what is asked after the wish to sleep was announced says 0. */
-    void sleepWhile(Patience patience) {
+    void sleepWhile(Patience timeout) {
       sleeping = true;
-      long nanos = patience.nanos();
+      long nanos = timeout.nanos();
       if (nanos > 0) {
         LockSupport.parkNanos(this, nanos);
       }

@@ -38,7 +38,7 @@ public final class RaftGroup {
 
   private final long id;
   private final RaftLoop loop;
-  private final GroupLane lane;
+  private final MicroRaftAdapter lane;
   private final RaftNode node;
   private final NodeState state;
   private final GroupOptions options;
@@ -58,7 +58,7 @@ public final class RaftGroup {
     this.options = options;
     IndexAnswering machine = new IndexAnswering(parts.machine(), this::committed);
     Random random = new Random(parts.random().nextLong());
-    this.lane = new GroupLane(loop, machine, random);
+    this.lane = new MicroRaftAdapter(loop, machine, random);
     SoleVoterStore store = new SoleVoterStore(parts.store(), loop);
     this.node =
         builder

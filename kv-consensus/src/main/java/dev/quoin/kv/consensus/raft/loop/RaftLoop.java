@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftLoop implements Executor {
   /** How many tasks run before timers, syncs and messages have their turn. */
-  private static final int MOST_TASKS = 1_024;
+  private static final int MAX_TASKS = 1_024;
 
   /** A quarter of the heartbeat period; see {@link Timers}. */
   private static final Duration GRID = Duration.ofMillis(250);
@@ -137,7 +137,7 @@ public final class RaftLoop implements Executor {
 
   private boolean runTasks() {
     int ran = 0;
-    for (Runnable task = next(); task != null; task = ran < MOST_TASKS ? next() : null) {
+    for (Runnable task = next(); task != null; task = ran < MAX_TASKS ? next() : null) {
       task.run();
       ran++;
     }

@@ -42,7 +42,7 @@ final class SyncGate {
    * How long a leader is left without a sign of life while the device works: a fraction of the time
    * after which it would give up.
    */
-  private static final long PATIENCE_NANOS = 50_000_000;
+  private static final long TIMEOUT_NANOS = 50_000_000;
 
   private final Barrier barrier;
   private final Executor syncLane;
@@ -52,7 +52,7 @@ final class SyncGate {
   private final Set<NodeState> unflushed = new LinkedHashSet<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private final Queue<Runnable> writers = new ArrayDeque<>();
-  private @Nullable Round underWay;
+  private @Nullable Round inFlight;
 
   /**
    * When the sync under way has begun, or its followers' leaders were last shown a sign of life.
@@ -91,11 +91,11 @@ final class SyncGate {
 
   /** Lets go of what the sync under way has made durable; returns whether there was anything. */
   boolean release() {
-    Round round = underWay;
+    Round round = inFlight;
     if (round == null || !round.done) {
       return false;
     }
-    underWay = null;
+    inFlight = null;
     synced = Math.max(synced, round.position);
     letGo(round);
     return true;
@@ -119,7 +119,7 @@ final class SyncGate {
    *     of a proposal, and nobody else
    */
   boolean endTurn() {
-    while (underWay == null && !writers.isEmpty()) {
+    while (inFlight == null && !writers.isEmpty()) {
       writers.remove().run();
     }
     long written = barrier.written();
@@ -141,7 +141,7 @@ final class SyncGate {
     if (round.position <= synced) {
       letGo(round);
     } else {
-      underWay = round;
+      inFlight = round;
       silentSince = loop.clock().nanos();
       syncLane.execute(() -> sync(round));
     }
@@ -153,8 +153,8 @@ final class SyncGate {
    * that they would take this node for dead.
    */
   void showPresence(long now) {
-    Round round = underWay;
-    if (round == null || now - silentSince < PATIENCE_NANOS) {
+    Round round = inFlight;
+    if (round == null || now - silentSince < TIMEOUT_NANOS) {
       return;
     }
     silentSince = now;
@@ -181,12 +181,12 @@ final class SyncGate {
 
   /** Returns whether something is held and could begin its sync. */
   boolean isWaiting() {
-    return underWay == null && !(held.isEmpty() && unflushed.isEmpty() && waiting.isEmpty());
+    return inFlight == null && !(held.isEmpty() && unflushed.isEmpty() && waiting.isEmpty());
   }
 
   /** Returns whether a sync has ended and {@link #release} has something to do. */
   boolean isDone() {
-    Round round = underWay;
+    Round round = inFlight;
     return round != null && round.done;
   }
 

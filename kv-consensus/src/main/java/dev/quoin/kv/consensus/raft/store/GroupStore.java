@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.raft.store;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.TrimMark;
+import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -89,9 +89,9 @@ public final class GroupStore implements RaftStore {
   public void persistSnapshotChunk(SnapshotChunk chunk) throws IOException {
     write(
         () -> {
-          TrimMark mark = chunks.add(chunk);
+          SnapshotMetadata mark = chunks.add(chunk);
           if (mark != null) {
-            log.saveTrimMark(mark);
+            log.saveSnapshotMetadata(mark);
           }
         });
   }

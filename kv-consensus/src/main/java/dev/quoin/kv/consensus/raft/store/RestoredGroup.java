@@ -7,7 +7,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.GroupState;
 import dev.quoin.kv.consensus.log.LoggedEntry;
-import dev.quoin.kv.consensus.log.TrimMark;
+import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
@@ -57,7 +57,7 @@ public final class RestoredGroup {
           null);
     }
     try {
-      TrimMark mark = state.trimMark();
+      SnapshotMetadata mark = state.trimMark();
       RaftGroupMembersView first = whole(state.members(), "members", RaftCodec::members);
       List<LogEntry> entries = entries(log, mark);
       return new RestoredRaftState(
@@ -85,7 +85,7 @@ public final class RestoredGroup {
    * elect itself beside a sole voter.
    */
   private static RaftEndpointPersistentState identity(
-      Bytes identity, RaftGroupMembersView first, TrimMark mark, List<LogEntry> entries) {
+      Bytes identity, RaftGroupMembersView first, SnapshotMetadata mark, List<LogEntry> entries) {
     BinaryReader in = new BinaryReader(identity, "identity");
     NodeId endpoint = RaftCodec.endpoint(in);
     in.flag("voting");
@@ -115,7 +115,7 @@ public final class RestoredGroup {
         .build();
   }
 
-  private static @Nullable SnapshotEntry snapshot(TrimMark mark) {
+  private static @Nullable SnapshotEntry snapshot(SnapshotMetadata mark) {
     if (mark.index() == 0) {
       return null;
     }
@@ -142,7 +142,7 @@ public final class RestoredGroup {
         .build();
   }
 
-  private static List<LogEntry> entries(GroupLog log, TrimMark mark) {
+  private static List<LogEntry> entries(GroupLog log, SnapshotMetadata mark) {
     List<LogEntry> entries = new ArrayList<>();
     for (long index = mark.index() + 1; index <= log.lastIndex(); index++) {
       LoggedEntry entry = log.entry(index);

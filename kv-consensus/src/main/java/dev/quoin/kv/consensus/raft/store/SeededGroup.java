@@ -2,7 +2,7 @@ package dev.quoin.kv.consensus.raft.store;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.log.GroupLog;
-import dev.quoin.kv.consensus.log.TrimMark;
+import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -31,7 +31,7 @@ public final class SeededGroup {
     Bytes members = out.finish();
     log.saveMembers(members);
     log.saveTerm(TERM, null);
-    log.saveTrimMark(new TrimMark(index, TERM, members, chunks));
+    log.saveSnapshotMetadata(new SnapshotMetadata(index, TERM, members, chunks));
     log.appliedDurably(index);
   }
 

@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.raft.store;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.log.TrimMark;
+import dev.quoin.kv.consensus.log.SnapshotMetadata;
 import dev.quoin.kv.consensus.raft.codec.Operation;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -22,15 +22,15 @@ final class SnapshotChunks {
   private final TreeMap<Long, @Nullable Bytes[]> byIndex = new TreeMap<>();
 
   /** Takes a chunk; returns the mark of its snapshot if that is whole now, and forgets it. */
-  @Nullable TrimMark add(SnapshotChunk chunk) {
+  @Nullable SnapshotMetadata add(SnapshotChunk chunk) {
     long index = chunk.getIndex();
     int number = chunk.getSnapshotChunkIndex();
     int count = chunk.getSnapshotChunkCount();
-    if (number < 0 || number >= count || count > TrimMark.MAX_CHUNKS) {
+    if (number < 0 || number >= count || count > SnapshotMetadata.MAX_CHUNKS) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "chunk %s of %s of the snapshot at %s (expected: below the count, which is <= %s)"
-              .formatted(number, count, index, TrimMark.MAX_CHUNKS));
+              .formatted(number, count, index, SnapshotMetadata.MAX_CHUNKS));
     }
     if (!(chunk.getOperation() instanceof Operation operation)) {
       throw KvException.notApplied(
@@ -52,7 +52,7 @@ final class SnapshotChunks {
     BinaryWriter members = new BinaryWriter();
     RaftCodec.members(members, chunk.getGroupMembersView());
     List<Bytes> whole = all.stream().map(Objects::requireNonNull).toList();
-    return new TrimMark(index, chunk.getTerm(), members.finish(), whole);
+    return new SnapshotMetadata(index, chunk.getTerm(), members.finish(), whole);
   }
 
   void remove(long index) {

@@ -32,7 +32,7 @@ final class PeerOutbox implements Outbox {
   private static final int FRAME_BYTES = 256 << 10;
 
   /** The most that the entries of one request may hold, unless it is one entry. */
-  static final int MOST_ENTRY_BYTES = 4 << 20;
+  static final int MAX_ENTRY_BYTES = 4 << 20;
 
   /** About what a message, or an entry of it, holds beside its payload. */
   private static final int OVERHEAD_BYTES = 32;
@@ -114,7 +114,7 @@ final class PeerOutbox implements Outbox {
     int count = 0;
     for (LogEntry entry : entries) {
       bytes += length(entry);
-      if (bytes > MOST_ENTRY_BYTES && count > 0) {
+      if (bytes > MAX_ENTRY_BYTES && count > 0) {
         break;
       }
       count++;

@@ -36,7 +36,7 @@ final class DifferenceSource {
   private static final int READ_BYTES = 4 << 20;
 
   /** How many states are held at once; the one that was not read for longest gives way. */
-  private static final int MOST_HELD = 4;
+  private static final int MAX_HELD = 4;
 
   private static final class Held {
     final StorageEngine engine;
@@ -64,7 +64,7 @@ final class DifferenceSource {
     if (closed) {
       throw KvException.notApplied(ErrorCode.CLOSED, "the replica is closed");
     }
-    if (held.size() >= MOST_HELD) {
+    if (held.size() >= MAX_HELD) {
       Held oldest = Collections.min(held.values(), Comparator.comparing(all -> all.usedAtNanos));
       letGo(oldest::equals);
     }

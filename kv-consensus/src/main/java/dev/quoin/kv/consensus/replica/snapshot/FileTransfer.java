@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class FileTransfer extends Transfer {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,254}");
 
-  private final EngineHome home;
+  private final ReplicaDirectory home;
   private final FileStore files;
 
   /** Of the one step that is under way. */

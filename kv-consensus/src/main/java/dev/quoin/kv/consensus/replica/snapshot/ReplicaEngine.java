@@ -23,7 +23,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     StorageEngine open(Path directory);
   }
 
-  private final EngineHome home;
+  private final ReplicaDirectory home;
   private final Opener opener;
   private volatile StorageEngine engine;
   private volatile KeyspaceStateMachine machine;
@@ -35,7 +35,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
    *
    * @throws dev.quoin.kv.KvException as the engine, and as the state machine
    */
-  public ReplicaEngine(EngineHome home, Opener opener) {
+  public ReplicaEngine(ReplicaDirectory home, Opener opener) {
     this.home = home;
     this.opener = opener;
     this.engine = opener.open(home.engine());
@@ -97,7 +97,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     return machine;
   }
 
-  EngineHome home() {
+  ReplicaDirectory home() {
     return home;
   }
 

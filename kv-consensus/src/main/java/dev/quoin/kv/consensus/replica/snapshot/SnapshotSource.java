@@ -40,7 +40,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     StorageEngine engine();
   }
 
-  private final EngineHome home;
+  private final ReplicaDirectory home;
   private final Origin origin;
   private final Platform platform;
   private final long keepNanos;
@@ -60,7 +60,11 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
    * @param keep how long one is kept that nobody reads
    */
   public SnapshotSource(
-      EngineHome home, Origin origin, Platform platform, Duration keep, SnapshotListener listener) {
+      ReplicaDirectory home,
+      Origin origin,
+      Platform platform,
+      Duration keep,
+      SnapshotListener listener) {
     this.home = home;
     this.origin = origin;
     this.platform = platform;
@@ -243,7 +247,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
       }
       home.remove(directory);
     } catch (IOException e) {
-      listener.leftBehind(directory, EngineHome.failed(directory, e));
+      listener.leftBehind(directory, ReplicaDirectory.failed(directory, e));
     }
   }
 

@@ -4,12 +4,12 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -101,7 +101,7 @@ abstract class Transfer {
   }
 
   private void checkRoom() throws IOException {
-    EngineHome home = parts.engine().home();
+    ReplicaDirectory home = parts.engine().home();
     long usable = home.files().usableBytes(home.engine());
     if (usable < LEFT_BYTES) {
       throw KvException.notApplied(
@@ -120,13 +120,13 @@ abstract class Transfer {
               if (failure == null) {
                 run(() -> use.take(part));
               } else if (attempts > 1
-                  && cause(failure) instanceof KvException e
+                  && Futures.unwrap(failure) instanceof KvException e
                   && e.isRetryable()) {
                 parts
                     .scheduler()
                     .schedule(() -> step(() -> ask(question, use, attempts - 1)), PAUSE);
               } else {
-                parts.scheduler().execute(() -> fail(cause(failure)));
+                parts.scheduler().execute(() -> fail(Futures.unwrap(failure)));
               }
             });
   }
@@ -143,7 +143,7 @@ abstract class Transfer {
         step.run();
       }
     } catch (IOException e) {
-      fail(EngineHome.failed(parts.engine().home().incoming(), e));
+      fail(ReplicaDirectory.failed(parts.engine().home().incoming(), e));
     } catch (RuntimeException | Error e) {
       fail(e);
     }
@@ -154,7 +154,7 @@ abstract class Transfer {
     try {
       release();
     } catch (IOException e) {
-      throw EngineHome.failed(parts.engine().home().incoming(), e);
+      throw ReplicaDirectory.failed(parts.engine().home().incoming(), e);
     }
   }
 
@@ -166,11 +166,6 @@ abstract class Transfer {
       failure.addSuppressed(e);
     }
     onFailure.accept(failure);
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause == null ? failure : cause;
   }
 
   /**

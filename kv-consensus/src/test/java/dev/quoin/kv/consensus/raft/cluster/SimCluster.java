@@ -32,7 +32,7 @@ public final class SimCluster {
   private static final String CLUSTER = "sim";
 
   /** How long anything may take. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final ManualClock clock = new ManualClock();
   private final ManualScheduler scheduler = new ManualScheduler();
@@ -128,11 +128,11 @@ public final class SimCluster {
   }
 
   void until(String what, BooleanSupplier condition) {
-    long end = clock.nanos() + PATIENCE.toNanos();
+    long end = clock.nanos() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (clock.nanos() > end) {
         throw new AssertionError(
-            "%s did not come about within %s: %s".formatted(what, PATIENCE, describe()));
+            "%s did not come about within %s: %s".formatted(what, TIMEOUT, describe()));
       }
       step();
     }

@@ -90,7 +90,7 @@ class MessageRouterTest {
   @Test
   void aRequestCarriesAsManyEntriesAsFit() {
     router.connect(B, new MessageRouter.Links(urgent, bulk));
-    int third = PeerOutbox.MOST_ENTRY_BYTES / 3;
+    int third = PeerOutbox.MAX_ENTRY_BYTES / 3;
     outbox.send(B, append(A, 1, third, third, third, third));
     assertThat(entries(bulk)).isEqualTo(2);
     bulk.sent.clear();

@@ -24,7 +24,7 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
   final Worlds.HandClock clock = new Worlds.HandClock();
   final ManualScheduler scheduler = new ManualScheduler();
   final Platform platform;
-  final EngineHome home;
+  final ReplicaDirectory home;
   final ReplicaEngine engine;
   final SnapshotSource source;
   private final Worlds.Engine kind;
@@ -44,7 +44,7 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
   Node(Worlds.Engine kind, FileStore files, Path root) {
     this.kind = kind;
     this.platform = Platform.system().withFiles(files).withClock(clock).withScheduler(scheduler);
-    this.home = EngineHome.open(files, root);
+    this.home = ReplicaDirectory.open(files, root);
     this.engine = new ReplicaEngine(home, this);
     this.source =
         new SnapshotSource(home, engine, platform, Duration.ofSeconds(30), SnapshotListener.NONE);

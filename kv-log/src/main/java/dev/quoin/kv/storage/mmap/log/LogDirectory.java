@@ -35,7 +35,7 @@ final class LogDirectory {
   private static final int ZEROS_BYTES = 64 << 10;
 
   /** Enough for the small file that is replaced when something is dropped. */
-  private static final int MOST_RESERVED = 1 << 16;
+  private static final int MAX_RESERVED = 1 << 16;
 
   private final FileStore files;
   private final Path path;
@@ -51,7 +51,7 @@ final class LogDirectory {
     this.path = options.directory();
     this.fileBytes = options.fileBytes();
     this.mostSpares = options.spareFiles();
-    this.reserve = new SpaceReserve(files, path, Math.min(MOST_RESERVED, fileBytes / 16));
+    this.reserve = new SpaceReserve(files, path, Math.min(MAX_RESERVED, fileBytes / 16));
   }
 
   /** Lays out an empty log. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpareSegments {
   /** As many as one round of compaction empties. */
-  public static final int MOST = CompactionPlan.ROUND;
+  public static final int MAX = CompactionPlan.ROUND;
 
   private final CloseGate gate;
   private final OpenViews views;

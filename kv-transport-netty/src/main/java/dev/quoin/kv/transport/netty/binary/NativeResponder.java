@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * <p>What the handler's threads write and what the loop writes are different fields: {@code ended},
  * {@code end} and {@code handed} are the handler's, the others the loop's.
  */
-final class NativeResponder extends Mailbox.Letter implements Responder {
+final class NativeResponder extends Mailbox.Task implements Responder {
   private static final AtomicIntegerFieldUpdater<NativeResponder> ENDED =
       AtomicIntegerFieldUpdater.newUpdater(NativeResponder.class, "ended");
   private static final AtomicIntegerFieldUpdater<NativeResponder> BLOCKED =
       AtomicIntegerFieldUpdater.newUpdater(NativeResponder.class, "blocked");
 
   /** How many answers may be on their way to the loop before the handler is to wait for it. */
-  private static final int MOST_ON_THE_WAY = 2;
+  private static final int MAX_ON_THE_WAY = 2;
 
   private final NativeServerHandler connection;
   private final int id;
@@ -143,7 +143,7 @@ final class NativeResponder extends Mailbox.Letter implements Responder {
   private boolean hasRoom() {
     return !cancelled
         && handed < granted
-        && handed - arrived < MOST_ON_THE_WAY
+        && handed - arrived < MAX_ON_THE_WAY
         && connection.ctx().channel().isWritable();
   }
 
@@ -280,7 +280,7 @@ final class NativeResponder extends Mailbox.Letter implements Responder {
   }
 
   /** An answer that is not the last one, on its way to the loop. */
-  private static final class Part extends Mailbox.Letter {
+  private static final class Part extends Mailbox.Task {
     private final NativeResponder call;
     private final Response response;
 

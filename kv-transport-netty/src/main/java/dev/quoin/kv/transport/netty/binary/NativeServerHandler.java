@@ -39,7 +39,7 @@ final class NativeServerHandler extends FrameHandler {
   private static final Logger LOG = System.getLogger(NativeServerHandler.class.getName());
 
   /** How many requests are handed on together at most: whose answers may pile up unread. */
-  private static final int MOST_TOGETHER = 16;
+  private static final int MAX_TOGETHER = 16;
 
   private final ConnectionContext context;
   private final int clientFrameBytes;
@@ -163,7 +163,7 @@ final class NativeServerHandler extends FrameHandler {
       return;
     }
     arrivals.add(new Arrival(itsContext, request, responder));
-    if (arrivals.size() == MOST_TOGETHER) {
+    if (arrivals.size() == MAX_TOGETHER) {
       handOn();
     }
   }
@@ -218,7 +218,7 @@ final class NativeServerHandler extends FrameHandler {
   }
 
   /** Has a letter delivered on the loop: now, if this is the loop, else soon. */
-  void post(Mailbox.Letter letter) {
+  void post(Mailbox.Task letter) {
     Mailbox box = Objects.requireNonNull(mailbox);
     if (!ctx().executor().inEventLoop()) {
       box.post(letter);

@@ -90,7 +90,7 @@ final class NativeClientHandler extends FrameHandler {
   }
 
   /** Has a letter delivered on the loop; from any thread. */
-  void post(Mailbox.Letter letter) {
+  void post(Mailbox.Task letter) {
     if (!mailbox.post(letter)) {
       // The loop has ended, and with it whoever could have delivered it.
       synchronized (mailbox) {

@@ -23,7 +23,7 @@ final class NettyConnection implements Connection {
   private final Endpoint endpoint;
   private final Clock clock;
   private final NativeClientHandler loopSide;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
 
   /** Why no more calls can be made, or null while they can. */
@@ -53,7 +53,7 @@ final class NettyConnection implements Connection {
               ErrorCode.DEADLINE_EXCEEDED, "the time was up before the call was made");
     }
     PendingCall call = new PendingCall(this, context, request, listener);
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     if (reason != null) {
       call.failed(KvException.notApplied(reason.code(), String.valueOf(reason.getMessage())));
       return EndedCall.INSTANCE;
@@ -63,18 +63,18 @@ final class NettyConnection implements Connection {
   }
 
   /** Has a letter delivered on the loop. */
-  void post(Mailbox.Letter letter) {
+  void post(Mailbox.Task letter) {
     loopSide.post(letter);
   }
 
   /** Is told that a call has ended. */
   void ended() {
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
   }
 
   @Override
   public int callsUnderWay() {
-    return underWay.get();
+    return inFlight.get();
   }
 
   @Override
@@ -118,7 +118,7 @@ final class NettyConnection implements Connection {
     return first != null && first.code() == ErrorCode.CLOSED ? first : reason;
   }
 
-  private static final class Close extends Mailbox.Letter {
+  private static final class Close extends Mailbox.Task {
     private final NativeClientHandler loopSide;
     private final String why;
 

@@ -16,7 +16,7 @@ import java.lang.System.Logger.Level;
  * A call under way. It is the letter that brings itself to the event loop; what happens to it then
  * happens there.
  */
-final class PendingCall extends Mailbox.Letter implements Call {
+final class PendingCall extends Mailbox.Task implements Call {
   private static final Logger LOG = System.getLogger(PendingCall.class.getName());
 
   private final NettyConnection connection;
@@ -152,7 +152,7 @@ final class PendingCall extends Mailbox.Letter implements Call {
     connection.ended();
   }
 
-  private static final class Credit extends Mailbox.Letter {
+  private static final class Credit extends Mailbox.Task {
     private final PendingCall call;
     private final int answers;
 
@@ -174,7 +174,7 @@ final class PendingCall extends Mailbox.Letter implements Call {
     }
   }
 
-  private static final class Cancel extends Mailbox.Letter {
+  private static final class Cancel extends Mailbox.Task {
     private final PendingCall call;
 
     Cancel(PendingCall call) {

@@ -33,7 +33,7 @@ final class ContextCodec {
   private static final int KNOWN = 127;
 
   private static final long NANOS_PER_MICRO = 1_000;
-  private static final long MOST_MICROS = Long.MAX_VALUE / NANOS_PER_MICRO;
+  private static final long MAX_MICROS = Long.MAX_VALUE / NANOS_PER_MICRO;
 
   private ContextCodec() {}
 
@@ -100,8 +100,8 @@ final class ContextCodec {
   static RequestContext read(FrameReader in, long nowNanos) {
     int flags = in.flags(KNOWN);
     long micros = in.varLong();
-    if (micros < 0 || micros > MOST_MICROS) {
-      micros = MOST_MICROS;
+    if (micros < 0 || micros > MAX_MICROS) {
+      micros = MAX_MICROS;
     }
     long deadline = nowNanos + micros * NANOS_PER_MICRO;
     if (flags == 0) {

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import io.netty.buffer.ByteBuf;
@@ -10,7 +11,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -74,10 +74,7 @@ public final class HelloHandler extends ByteToMessageDecoder {
     if (failure == null) {
       welcome(ctx, hello);
     } else {
-      ctx.fireExceptionCaught(
-          failure instanceof CompletionException && failure.getCause() != null
-              ? failure.getCause()
-              : failure);
+      ctx.fireExceptionCaught(Futures.unwrap(failure));
     }
   }
 

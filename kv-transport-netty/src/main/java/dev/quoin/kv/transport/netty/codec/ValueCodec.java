@@ -45,7 +45,7 @@ final class ValueCodec {
   /** Where it stands who must have a write. */
   private static final int ACKNOWLEDGEMENT_SHIFT = 4;
 
-  private static final int MOST_PUT_FORM = (3 << ACKNOWLEDGEMENT_SHIFT) - 1;
+  private static final int MAX_PUT_FORM = (3 << ACKNOWLEDGEMENT_SHIFT) - 1;
 
   private static final int FROM = 1;
   private static final int TO = 2;
@@ -163,9 +163,8 @@ final class ValueCodec {
 
   static PutOptions putOptions(FrameReader in) {
     int form = in.unsignedByte();
-    if (form > MOST_PUT_FORM) {
-      throw Frame.malformed(
-          "options of a put: " + form + " (expected: 0 to " + MOST_PUT_FORM + ")");
+    if (form > MAX_PUT_FORM) {
+      throw Frame.malformed("options of a put: " + form + " (expected: 0 to " + MAX_PUT_FORM + ")");
     }
     int condition = form & CONDITION;
     PutOptions options =
@@ -205,7 +204,7 @@ final class ValueCodec {
   static DeleteOptions deleteOptions(FrameReader in) {
     int form = in.unsignedByte();
     int condition = form & ((1 << ACKNOWLEDGEMENT_SHIFT) - 1);
-    if (condition > IF_VERSION || form > MOST_PUT_FORM) {
+    if (condition > IF_VERSION || form > MAX_PUT_FORM) {
       throw Frame.malformed("options of a delete: " + form + " (expected: 0 or 1, and 16 or 32)");
     }
     DeleteOptions options =

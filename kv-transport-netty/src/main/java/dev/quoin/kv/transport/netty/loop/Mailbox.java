@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Mailbox implements Runnable {
   /** Something to be done on the loop; is posted once at most. */
-  public abstract static class Letter {
-    private @Nullable Letter older;
+  public abstract static class Task {
+    private @Nullable Task older;
 
     /** Makes a letter that is in no mailbox. */
-    protected Letter() {}
+    protected Task() {}
 
     /** Does it, on the loop. Throws nothing. */
     protected abstract void deliver();
@@ -30,7 +30,7 @@ public final class Mailbox implements Runnable {
 
   private static final Logger LOG = System.getLogger(Mailbox.class.getName());
 
-  private final AtomicReference<@Nullable Letter> newest = new AtomicReference<>();
+  private final AtomicReference<@Nullable Task> newest = new AtomicReference<>();
 
   /** How many threads have letters held until they have posted all of theirs. */
   private final AtomicInteger holders = new AtomicInteger();
@@ -54,8 +54,8 @@ public final class Mailbox implements Runnable {
    * @return false if the loop has ended: the letter, and any that were posted at the same time, may
    *     never be delivered
    */
-  public boolean post(Letter letter) {
-    Letter before = newest.get();
+  public boolean post(Task letter) {
+    Task before = newest.get();
     letter.older = before;
     while (!newest.compareAndSet(before, letter)) {
       before = newest.get();
@@ -95,7 +95,7 @@ public final class Mailbox implements Runnable {
   }
 
   /** Delivers a letter of the loop's own: at once, behind what there is. */
-  public void deliver(Letter letter) {
+  public void deliver(Task letter) {
     deliverAll();
     letter.deliver();
   }
@@ -105,16 +105,16 @@ public final class Mailbox implements Runnable {
     if (newest.get() == null) {
       return;
     }
-    Letter rest = newest.getAndSet(null);
-    Letter oldest = null;
+    Task rest = newest.getAndSet(null);
+    Task oldest = null;
     while (rest != null) {
-      Letter next = rest.older;
+      Task next = rest.older;
       rest.older = oldest;
       oldest = rest;
       rest = next;
     }
     while (oldest != null) {
-      Letter letter = oldest;
+      Task letter = oldest;
       oldest = letter.older;
       letter.older = null;
       try {

@@ -116,7 +116,7 @@ final class NettyPeerLink implements PeerLink {
     }
     whenClosed.accept(this);
     mailbox.post(
-        new Mailbox.Letter() {
+        new Mailbox.Task() {
           @Override
           protected void deliver() {
             dropWaiting();
@@ -233,7 +233,7 @@ final class NettyPeerLink implements PeerLink {
   }
 
   /** A message on its way to the loop, and then waiting there. */
-  private final class Message extends Mailbox.Letter {
+  private final class Message extends Mailbox.Task {
     private final long group;
     private final Bytes payload;
 

@@ -241,13 +241,13 @@ final class ClusterCommands {
   /** Looks at all keys, as they are kept by another hash. */
   private static Step countKeys(String keyspace, long slot, KeyRange range, long before) {
     return new RespAsk<>(
-        new Request.Scan(keyspace, Scan.range(range).keysOnly().limit(ScanCommand.MOST_KEYS), 1),
+        new Request.Scan(keyspace, Scan.range(range).keysOnly().limit(ScanCommand.MAX_KEYS), 1),
         Response.Page.class,
         (page, out) -> {
           List<Entry> entries = page.entries();
           long count =
               before + entries.stream().filter(entry -> KeySlot.of(entry.key()) == slot).count();
-          if (page.more() || entries.size() >= ScanCommand.MOST_KEYS) {
+          if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
             Bytes last = entries.get(entries.size() - 1).key();
             return countKeys(keyspace, slot, new KeyRange(KeyRange.after(last), null), count);
           }

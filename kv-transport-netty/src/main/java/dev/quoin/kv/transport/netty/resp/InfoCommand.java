@@ -37,7 +37,7 @@ final class InfoCommand {
   private static final Set<String> ALL = Set.of("all", "default", "everything");
 
   /** How long keys are counted at most where nobody has asked for them by name. */
-  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final RespSession session;
   private final Set<String> asked = new TreeSet<>();
@@ -109,7 +109,7 @@ final class InfoCommand {
 
     @Override
     public void handOn(RequestHandler node, RequestContext context, Responder responder) {
-      long most = session.clock.nanos() + PATIENCE_NANOS;
+      long most = session.clock.nanos() + TIMEOUT_NANOS;
       boolean hurries = !asked.contains("keyspace") && context.deadlineNanos() - most > 0;
       node.handle(hurries ? context.withDeadline(most) : context, request(), responder);
     }

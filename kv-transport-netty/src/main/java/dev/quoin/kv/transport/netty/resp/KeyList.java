@@ -12,10 +12,10 @@ import java.util.List;
 
 /**
  * {@code KEYS pattern}: all keys that match, in order. They are gathered before the reply, which
- * begins with their number, and so there may be no more than {@link #MOST_BYTES} of them.
+ * begins with their number, and so there may be no more than {@link #MAX_BYTES} of them.
  */
 final class KeyList {
-  private static final int MOST_BYTES = 16 << 20;
+  private static final int MAX_BYTES = 16 << 20;
 
   private final String keyspace;
   private final Glob pattern;
@@ -34,7 +34,7 @@ final class KeyList {
 
   private Step page(KeyRange range) {
     return new RespAsk<>(
-        new Request.Scan(keyspace, Scan.range(range).keysOnly().limit(ScanCommand.MOST_KEYS), 1),
+        new Request.Scan(keyspace, Scan.range(range).keysOnly().limit(ScanCommand.MAX_KEYS), 1),
         Response.Page.class,
         (page, out) -> {
           List<Entry> entries = page.entries();
@@ -44,11 +44,11 @@ final class KeyList {
               bytes += entry.key().length();
             }
           }
-          if (bytes > MOST_BYTES) {
+          if (bytes > MAX_BYTES) {
             RespWriter.error(out, "ERR the keys have more than 16 MiB; use SCAN");
             return null;
           }
-          if (page.more() || entries.size() >= ScanCommand.MOST_KEYS) {
+          if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
             Bytes last = entries.get(entries.size() - 1).key();
             return page(new KeyRange(KeyRange.after(last), range.to()));
           }

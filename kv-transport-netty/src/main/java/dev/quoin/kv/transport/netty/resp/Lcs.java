@@ -21,7 +21,7 @@ import java.util.List;
  * @param withLengths whether each match is told with its length
  */
 record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean withLengths) {
-  private static final long MOST_CELLS = 4 << 20;
+  private static final long MAX_CELLS = 4 << 20;
 
   static Step start(RespArguments arguments, RespSession session) {
     boolean asksLength = false;
@@ -72,7 +72,7 @@ record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean wit
   private record Match(int from, int otherFrom, int length) {}
 
   private void reply(Bytes one, Bytes other, RespSession session, ByteBuf out) {
-    if ((long) (one.length() + 1) * (other.length() + 1) > MOST_CELLS) {
+    if ((long) (one.length() + 1) * (other.length() + 1) > MAX_CELLS) {
       RespWriter.error(
           out, "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
       return;

@@ -25,7 +25,7 @@ final class NumberCommands {
   private static final String NOT_A_FLOAT = "ERR value is not a valid float";
 
   /** The largest number has so many digits in Redis, on the processors it is mostly run on. */
-  private static final int MOST_DIGITS = 4932;
+  private static final int MAX_DIGITS = 4932;
 
   /** How many decimals a reply has, and how exact a sum is. */
   private static final int DECIMALS = 17;
@@ -100,17 +100,17 @@ final class NumberCommands {
 
   /** Returns a number of the form that C reads, or null. */
   private static @Nullable BigDecimal decimal(Bytes text) {
-    if (text.isEmpty() || text.length() > MOST_DIGITS + DECIMALS) {
+    if (text.isEmpty() || text.length() > MAX_DIGITS + DECIMALS) {
       return null;
     }
     try {
-      BigDecimal number = new BigDecimal(text.toUtf8(), new MathContext(MOST_DIGITS));
+      BigDecimal number = new BigDecimal(text.toUtf8(), new MathContext(MAX_DIGITS));
       if (number.signum() == 0) {
         return BigDecimal.ZERO;
       }
       // An exponent takes few letters, and what it stands for a lot of memory.
       long magnitude = (long) number.precision() - number.scale();
-      return Math.abs(magnitude) > MOST_DIGITS
+      return Math.abs(magnitude) > MAX_DIGITS
           ? null
           : number.setScale(DECIMALS, RoundingMode.HALF_EVEN);
     } catch (NumberFormatException | ArithmeticException e) {

@@ -30,10 +30,10 @@ final class PartCommands {
   private static final String BAD_OFFSET = "ERR bit offset is not an integer or out of range";
 
   /** No keyspace takes a longer value, so none is made. */
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
   /** Redis takes no offset beyond 512 MiB. */
-  private static final long MOST_BITS = 1L << 32;
+  private static final long MAX_BITS = 1L << 32;
 
   private PartCommands() {}
 
@@ -49,7 +49,7 @@ final class PartCommands {
         arguments.bytes(1),
         new Edit.Append(more),
         found -> {
-          if (found != null && (long) found.length() + more.length() > MOST_BYTES) {
+          if (found != null && (long) found.length() + more.length() > MAX_BYTES) {
             return Decision.leave(ServerCommands.refuse(TOO_LONG));
           }
           Bytes whole = found == null ? more : found.concat(more);
@@ -96,7 +96,7 @@ final class PartCommands {
       return ServerCommands.refuse(RespErrors.NOT_AN_INTEGER);
     } else if (offset < 0) {
       return ServerCommands.refuse("ERR offset is out of range");
-    } else if (!part.isEmpty() && offset > MOST_BYTES - part.length()) {
+    } else if (!part.isEmpty() && offset > MAX_BYTES - part.length()) {
       return ServerCommands.refuse(TOO_LONG);
     }
     return new Rewrite(
@@ -123,11 +123,11 @@ final class PartCommands {
   private static Step setBit(RespArguments arguments, RespSession session) {
     Long offset = arguments.number(2);
     Long bit = arguments.number(3);
-    if (offset == null || offset < 0 || offset >= MOST_BITS) {
+    if (offset == null || offset < 0 || offset >= MAX_BITS) {
       return ServerCommands.refuse(BAD_OFFSET);
     } else if (bit == null || (bit & ~1) != 0) {
       return ServerCommands.refuse("ERR bit is not an integer or out of range");
-    } else if (offset / 8 >= MOST_BYTES) {
+    } else if (offset / 8 >= MAX_BYTES) {
       return ServerCommands.refuse(TOO_LONG);
     }
     int at = (int) (offset / 8);
@@ -145,7 +145,7 @@ final class PartCommands {
 
   private static Step getBit(RespArguments arguments, RespSession session) {
     Long offset = arguments.number(2);
-    if (offset == null || offset < 0 || offset >= MOST_BITS) {
+    if (offset == null || offset < 0 || offset >= MAX_BITS) {
       return ServerCommands.refuse(BAD_OFFSET);
     }
     return StringCommands.read(

@@ -17,7 +17,7 @@ import io.netty.buffer.ByteBuf;
  */
 final class RespDecoder {
   /** How many arguments a command may have. */
-  static final int MOST_ARGUMENTS = 1 << 17;
+  static final int MAX_ARGUMENTS = 1 << 17;
 
   /** How long an inline command may be, as in Redis. */
   static final int LONGEST_INLINE_BYTES = 64 << 10;
@@ -75,7 +75,7 @@ final class RespDecoder {
     if (count == INCOMPLETE) {
       return false;
     }
-    if (count == NO_NUMBER || count > MOST_ARGUMENTS) {
+    if (count == NO_NUMBER || count > MAX_ARGUMENTS) {
       throw new ProtocolFault("invalid multibulk length");
     }
     expected = (int) Math.max(0, count);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RewriteGroup implements Step.Ask {
   /** Each may bring the value that was there before, and all of them are in memory together. */
-  private static final int MOST = 16;
+  private static final int MAX = 16;
 
   private final List<Rewrite> parts = new ArrayList<>();
   private final List<@Nullable Response> responses = new ArrayList<>();
@@ -32,7 +32,7 @@ final class RewriteGroup implements Step.Ask {
 
   @Override
   public Step.@Nullable Ask with(Step next) {
-    return parts.size() < MOST && next instanceof Rewrite rewrite && parts.add(rewrite)
+    return parts.size() < MAX && next instanceof Rewrite rewrite && parts.add(rewrite)
         ? this
         : null;
   }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code SCAN cursor [MATCH pattern] [COUNT count]}: one page of the keys, in order. What a pattern
  * begins with limits the range that is read; the rest of it is held against the keys of the page.
- * The count is how many keys are looked at, at most {@link #MOST_KEYS}.
+ * The count is how many keys are looked at, at most {@link #MAX_KEYS}.
  */
 final class ScanCommand {
-  static final long MOST_KEYS = 10_000;
+  static final long MAX_KEYS = 10_000;
 
   private static final long DEFAULT_KEYS = 10;
 
@@ -63,7 +63,7 @@ final class ScanCommand {
       }
     }
     return new ScanCommand(session, cursor, pattern)
-        .page(position == null ? null : position.last(), Math.min(count, MOST_KEYS));
+        .page(position == null ? null : position.last(), Math.min(count, MAX_KEYS));
   }
 
   private Step page(@Nullable Bytes last, long count) {

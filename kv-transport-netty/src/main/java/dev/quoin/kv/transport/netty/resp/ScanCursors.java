@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * stands for cannot belong to a connection.
  *
  * <p>A cursor may be used again until its successor has been used; those not used for longest are
- * forgotten once there are {@link #MOST}. Numbers begin with the time, so that one from before a
+ * forgotten once there are {@link #MAX}. Numbers begin with the time, so that one from before a
  * restart is unknown rather than somebody else's, and stay below 2<sup>53</sup>, as clients in some
  * languages keep them in a floating-point number. Thread-safe.
  */
 final class ScanCursors {
   /** How many are remembered; each holds one key. */
-  static final int MOST = 10_000;
+  static final int MAX = 10_000;
 
   /** Of the 2^53 that may be used, 1,000 for each millisecond since 1970 last until 2255. */
   private static final long PER_MILLI = 1_000;
@@ -49,7 +49,7 @@ final class ScanCursors {
 
   /** Returns a new cursor behind {@code last}, to which {@code before} led. */
   synchronized long advance(long before, Bytes last) {
-    if (positions.size() >= MOST) {
+    if (positions.size() >= MAX) {
       positions.remove(positions.keySet().iterator().next());
     }
     positions.put(++drawn, new Position(last, before));

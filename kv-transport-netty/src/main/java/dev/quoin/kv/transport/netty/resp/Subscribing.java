@@ -29,7 +29,7 @@ final class Subscribing {
    * So many watches see only what somebody listens to; those after them see their whole keyspace,
    * so that many subscriptions are not as many watches.
    */
-  private static final int MOST_NARROW = 16;
+  private static final int MAX_NARROW = 16;
 
   private final RespSession session;
   private final Subscriptions subscriptions;
@@ -52,9 +52,9 @@ final class Subscribing {
 
   static Step start(RespArguments arguments, RespSession session, boolean arePatterns) {
     int count = session.subscriptions().count() + arguments.count() - 1;
-    if (count > Subscriptions.MOST) {
+    if (count > Subscriptions.MAX) {
       return ServerCommands.refuse(
-          "ERR subscriptions: " + count + " (expected: <= " + Subscriptions.MOST + ")");
+          "ERR subscriptions: " + count + " (expected: <= " + Subscriptions.MAX + ")");
     }
     Subscribing command = new Subscribing(session, arePatterns);
     for (Bytes name : arguments.bytes(1, arguments.count())) {
@@ -102,7 +102,7 @@ final class Subscribing {
         return watch;
       }
     }
-    KeyRange seen = its.size() < MOST_NARROW ? range : KeyRange.all();
+    KeyRange seen = its.size() < MAX_NARROW ? range : KeyRange.all();
     KeyspaceWatch watch = new KeyspaceWatch(subscriptions, keyspace, seen);
     its.add(watch);
     toBegin.add(watch);

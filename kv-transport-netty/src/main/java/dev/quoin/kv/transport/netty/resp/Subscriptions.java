@@ -25,7 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class Subscriptions {
   /** How many there may be: each change is compared with all of them. */
-  static final int MOST = 1_000;
+  static final int MAX = 1_000;
 
   /** About what one takes beside its name. */
   private static final int OVERHEAD_BYTES = 256;

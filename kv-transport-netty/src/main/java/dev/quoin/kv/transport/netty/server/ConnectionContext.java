@@ -44,10 +44,10 @@ public final class ConnectionContext {
   private final Channel channel;
   private final Service service;
   private final Turn turn;
-  private final Arriving arriving;
-  private final Share unread;
-  private final Share queued;
-  private final Share subscribed;
+  private final InboundBudget arriving;
+  private final MemoryReservation unread;
+  private final MemoryReservation queued;
+  private final MemoryReservation subscribed;
   private long bytes;
   private int requests;
   private boolean paused;
@@ -70,10 +70,10 @@ public final class ConnectionContext {
     this.channel = channel;
     this.service = service;
     this.turn = turn;
-    this.arriving = new Arriving(service);
-    this.unread = new Share(service.memory());
-    this.queued = new Share(service.memory());
-    this.subscribed = new Share(service.memory());
+    this.arriving = new InboundBudget(service);
+    this.unread = new MemoryReservation(service.memory());
+    this.queued = new MemoryReservation(service.memory());
+    this.subscribed = new MemoryReservation(service.memory());
   }
 
   /** Returns who answers requests. */
@@ -289,7 +289,7 @@ public final class ConnectionContext {
   }
 
   /** Returns how many requests are under way. */
-  public int underWay() {
+  public int inFlight() {
     return requests;
   }
 

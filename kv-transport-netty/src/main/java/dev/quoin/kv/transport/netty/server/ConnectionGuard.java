@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   /** How long somebody who is one too many may take to show in which form he can be told so. */
-  private static final long REFUSAL_PATIENCE_MILLIS = 200;
+  private static final long REFUSAL_TIMEOUT_MILLIS = 200;
 
   /** How long a peer may leave unread what it was sent while memory is short. */
   private static final long STALL_IF_SHORT_NANOS = 2_000_000_000;
@@ -71,7 +71,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext ctx) {
     connections.add(this);
     if (!counted) {
-      ctx.executor().schedule(this::refuseSilent, REFUSAL_PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      ctx.executor().schedule(this::refuseSilent, REFUSAL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -120,10 +120,10 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     if (context.isClosing()) {
       return;
     }
-    long patience = context.options().handshakeTimeout().toNanos();
+    long timeout = context.options().handshakeTimeout().toNanos();
     if (context.isOverdue(now)) {
       refuse(context.isShortOfMemory() ? context.noRoom() : tooSlow());
-    } else if (!context.isEstablished() && now - takenAt >= patience && connections.isFull()) {
+    } else if (!context.isEstablished() && now - takenAt >= timeout && connections.isFull()) {
       refuseSilent();
     }
   }
@@ -148,9 +148,9 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       stalledProgress = itsProgress;
       stalledSince = now;
     }
-    long patience = context.options().writeStallTimeout().toNanos();
+    long timeout = context.options().writeStallTimeout().toNanos();
     return now - stalledSince
-        >= (context.isShortOfMemory() ? Math.min(patience, STALL_IF_SHORT_NANOS) : patience);
+        >= (context.isShortOfMemory() ? Math.min(timeout, STALL_IF_SHORT_NANOS) : timeout);
   }
 
   /** Tells the peer why, in a form that it can show, and closes the connection. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * is read for a while and dropped.
  */
 final class GracefulClose extends ChannelInboundHandlerAdapter {
-  private static final long PATIENCE_MILLIS = 1_000;
+  private static final long TIMEOUT_MILLIS = 1_000;
 
   private GracefulClose() {}
 
@@ -47,7 +47,7 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
                 shutDownOutput(socket);
                 channel
                     .eventLoop()
-                    .schedule(() -> channel.close(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                    .schedule(() -> channel.close(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
               } else {
                 channel.close();
               }

@@ -21,7 +21,7 @@ final class ListenerLoop {
   private static final long SHORTEST_PAUSE_NANOS = 5_000_000;
 
   /** How many connections that are too many may wait to be told so, each with a descriptor. */
-  private static final int MOST_REFUSED = 16;
+  private static final int MAX_REFUSED = 16;
 
   private final EventLoop loop;
   private final Service service;
@@ -56,7 +56,7 @@ final class ListenerLoop {
    * connected, as descriptors are scarce then.
    */
   boolean isCrowded() {
-    return refused >= Math.min(MOST_REFUSED, 4 + service.options().maxConnections() / 16);
+    return refused >= Math.min(MAX_REFUSED, 4 + service.options().maxConnections() / 16);
   }
 
   /** Returns whether there are as many connections as there may be. */

@@ -56,7 +56,7 @@ final class NettyListener implements Listener {
   }
 
   @Override
-  public boolean drain(Duration patience) {
+  public boolean drain(Duration timeout) {
     socket.close().awaitUninterruptibly();
     Queue<CompletableFuture<?>> answered = new ConcurrentLinkedQueue<>();
     Queue<CompletableFuture<?>> gone = new ConcurrentLinkedQueue<>();
@@ -64,7 +64,7 @@ final class NettyListener implements Listener {
         places.stream()
             .map(place -> tell(place, answered, gone))
             .toArray(CompletableFuture<?>[]::new);
-    long deadline = clock.nanos() + patience.toNanos();
+    long deadline = clock.nanos() + timeout.toNanos();
     boolean all = await(CompletableFuture.allOf(told), deadline) && await(all(answered), deadline);
     if (all) {
       await(all(gone), Math.min(deadline, clock.nanos() + GRACE_NANOS));

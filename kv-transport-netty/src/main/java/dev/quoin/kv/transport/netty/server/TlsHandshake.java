@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class TlsHandshake extends ChannelDuplexHandler {
   private static final int HANDSHAKE_RECORD = 0x16;
-  private static final long PATIENCE_MILLIS = 1_000;
+  private static final long TIMEOUT_MILLIS = 1_000;
 
   private boolean closing;
 
@@ -89,6 +89,6 @@ final class TlsHandshake extends ChannelDuplexHandler {
     ctx.flush();
     ctx.channel().config().setAutoRead(true);
     socket.shutdownOutput();
-    ctx.executor().schedule(() -> ctx.close(promise), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    ctx.executor().schedule(() -> ctx.close(promise), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

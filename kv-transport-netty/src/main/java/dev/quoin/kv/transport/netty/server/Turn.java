@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 final class Turn implements Runnable {
   private final Executor loop;
   private final Clock clock;
-  private boolean underWay;
+  private boolean inFlight;
   private long beganNanos;
   private long endedNanos;
 
@@ -29,8 +29,8 @@ final class Turn implements Runnable {
 
   /** Returns since when what is read now may have waited; what was held back, since now. */
   long arrivedNanos() {
-    if (!underWay) {
-      underWay = true;
+    if (!inFlight) {
+      inFlight = true;
       long lastNanos = endedNanos - beganNanos;
       beganNanos = clock.nanos();
       long restedNanos = beganNanos - endedNanos;
@@ -43,7 +43,7 @@ final class Turn implements Runnable {
   /** Is run as a task, so when all sockets were read. */
   @Override
   public void run() {
-    underWay = false;
+    inFlight = false;
     endedNanos = clock.nanos();
   }
 }

@@ -6,7 +6,7 @@ package dev.quoin.kv.transport.netty.text;
  */
 final class GatherLimit {
   private static final int BUDGET_BYTES = 256 << 10;
-  private static final int MOST = 64;
+  private static final int MAX = 64;
   private int parts = 16;
 
   int parts() {
@@ -16,6 +16,6 @@ final class GatherLimit {
   /** Learns how large the replies of so many parts were. */
   void learn(int ofParts, int replyBytes) {
     int average = Math.max(1, replyBytes / ofParts);
-    parts = Math.max(1, Math.min(MOST, BUDGET_BYTES / average));
+    parts = Math.max(1, Math.min(MAX, BUDGET_BYTES / average));
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.netty.text;
 
+import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -9,7 +10,6 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.transport.netty.server.ConnectionContext;
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +43,8 @@ public record Login(
                   if (failure == null) {
                     responder.answer(Response.Done.INSTANCE, true);
                   } else {
-                    Throwable cause =
-                        failure instanceof CompletionException ? failure.getCause() : null;
-                    new Arrival(until, request(), responder).fail(cause == null ? failure : cause);
+
+                    new Arrival(until, request(), responder).fail(Futures.unwrap(failure));
                   }
                 });
   }

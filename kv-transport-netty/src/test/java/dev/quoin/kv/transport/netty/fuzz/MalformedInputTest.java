@@ -35,7 +35,7 @@ final class MalformedInputTest {
   private static final int USUAL_ROUNDS = 4_000;
 
   /** Up to here buffers are watched for leaks; more take too long. */
-  private static final int MOST_WATCHED = 1_000_000;
+  private static final int MAX_WATCHED = 1_000_000;
 
   private static final int MESSAGES_OF_A_CONNECTION = 50;
 
@@ -63,7 +63,7 @@ final class MalformedInputTest {
   void watch() {
     logger.setUseParentHandlers(false);
     logger.addHandler(defectsOnly);
-    if (Seeds.rounds(USUAL_ROUNDS) <= MOST_WATCHED) {
+    if (Seeds.rounds(USUAL_ROUNDS) <= MAX_WATCHED) {
       ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     }
     ByteBufUtil.setLeakListener((type, records) -> defects.add("leak of " + type + " " + records));

@@ -20,7 +20,7 @@ class MailboxTest {
 
   private void post(String name) {
     mailbox.post(
-        new Mailbox.Letter() {
+        new Mailbox.Task() {
           @Override
           protected void deliver() {
             delivered.add(name);
@@ -106,7 +106,7 @@ class MailboxTest {
     real.shutdownNow();
   }
 
-  private static final class Counted extends Mailbox.Letter {
+  private static final class Counted extends Mailbox.Task {
     private final AtomicInteger arrived;
 
     Counted(AtomicInteger arrived) {

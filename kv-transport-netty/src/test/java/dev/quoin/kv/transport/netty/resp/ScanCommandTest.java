@@ -134,7 +134,7 @@ final class ScanCommandTest {
     long kept = cursors.advance(0, Bytes.utf8("a"));
     long forgotten = cursors.advance(0, Bytes.utf8("b"));
     assertThat(cursors.find(kept)).isNotNull();
-    for (int i = 0; i < ScanCursors.MOST - 1; i++) {
+    for (int i = 0; i < ScanCursors.MAX - 1; i++) {
       cursors.advance(0, Bytes.utf8("c"));
     }
     assertThat(cursors.find(kept)).isEqualTo(new ScanCursors.Position(Bytes.utf8("a"), 0));

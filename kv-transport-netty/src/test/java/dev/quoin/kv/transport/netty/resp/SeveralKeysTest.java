@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Commands that take several steps on several keys, and those behind them in a pipeline. */
 final class SeveralKeysTest {
   /** More than any of the commands here takes. */
-  private static final int MOST_STEPS = 8;
+  private static final int MAX_STEPS = 8;
 
   private static final Bytes A = Bytes.utf8("a");
 
@@ -62,7 +62,7 @@ final class SeveralKeysTest {
     "CLIENT REPLY SKIP;RENAME a b, GET b, $1|1|"
   })
   void whatFollowsSeesAllOfThem(String commands, String next, String replies) {
-    for (int steps = 0; steps <= MOST_STEPS; steps++) {
+    for (int steps = 0; steps <= MAX_STEPS; steps++) {
       try (Conversation client = with(new MemoryHandler(later))) {
         client.say("MSET a 1 c 3\r\n");
         run(client, 1);
@@ -188,7 +188,11 @@ final class SeveralKeysTest {
     try (Conversation client = with(withoutTransactions(new MemoryHandler()))) {
       assertThat(
               client.ask(
-                  "SET c 0\r\nMSETNX a 1 b 2 c 3\r\nEXISTS a b\r\nMSETNX a 1 b 2\r\nEXISTS a b\r\n"))
+                  "SET c 0\r\n"
+                      + "MSETNX a 1 b 2 c 3\r\n"
+                      + "EXISTS a b\r\n"
+                      + "MSETNX a 1 b 2\r\n"
+                      + "EXISTS a b\r\n"))
           .isEqualTo("+OK\r\n:0\r\n:0\r\n:1\r\n:2\r\n");
     }
   }

@@ -184,7 +184,7 @@ final class ValueCommandsTest {
 
   @Test
   void moreKeysThanAPageAreListed() {
-    long count = ScanCommand.MOST_KEYS + 5;
+    long count = ScanCommand.MAX_KEYS + 5;
     for (int i = 0; i < count; i++) {
       client.ask("SET k" + i + " x\r\n");
     }

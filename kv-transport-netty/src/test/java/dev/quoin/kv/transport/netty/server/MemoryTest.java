@@ -30,8 +30,8 @@ final class MemoryTest {
   @Test
   void nobodyGetsMoreThanThereIs() {
     Memory memory = new Memory(100_000);
-    Share first = new Share(memory);
-    Share second = new Share(memory);
+    MemoryReservation first = new MemoryReservation(memory);
+    MemoryReservation second = new MemoryReservation(memory);
     assertThat(first.resize(80_000)).isTrue();
     assertThat(memory.isShort()).isTrue();
     assertThat(second.resize(20_001)).isFalse();

@@ -64,8 +64,8 @@ public final class Conversation implements AutoCloseable {
   }
 
   /** Returns how many requests the connection says are under way. */
-  public int underWay() {
-    return context.underWay();
+  public int inFlight() {
+    return context.inFlight();
   }
 
   /** Returns what a handler threw, or null. */

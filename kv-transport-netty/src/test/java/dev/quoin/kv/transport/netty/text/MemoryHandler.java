@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 public final class MemoryHandler implements RequestHandler {
-  private static final long MOST_ANSWER_BYTES = 1 << 20;
+  private static final long MAX_ANSWER_BYTES = 1 << 20;
 
   private final Map<String, NavigableMap<Bytes, Entry>> keyspaces = new HashMap<>();
   private final Map<String, MemoryUpdates> expiries = new HashMap<>();
@@ -149,7 +149,7 @@ public final class MemoryHandler implements RequestHandler {
       NavigableMap<Bytes, Entry> entries = keyspace(all.keyspace());
       List<Entry> found =
           all.keys().stream().filter(entries::containsKey).map(entries::get).toList();
-      if (found.stream().mapToLong(entry -> entry.value().length()).sum() > MOST_ANSWER_BYTES) {
+      if (found.stream().mapToLong(entry -> entry.value().length()).sum() > MAX_ANSWER_BYTES) {
         throw KvException.notApplied(ErrorCode.TOO_LARGE, "ask for fewer at a time");
       }
       return new Response.Entries(found);

@@ -49,10 +49,10 @@ final class TextConnectionTest {
       conversation.say("SET a 1\r\nGET a\r\nPING\r\n");
       assertThat(later.waiting()).isEqualTo(1);
       assertThat(conversation.hear()).isEmpty();
-      assertThat(conversation.underWay()).isEqualTo(1);
+      assertThat(conversation.inFlight()).isEqualTo(1);
       finish(conversation);
       assertThat(conversation.hear()).isEqualTo("+OK\r\n$1\r\n1\r\n+PONG\r\n");
-      assertThat(conversation.underWay()).isZero();
+      assertThat(conversation.inFlight()).isZero();
     }
   }
 
@@ -136,7 +136,7 @@ final class TextConnectionTest {
       assertThat(responders.get(0).isCancelled()).isTrue();
       answer(responders.get(0));
       assertThat(conversation.hear()).isEmpty();
-      assertThat(conversation.underWay()).isZero();
+      assertThat(conversation.inFlight()).isZero();
       assertThat(conversation.escaped()).isNull();
     }
   }
@@ -188,11 +188,11 @@ final class TextConnectionTest {
     try (Conversation conversation = with(node)) {
       for (int i = 0; i < 100; i++) {
         conversation.say("SET a 1\r\nGET a\r\nGET b\r\n");
-        assertThat(conversation.underWay()).isEqualTo(1);
+        assertThat(conversation.inFlight()).isEqualTo(1);
       }
       finish(conversation);
       assertThat(conversation.hear()).hasSize(100 * "+OK\r\n$1\r\n1\r\n$-1\r\n".length());
-      assertThat(conversation.underWay()).isZero();
+      assertThat(conversation.inFlight()).isZero();
     }
   }
 

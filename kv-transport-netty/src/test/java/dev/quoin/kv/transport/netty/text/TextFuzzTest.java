@@ -88,7 +88,7 @@ final class TextFuzzTest {
       if (!ended && !conversation.isOpen()) {
         assertThat(conversation.hear()).as("last words").isNotEmpty();
       }
-      assertThat(conversation.underWay()).isZero();
+      assertThat(conversation.inFlight()).isZero();
     }
   }
 

@@ -1,0 +1,140 @@
+package dev.quoin.kv.consensus.peer;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Response;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The binary form of a reading: a byte of format, the index, a byte of kind, and what was found, as
+ * {@link BinaryWriter} puts it. Only what answers a query has one.
+ */
+final class ReadResultCodec {
+  private static final int FORMAT = 1;
+  private static final int NOTHING = 1;
+  private static final int FOUND = 2;
+  private static final int ENTRIES = 3;
+  private static final int PAGE = 4;
+  private static final int COUNTED = 5;
+
+  private static final int LIFETIME = 6;
+  private static final int CHANGES = 7;
+
+  private ReadResultCodec() {}
+
+  static Bytes encode(ReadResult reading) {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(reading.index());
+    Response response = reading.response();
+    if (response instanceof Response.Found found) {
+      if (found.entry() == null) {
+        out.octet(NOTHING);
+      } else {
+        put(found.entry(), out.octet(FOUND));
+      }
+    } else if (response instanceof Response.Entries several) {
+      put(several.entries(), out.octet(ENTRIES));
+    } else if (response instanceof Response.Page page) {
+      put(page.entries(), out.octet(PAGE).octet(page.more() ? 1 : 0));
+    } else if (response instanceof Response.Counted counted) {
+      out.octet(COUNTED).number(counted.count());
+    } else if (response instanceof Response.Lifetime lifetime) {
+      out.octet(LIFETIME).octet(lifetime.exists() ? 1 : 0).number(lifetime.expiresAtMillis());
+    } else if (response instanceof Response.Changes changes) {
+      put(changes, out.octet(CHANGES));
+    } else {
+      throw new IllegalArgumentException("response: " + response + " (expected: of a query)");
+    }
+    return out.finish();
+  }
+
+  /** Returns the reading of a binary form, whose byte strings are views of it. */
+  static ReadResult decode(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "reading");
+    in.format(FORMAT);
+    long index = in.number();
+    int kind = in.octet();
+    Response response =
+        switch (kind) {
+          case NOTHING -> Response.Found.NOTHING;
+          case FOUND -> new Response.Found(entry(in));
+          case ENTRIES -> new Response.Entries(entries(in));
+          case PAGE -> {
+            boolean more = in.flag("more");
+            yield new Response.Page(entries(in), more);
+          }
+          case COUNTED -> new Response.Counted(in.number());
+          case LIFETIME -> new Response.Lifetime(in.flag("exists"), in.number());
+          case CHANGES -> changes(in);
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 7)");
+        };
+    in.end();
+    return new ReadResult(index, response);
+  }
+
+  private static void put(Response.Changes changes, BinaryWriter out) {
+    out.number(changes.keyspace()).number(changes.parts().size());
+    for (Response.Changes.Part part : changes.parts()) {
+      out.number(part.group()).number(part.position()).number(part.changes().size());
+      for (Response.Changed each : part.changes()) {
+        out.number(each.position()).bytes(each.key()).optional(each.value());
+        out.version(each.version()).number(each.millis()).optional(each.previous());
+        out.octet(each.isExpiry() ? 1 : 0);
+      }
+    }
+  }
+
+  private static Response changes(BinaryReader in) {
+    int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
+    int count = in.number("parts", 0, in.remaining() / 3);
+    List<Response.Changes.Part> parts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      parts.add(new Response.Changes.Part(in.number(), in.number(), changed(in)));
+    }
+    return new Response.Changes(keyspace, parts);
+  }
+
+  private static List<Response.Changed> changed(BinaryReader in) {
+    int count = in.number("changes", 0, in.remaining() / 8);
+    List<Response.Changed> changes = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      changes.add(
+          new Response.Changed(
+              in.number(),
+              in.bytes("key", PeerCalls.MAX_BYTES),
+              in.optional("value", PeerCalls.MAX_BYTES),
+              in.version(),
+              in.number(),
+              in.optional("previous", PeerCalls.MAX_BYTES),
+              in.flag("expiry")));
+    }
+    return changes;
+  }
+
+  private static void put(List<Entry> entries, BinaryWriter out) {
+    out.number(entries.size());
+    entries.forEach(entry -> put(entry, out));
+  }
+
+  private static void put(Entry entry, BinaryWriter out) {
+    out.bytes(entry.key()).bytes(entry.value()).version(entry.version());
+  }
+
+  private static List<Entry> entries(BinaryReader in) {
+    // An entry takes four bytes at least: no list is made for more than can be there.
+    int count = in.number("entries", 0, in.remaining() / 4);
+    List<Entry> entries = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      entries.add(entry(in));
+    }
+    return entries;
+  }
+
+  private static Entry entry(BinaryReader in) {
+    Bytes key = in.bytes("key", PeerCalls.MAX_BYTES);
+    return new Entry(key, in.bytes("value", PeerCalls.MAX_BYTES), in.version());
+  }
+}

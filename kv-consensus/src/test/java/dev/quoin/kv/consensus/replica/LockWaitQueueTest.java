@@ -1,0 +1,87 @@
+package dev.quoin.kv.consensus.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LockWaitQueueTest {
+  private static final TransactionId FIRST = new TransactionId(Long.MAX_VALUE, 1);
+  private static final TransactionId SECOND = new TransactionId(Long.MAX_VALUE, 2);
+
+  @TempDir Path directory;
+  private StorageEngine engine;
+  private TestGroup group;
+
+  @BeforeEach
+  void holdAKey() {
+    engine = Worlds.Engine.REFERENCE.open(directory.resolve("e"), Platform.system());
+    group = TestGroup.of(engine, ReplicaOptions.defaults());
+    group.replica.leading(true);
+    group.write(prepare(FIRST));
+    group.run();
+  }
+
+  @AfterEach
+  void close() {
+    group.replica.close();
+    engine.close();
+  }
+
+  private static Command prepare(TransactionId id) {
+    return new Command.Prepare(id, 2, List.of(), List.of(TestGroup.put("k", "v")), false);
+  }
+
+  @Test
+  void aResolveJoinsTheNextEntry() {
+    group.write(new Command.Resolve(FIRST, 1));
+    group.run();
+    assertThat(group.log).hasSize(1);
+    group.write(TestGroup.put("other", "v"));
+    group.run();
+    assertThat(group.log).hasSize(2);
+    assertThat(group.value("k")).isEqualTo("v");
+  }
+
+  @Test
+  void aResolveIsProposedAloneAfterAWhile() {
+    group.write(new Command.Resolve(FIRST, 1));
+    group.clock.forwardMillis(25);
+    group.run();
+    assertThat(group.value("k")).isEqualTo("v");
+  }
+
+  @Test
+  void aWaitingWriteStaysOutOfTheLogUntilItsKeyIsFree() {
+    CompletableFuture<Result> put = group.submit(TestGroup.put("k", "later"));
+    for (int i = 0; i < 5; i++) {
+      group.settle();
+      group.commitAll();
+    }
+    assertThat(put).isNotDone();
+    assertThat(group.log).hasSize(2);
+    group.write(new Command.Resolve(FIRST, 1));
+    group.run();
+    assertThat(group.value("k")).isEqualTo("later");
+  }
+
+  @Test
+  void aRepeatedPreparePassesThoseWhoWaitForIt() {
+    CompletableFuture<Result> second = group.submit(prepare(SECOND));
+    group.run();
+    CompletableFuture<Result> repeated = group.submit(prepare(FIRST));
+    group.run();
+    assertThat(repeated).isCompleted();
+    assertThat(second).isNotDone();
+  }
+}

@@ -1,0 +1,317 @@
+package dev.quoin.kv.core.state;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.Table;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a group does for transactions over several groups. What one is prepared to write, or has
+ * read, is held until it is resolved: nobody else writes it, and nobody reads what it will write.
+ *
+ * <p>Changed by the one thread that applies entries, together with the records of {@link
+ * TransactionRecords}. Readers see what is held from before the entry counts as applied until after
+ * its effect is there.
+ */
+final class PreparedTransactions {
+  /** How many decisions that are over are forgotten in one step. */
+  private static final int FORGOTTEN = 16;
+
+  /**
+   * A transaction that is prepared.
+   *
+   * @param prepared what prepared it
+   * @param since the hybrid time at which it was
+   * @param footprint what it holds
+   */
+  record Held(Command.Prepare prepared, long since, ReadWriteSet footprint) {
+    Held(Command.Prepare prepared, long since) {
+      this(prepared, since, ReadWriteSet.of(prepared.checks(), prepared.steps()));
+    }
+  }
+
+  private final ConcurrentSkipListMap<TransactionId, Decision> decisions =
+      new ConcurrentSkipListMap<>();
+
+  /** Those that are resolved, while their effect is not in the engine yet. */
+  private final Set<TransactionId> resolved = new HashSet<>();
+
+  private volatile List<Held> held = List.of();
+
+  PreparedTransactions(StorageEngine engine, @Nullable Table table) {
+    if (table == null) {
+      return;
+    }
+    List<Held> found = new ArrayList<>();
+    try (Cursor cursor = engine.scan(table, ScanRange.all())) {
+      while (cursor.next()) {
+        Bytes key = cursor.key();
+        if (TransactionRecords.isDecision(key)) {
+          decisions.put(
+              TransactionRecords.id(key), TransactionRecords.decision(key, cursor.value()));
+        } else {
+          found.add(TransactionRecords.held(key, cursor.value()));
+        }
+      }
+    }
+    held = List.copyOf(found);
+  }
+
+  // ---- for any thread
+
+  /** Returns whether a read has to wait; the state must have been applied that it wants to see. */
+  boolean holds(Query query, boolean expires) {
+    List<Held> now = held;
+    return !now.isEmpty() && now.stream().anyMatch(each -> holds(each.footprint(), query, expires));
+  }
+
+  /** What was read and expires must not be seen to be gone before it is decided. */
+  private static boolean holds(ReadWriteSet its, Query query, boolean expires) {
+    if (query instanceof Query.Get get) {
+      return holds(its, query.keyspace(), get.key(), expires);
+    } else if (query instanceof Query.GetExpiry get) {
+      return holds(its, query.keyspace(), get.key(), expires);
+    } else if (query instanceof Query.GetAll all) {
+      return all.keys().stream().anyMatch(key -> holds(its, query.keyspace(), key, expires));
+    }
+    ReadWriteSet.Span span =
+        new ReadWriteSet.Span(
+            query.keyspace(),
+            query instanceof Query.Count count
+                ? count.range()
+                : ((Query.ReadPage) query).scan().range());
+    return its.writes.stream().anyMatch(span::has)
+        || (expires && its.reads.stream().anyMatch(span::has));
+  }
+
+  private static boolean holds(ReadWriteSet its, int keyspace, Bytes key, boolean expires) {
+    ReadWriteSet.Place place = new ReadWriteSet.Place(keyspace, key);
+    return its.writes.contains(place) || (expires && its.reads.contains(place));
+  }
+
+  boolean holds(ReadWriteSet footprint) {
+    for (Held each : held) {
+      if (each.footprint().meets(footprint)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isPrepared(TransactionId id) {
+    for (Held each : held) {
+      if (each.prepared().id().equals(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns those that were prepared before a hybrid time, with the groups that decide them. */
+  Map<TransactionId, Long> preparedBefore(long hybridTime) {
+    if (held.isEmpty()) {
+      return Map.of();
+    }
+    Map<TransactionId, Long> late = new TreeMap<>();
+    for (Held each : held) {
+      if (each.since() < hybridTime) {
+        late.put(each.prepared().id(), each.prepared().decider());
+      }
+    }
+    return late;
+  }
+
+  /** Returns those that were decided here before a hybrid time, and of which others must hear. */
+  Map<TransactionId, Decision> decidedBefore(long hybridTime) {
+    if (decisions.isEmpty()) {
+      return Map.of();
+    }
+    Map<TransactionId, Decision> late = new TreeMap<>();
+    decisions.forEach(
+        (id, decision) -> {
+          if (decision.time() != 0 && decision.time() < hybridTime) {
+            late.put(id, decision);
+          }
+        });
+    return late;
+  }
+
+  // ---- for the thread that applies
+
+  /** Returns whether a command has to wait for a transaction. */
+  boolean holds(Command command) {
+    return !held.isEmpty() && isHeld(ReadWriteSet.of(command), null);
+  }
+
+  /** Returns whether an entry must stay as it is, though it has expired. */
+  boolean holds(int keyspace, Bytes key) {
+    ReadWriteSet.Place place = new ReadWriteSet.Place(keyspace, key);
+    return held.stream()
+        .anyMatch(
+            each ->
+                each.footprint().reads.contains(place)
+                    || each.footprint().writes.contains(place)
+                    || each.footprint().readSpans.stream().anyMatch(span -> span.has(place)));
+  }
+
+  private boolean isHeld(ReadWriteSet footprint, @Nullable TransactionId except) {
+    for (Held each : held) {
+      TransactionId id = each.prepared().id();
+      if (!id.equals(except) && !resolved.contains(id) && each.footprint().meets(footprint)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Says that the effect of everything so far is in the engine. */
+  void written() {
+    if (!resolved.isEmpty()) {
+      held = held.stream().filter(each -> !resolved.contains(each.prepared().id())).toList();
+      resolved.clear();
+    }
+  }
+
+  /**
+   * Carries out what belongs to a transaction over several groups.
+   *
+   * @param now the hybrid time of the entry
+   */
+  Result execute(Command.OfTransaction command, long now, Overlay overlay) {
+    forgetWhatIsOver(now, overlay);
+    if (command instanceof Command.Prepare prepare) {
+      return prepare(prepare, now, overlay);
+    } else if (command instanceof Command.Decide decide) {
+      return decide(decide, now, overlay);
+    } else if (command instanceof Command.Decline decline) {
+      return new Result.Transacted(decline.failedCheck(), List.of());
+    } else if (command instanceof Command.Abort abort) {
+      return abort(abort.id(), now, overlay);
+    } else if (command instanceof Command.Resolve resolve) {
+      return resolve(resolve, overlay);
+    }
+    TransactionId id = ((Command.Forget) command).id();
+    if (decisions.remove(id) != null) {
+      overlay.transaction(TransactionRecords.decisionKey(id), null);
+    }
+    return new Result.Done();
+  }
+
+  private Result prepare(Command.Prepare prepare, long now, Overlay overlay) {
+    TransactionId id = prepare.id();
+    if (now > id.notAfter()) {
+      return new Result.GivenUp();
+    }
+    Held fresh = new Held(prepare, now);
+    if (isHeld(fresh.footprint(), id)) {
+      return new Result.Locked();
+    }
+    Result result = TransactionSteps.runIf(prepare.checks(), prepare.steps(), overlay, false);
+    if (!(result instanceof Result.Transacted done)
+        || done.failedCheck() != Result.Transacted.ALL_HOLD) {
+      return result;
+    }
+    if (!isPrepared(id)) {
+      List<Held> more = new ArrayList<>(held);
+      more.add(fresh);
+      held = List.copyOf(more);
+      overlay.transaction(TransactionRecords.preparedKey(id), TransactionRecords.encode(fresh));
+    }
+    return prepare.isTimed() ? new Result.Prepared(now, done) : result;
+  }
+
+  private Result decide(Command.Decide decide, long now, Overlay overlay) {
+    TransactionId id = decide.id();
+    if (now > id.notAfter() || decisions.containsKey(id)) {
+      return new Result.GivenUp();
+    }
+    if (!held.isEmpty() && isHeld(ReadWriteSet.of(decide.checks(), decide.steps()), null)) {
+      return new Result.Locked();
+    }
+    Result result = TransactionSteps.runIf(decide.checks(), decide.steps(), overlay, true);
+    if (!(result instanceof Result.Transacted done)
+        || done.failedCheck() != Result.Transacted.ALL_HOLD) {
+      // The same command may come once more, when others have let go of what they held for it.
+      put(id, Decision.GIVEN_UP, overlay);
+      return result;
+    }
+    put(id, new Decision(now, decide.others()), overlay);
+    List<Result> results = new ArrayList<>(decide.results());
+    for (int i = 0; i < decide.places().size(); i++) {
+      results.set(decide.places().get(i), done.results().get(i));
+    }
+    return new Result.Decided(id, now, new Result.Transacted(decide.failedCheck(), results));
+  }
+
+  /** Whoever decides later than this meets the record, as long as he may decide at all. */
+  private Result abort(TransactionId id, long now, Overlay overlay) {
+    Decision known = decisions.get(id);
+    if (known == null && now <= id.notAfter()) {
+      put(id, Decision.GIVEN_UP, overlay);
+    }
+    return known == null || known.time() == 0
+        ? new Result.GivenUp()
+        : new Result.Decided(
+            id, known.time(), new Result.Transacted(Result.Transacted.ALL_HOLD, List.of()));
+  }
+
+  private void put(TransactionId id, Decision decision, Overlay overlay) {
+    decisions.put(id, decision);
+    overlay.transaction(
+        TransactionRecords.decisionKey(id), TransactionRecords.encode(id, decision));
+  }
+
+  /** What was given up need not be known any longer than it could have been decided. */
+  private void forgetWhatIsOver(long now, Overlay overlay) {
+    int forgotten = 0;
+    for (Map.Entry<TransactionId, Decision> each : decisions.entrySet()) {
+      if (each.getKey().notAfter() >= now || forgotten == FORGOTTEN) {
+        return;
+      }
+      if (each.getValue().time() == 0) {
+        decisions.remove(each.getKey());
+        overlay.transaction(TransactionRecords.decisionKey(each.getKey()), null);
+        forgotten++;
+      }
+    }
+  }
+
+  /** Does what was prepared, as of when it was: nothing that it concerns has changed since. */
+  private Result resolve(Command.Resolve resolve, Overlay overlay) {
+    for (Held each : held) {
+      Command.Prepare prepared = each.prepared();
+      if (prepared.id().equals(resolve.id()) && !resolved.contains(resolve.id())) {
+        if (resolve.time() != 0) {
+          ValueHeader stamp = overlay.stamp();
+          overlay.beginCommand(
+              new ValueHeader(stamp.index(), stamp.ordinal(), resolve.time(), ValueHeader.NEVER),
+              each.since());
+          Result result =
+              TransactionSteps.run(Result.Transacted.ALL_HOLD, prepared.steps(), overlay, true);
+          if (result instanceof Result.Refused) {
+            // The entry has no room for it; the next one will.
+            return new Result.Locked();
+          }
+        }
+        resolved.add(resolve.id());
+        overlay.transaction(TransactionRecords.preparedKey(resolve.id()), null);
+        break;
+      }
+    }
+    return new Result.Done();
+  }
+}

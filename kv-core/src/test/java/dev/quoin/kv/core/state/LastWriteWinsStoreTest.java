@@ -1,0 +1,190 @@
+package dev.quoin.kv.core.state;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.core.Stores;
+import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.state.ContentPages.Page;
+import dev.quoin.kv.core.state.ContentPages.Place;
+import dev.quoin.kv.core.state.ContentPages.Summary;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.tck.Seeds;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LastWriteWinsStoreTest {
+  private static final int KEYSPACE = 3;
+  private static final long SECOND = HybridLogicalClock.at(1_000);
+  private static final long HOUR = 3_600 * SECOND;
+
+  @TempDir Path directory;
+
+  private final List<StorageEngine> engines = new ArrayList<>();
+  private LastWriteWinsStore one;
+  private LastWriteWinsStore other;
+
+  @BeforeEach
+  void open() {
+    one = open("one");
+    other = open("other");
+  }
+
+  @AfterEach
+  void close() {
+    engines.forEach(StorageEngine::close);
+  }
+
+  private LastWriteWinsStore open(String name) {
+    StorageEngine engine = Stores.engine(directory.resolve(name));
+    engines.add(engine);
+    LastWriteWinsStore store =
+        LastWriteWinsStore.open(engine, Durability.BUFFERED, Duration.ofHours(1));
+    store.pages().sumUp();
+    return store;
+  }
+
+  private static ValueHeader at(long time, long expiresAtMillis) {
+    return new ValueHeader(time, 1, time, expiresAtMillis);
+  }
+
+  private static Cell put(String key, long time, String value) {
+    return Cell.put(KEYSPACE, utf8(key), at(time, ValueHeader.NEVER), utf8(value));
+  }
+
+  private static Cell removal(String key, long time) {
+    return Cell.removal(KEYSPACE, utf8(key), at(time, ValueHeader.NEVER));
+  }
+
+  private static String get(LastWriteWinsStore store, String key, long now) {
+    Response.Found found =
+        (Response.Found) store.read(new Query.Get(KEYSPACE, utf8(key)), now, () -> false);
+    return found.entry() == null ? "" : found.entry().value().toUtf8();
+  }
+
+  private static List<String> entries(LastWriteWinsStore store) {
+    Query all = new Query.ReadPage(KEYSPACE, Scan.all());
+    return ((Response.Page) store.read(all, HOUR, () -> false))
+        .entries().stream().map(Object::toString).toList();
+  }
+
+  /** Takes what another store has and this one lacks; returns how many writes that were. */
+  private static int pull(LastWriteWinsStore into, LastWriteWinsStore from, int mostBytes) {
+    long[] own = into.pages().sums();
+    long[] its = from.pages().sums();
+    BitSet different = new BitSet();
+    for (int i = 0; i < own.length; i++) {
+      different.set(i, own[i] != its[i]);
+    }
+    int taken = 0;
+    for (Place next = ContentPages.BEGIN; next != null; ) {
+      Summary summary = into.pages().summary(next, different, 17, HOUR);
+      Page page = from.pages().missing(summary, different, 17, HOUR, mostBytes);
+      into.merge(page.cells());
+      taken += page.cells().size();
+      next = page.next();
+    }
+    return taken;
+  }
+
+  @Test
+  void theLatestWriteStaysInWhateverOrderTheyCome() {
+    Random random = new Random(Seeds.next("merged writes"));
+    List<Cell> writes = new ArrayList<>();
+    for (int i = 1; i <= 500; i++) {
+      String key = "k" + random.nextInt(50);
+      writes.add(random.nextInt(4) == 0 ? removal(key, i) : put(key, i, "v" + i));
+    }
+    one.merge(writes);
+    Collections.shuffle(writes, random);
+    for (int from = 0; from < writes.size(); ) {
+      int to = Math.min(writes.size(), from + 1 + random.nextInt(20));
+      other.merge(writes.subList(from, to));
+      from = to;
+    }
+    assertThat(entries(other)).isEqualTo(entries(one)).isNotEmpty();
+    assertThat(other.pages().sums()).isEqualTo(one.pages().sums());
+    assertThat(one.merge(writes)).isZero();
+  }
+
+  @Test
+  void aStoreFindsOutWhatItLacks() {
+    List<Cell> writes = new ArrayList<>();
+    for (int i = 0; i < 20_000; i++) {
+      writes.add(put("key" + i, 10 + i, "value" + i));
+    }
+    one.merge(writes);
+    other.merge(writes.subList(0, 19_000));
+    other.merge(List.of(put("only here", 5, "x")));
+    one.merge(List.of(removal("key5", SECOND)));
+    assertThat(pull(other, one, 5_000)).isEqualTo(1_001);
+    assertThat(pull(one, other, 5_000)).isEqualTo(1);
+    assertThat(entries(other)).isEqualTo(entries(one));
+    assertThat(one.pages().sums()).isEqualTo(other.pages().sums());
+    assertThat(pull(open("empty"), one, 1 << 20)).isEqualTo(20_001);
+  }
+
+  @Test
+  void sumsAreTheSameAfterARestart() {
+    one.merge(List.of(put("a", 1, "x"), put("b", 2, "x"), removal("a", 3)));
+    long[] before = one.pages().sums();
+    engines.remove(0).close();
+    StorageEngine engine = Stores.engine(directory.resolve("one"));
+    engines.add(engine);
+    one = LastWriteWinsStore.open(engine, Durability.BUFFERED, Duration.ofHours(1));
+    assertThat(one.pages().sums()).isNull();
+    one.merge(List.of(put("b", 5, "y")));
+    one.pages().sumUp();
+    other.merge(List.of(put("b", 5, "y")));
+    assertThat(one.pages().sums()).isEqualTo(other.pages().sums()).isNotEqualTo(before);
+  }
+
+  @Test
+  void whatHasExpiredIsRememberedUntilAllHaveHeardOfIt() {
+    long expiry = HybridLogicalClock.millis(10 * SECOND);
+    Bytes key = utf8("a");
+    one.merge(List.of(Cell.put(KEYSPACE, key, at(SECOND, expiry), utf8("x"))));
+    assertThat(get(one, "a", 9 * SECOND)).isEqualTo("x");
+    assertThat(get(one, "a", 10 * SECOND)).isEmpty();
+    one.sweep(11 * SECOND, Long.MAX_VALUE);
+    assertThat(one.find(KEYSPACE, key)).isNotNull();
+    one.merge(List.of(put("a", 500, "older")));
+    assertThat(get(one, "a", 12 * SECOND)).isEmpty();
+    one.sweep(3 * HOUR, 0);
+    assertThat(one.find(KEYSPACE, key)).isNotNull();
+    one.sweep(6 * HOUR, 6 * HOUR);
+    assertThat(one.find(KEYSPACE, key)).isNull();
+    assertThat(one.sweep(9 * HOUR, 9 * HOUR)).isFalse();
+  }
+
+  @Test
+  void aDroppedKeyspaceIsGone() {
+    one.merge(List.of(put("a", 1, "x")));
+    one.drop(keyspace -> keyspace == KEYSPACE);
+    assertThat(entries(one)).isEmpty();
+    assertThat(one.pages().sums()).isEqualTo(other.pages().sums());
+  }
+
+  @Test
+  void aWriteThatLosesATieIsReportedAndACopyIsNot() {
+    Cell put = put("k", SECOND, "v");
+    long[] winners = new long[3];
+    one.mergeAll(List.of(List.of(put), List.of(put), List.of(removal("k", SECOND))), winners);
+    assertThat(winners).containsExactly(0, 0, SECOND);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.quoin.kv.server.access;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.transport.Responder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Authorizes a scan or a watch again before each answer, because rights can change meanwhile. */
+final class StreamAuthorizer extends ForwardingResponder {
+  private final Supplier<@Nullable KvException> missing;
+  private final Consumer<KvException> reject;
+  private volatile boolean isOver;
+
+  /**
+   * Wraps a responder.
+   *
+   * @param missing returns why the request is no longer allowed, or null
+   * @param reject records the rejection and fails the request
+   */
+  StreamAuthorizer(
+      Supplier<@Nullable KvException> missing, Consumer<KvException> reject, Responder caller) {
+    super(caller);
+    this.missing = missing;
+    this.reject = reject;
+  }
+
+  @Override
+  public void answer(Response response, boolean last) {
+    if (isOver) {
+      return;
+    }
+    KvException why = missing.get();
+    if (why == null) {
+      super.answer(response, last);
+    } else {
+      isOver = true;
+      reject.accept(why);
+    }
+  }
+
+  @Override
+  public void fail(KvException failure) {
+    if (!isOver) {
+      super.fail(failure);
+    }
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isOver || super.isCancelled();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.quoin.kv.spi.internal;
+
+/** The optimal string alignment distance (Damerau, 1964), used to suggest a mistyped name. */
+public final class EditDistance {
+  private EditDistance() {}
+
+  /** Returns the number of insertions, deletions, substitutions and swaps of adjacent letters. */
+  public static int of(String from, String to) {
+    int[][] edits = new int[from.length() + 1][to.length() + 1];
+    for (int i = 0; i <= from.length(); i++) {
+      for (int j = 0; j <= to.length(); j++) {
+        if (i == 0 || j == 0) {
+          edits[i][j] = i + j;
+          continue;
+        }
+        int replaced = from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1;
+        int least = Math.min(edits[i - 1][j], edits[i][j - 1]) + 1;
+        least = Math.min(least, edits[i - 1][j - 1] + replaced);
+        boolean swapped =
+            i > 1
+                && j > 1
+                && from.charAt(i - 1) == to.charAt(j - 2)
+                && from.charAt(i - 2) == to.charAt(j - 1);
+        edits[i][j] = swapped ? Math.min(least, edits[i - 2][j - 2] + 1) : least;
+      }
+    }
+    return edits[from.length()][to.length()];
+  }
+}
