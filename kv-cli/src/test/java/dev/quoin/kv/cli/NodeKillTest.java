@@ -110,14 +110,12 @@ class NodeKillTest {
         .build();
   }
 
-  private static void awaitMore(AtomicLong done, long more, Duration closeTimeout)
+  private static void awaitMore(AtomicLong done, long more, Duration waitTime)
       throws InterruptedException {
     long target = done.get() + more;
-    long end = System.nanoTime() + closeTimeout.toNanos();
+    long end = System.nanoTime() + waitTime.toNanos();
     while (done.get() < target) {
-      assertThat(System.nanoTime())
-          .as("%d more writes within %s", more, closeTimeout)
-          .isLessThan(end);
+      assertThat(System.nanoTime()).as("%d more writes within %s", more, waitTime).isLessThan(end);
       TimeUnit.MILLISECONDS.sleep(5);
     }
   }

@@ -39,7 +39,7 @@ final class AntiEntropySession {
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   private static final int PAGE_BYTES = 1 << 20;
-  private static final int MOST_IN_VAIN = 5;
+  private static final int MAX_FRUITLESS_ROUNDS = 5;
 
   private final Tools tools;
   private final EventualReplica replica;
@@ -177,7 +177,7 @@ final class AntiEntropySession {
       tools.listener().repaired(replica.group(), name(), entries, bytes);
     }
     pair.vain = entries > 0 || buckets.isEmpty() || isJoining ? 0 : pair.vain + 1;
-    if (pair.vain == MOST_IN_VAIN) {
+    if (pair.vain == MAX_FRUITLESS_ROUNDS) {
       replica.distrust();
       pair.vain = 0;
     }

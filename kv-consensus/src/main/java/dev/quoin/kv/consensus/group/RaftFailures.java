@@ -17,6 +17,7 @@ final class RaftFailures {
   /** Returns the failure that callers are told, of a future that MicroRaft has failed. */
   static KvException of(long group, Throwable thrown) {
     Throwable failure = Futures.unwrap(thrown);
+    Throwable cause = failure.getCause();
     if (failure instanceof KvException known) {
       return known;
     }
