@@ -128,7 +128,6 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
-    <jmh.version>1.37</jmh.version>
     <jcstress.version>0.16</jcstress.version>
     <lincheck.version>3.7</lincheck.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -166,7 +165,7 @@
          in its body (try), exceptions are not meant to be serialised (serial). -->
     <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports</javac.lint>
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
-    <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</nullaway.args>
+    <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup</nullaway.args>
     <!-- Judging type arguments too needs a newer javac; see the profiles. -->
     <nullaway.jspecify/>
   </properties>
@@ -460,11 +459,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jcstress</groupId>
