@@ -9,8 +9,11 @@ module dev.quoin.kv.consensus {
 
   exports dev.quoin.kv.consensus.catalog;
   exports dev.quoin.kv.consensus.cluster;
+  exports dev.quoin.kv.consensus.cluster.node;
+  exports dev.quoin.kv.consensus.cluster.recovery;
   exports dev.quoin.kv.consensus.placement;
   exports dev.quoin.kv.consensus.raft.codec;
   exports dev.quoin.kv.consensus.raft.loop;
   exports dev.quoin.kv.consensus.replica;
+  exports dev.quoin.kv.consensus.transaction;
 }

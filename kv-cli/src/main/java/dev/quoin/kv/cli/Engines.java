@@ -1,6 +1,6 @@
 package dev.quoin.kv.cli;
 
-import dev.quoin.kv.consensus.cluster.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import dev.quoin.kv.storage.mmap.MmapEngineFactory;

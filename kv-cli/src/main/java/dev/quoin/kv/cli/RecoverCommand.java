@@ -2,8 +2,8 @@ package dev.quoin.kv.cli;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.cluster.NodeStorage;
-import dev.quoin.kv.consensus.cluster.QuorumLossRecovery;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
 import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.Platform;

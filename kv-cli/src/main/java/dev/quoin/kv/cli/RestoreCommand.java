@@ -7,7 +7,7 @@ import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
-import dev.quoin.kv.consensus.cluster.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.export.Layout;
 import dev.quoin.kv.server.backup.NewDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -35,7 +35,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "restore",
     description =
-        "Restores one moment from backups: everything into the new directory --data, or one --keyspace into a running cluster or a store. Overwrites nothing.",
+        "Restores one moment from backups: everything into the new directory --data, or one"
+            + " --keyspace into a running cluster or a store. Overwrites nothing.",
     sortOptions = false)
 final class RestoreCommand extends AdminCommand {
   @Option(
@@ -50,7 +51,8 @@ final class RestoreCommand extends AdminCommand {
       paramLabel = "TIME",
       converter = Moment.class,
       description =
-          "The moment, such as 2026-12-18T14:03:00Z, or how long ago, such as 5m (default: the latest).")
+          "The moment, such as 2026-12-18T14:03:00Z, or how long ago, such as 5m (default: the"
+              + " latest).")
   @Nullable Instant at;
 
   @Option(names = "--keyspace", paramLabel = "NAME", description = "Restores only this keyspace.")
@@ -227,7 +229,8 @@ final class RestoreCommand extends AdminCommand {
         if (text.matches("[\\d.]+")) {
           throw new TypeConversionException(
               text
-                  + " could be a year, a timestamp or seconds ago (expected: a unit, as in 90s, or a time with its zone, such as 2026-12-18T14:03:00Z)");
+                  + " could be a year, a timestamp or seconds ago (expected: a unit, as in 90s, or"
+                  + " a time with its zone, such as 2026-12-18T14:03:00Z)");
         }
         Duration ago =
             TimeLength.parse(

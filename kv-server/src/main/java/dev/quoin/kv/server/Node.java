@@ -6,7 +6,7 @@ import com.google.inject.Stage;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.server.access.AccessControl;
 import dev.quoin.kv.server.backup.ExportRequests;
 import dev.quoin.kv.server.backup.NodeBackups;

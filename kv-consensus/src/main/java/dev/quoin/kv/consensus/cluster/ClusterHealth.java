@@ -20,7 +20,7 @@ public record ClusterHealth(
   public static final ClusterHealth WELL = new ClusterHealth(List.of(), List.of(), List.of(), 0);
 
   /** Judges by the ids of the nodes that are present, this one included. */
-  static ClusterHealth of(CatalogState state, Set<String> present, int rejectedPeers) {
+  public static ClusterHealth of(CatalogState state, Set<String> present, int rejectedPeers) {
     List<CatalogState.Node> members =
         state.nodes().values().stream().filter(CatalogState.Node::isMember).toList();
     int copies = Math.min(Placement.COPIES, state.usable().size());

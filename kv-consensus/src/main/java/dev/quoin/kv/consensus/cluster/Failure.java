@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** What has failed, as a {@link KvException}. */
-final class Failure {
+public final class Failure {
   private Failure() {}
 
   /** Returns what a future has failed with. */
-  static KvException of(Throwable thrown) {
+  public static KvException of(Throwable thrown) {
     Throwable failure = Futures.unwrap(thrown);
     return failure instanceof KvException known
         ? known
@@ -19,12 +19,12 @@ final class Failure {
   }
 
   /** Returns a future that has failed as nobody was there, and nothing has happened. */
-  static <T> CompletableFuture<T> unavailable(String why) {
+  public static <T> CompletableFuture<T> unavailable(String why) {
     return CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.UNAVAILABLE, why));
   }
 
   /** Waits for a future that has a deadline, and throws what it has failed with. */
-  static <T> T await(CompletableFuture<T> future) {
+  public static <T> T await(CompletableFuture<T> future) {
     try {
       return future.join();
     } catch (CompletionException e) {

@@ -1,8 +1,10 @@
 /**
- * A node's part in a cluster: which replicas it has, how it reaches the others, and the catalog
- * that all go by.
+ * The interface of a cluster node: {@link dev.quoin.kv.consensus.cluster.Cluster}, its shards, its
+ * options and its status.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.cluster.Cluster}. May use everything in this module.
+ * <p>The subpackages implement it, and each may use only those listed before it: {@code
+ * membership}, {@code hosting}, {@code routing}, {@code controller}, {@code recovery} and {@code
+ * node}. This package uses none of them.
  */
 @NullMarked
 package dev.quoin.kv.consensus.cluster;

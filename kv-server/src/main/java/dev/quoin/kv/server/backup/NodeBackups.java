@@ -7,7 +7,7 @@ import dev.quoin.kv.backup.ScheduledBackups;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.server.config.BackupConfig;
 import dev.quoin.kv.spi.routing.KeyHash;

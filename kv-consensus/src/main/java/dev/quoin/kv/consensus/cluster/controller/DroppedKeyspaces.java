@@ -1,0 +1,80 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
+import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes what dropped keyspaces have left: whoever leads a group does it for that group, through
+ * its log and in small steps, so that nobody has to wait behind it. For one thread at a time.
+ */
+final class DroppedKeyspaces {
+  private static final int STEP_ENTRIES = 1_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final Clock clock;
+  private final HostedGroups groups;
+
+  /** By group, the dropped keyspaces in which nothing was found since this node leads it. */
+  private final Map<Long, Set<Integer>> empty = new HashMap<>();
+
+  private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
+
+  DroppedKeyspaces(Clock clock, HostedGroups groups) {
+    this.clock = clock;
+    this.groups = groups;
+  }
+
+  /** Does the next step, unless one is under way. */
+  void tick(CatalogState state) {
+    if (!inFlight.isDone()) {
+      return;
+    }
+    for (GroupReplica replica : groups.all()) {
+      long group = replica.member().group().id();
+      if (!replica.member().leads()) {
+        empty.remove(group);
+        continue;
+      }
+      Set<Integer> done = empty.computeIfAbsent(group, number -> new HashSet<>());
+      for (int keyspace = 1; keyspace <= state.lastKeyspace(); keyspace++) {
+        if (!done.contains(keyspace) && state.isDropped(keyspace)) {
+          inFlight = clean(replica, keyspace, state, done).exceptionally(failure -> false);
+          return;
+        }
+      }
+    }
+  }
+
+  private CompletableFuture<Boolean> clean(
+      GroupReplica replica, int keyspace, CatalogState state, Set<Integer> done) {
+    long deadline = clock.nanos() + TIMEOUT.toNanos();
+    Query first = new Query.ReadPage(keyspace, Scan.all().limit(1).keysOnly());
+    return replica
+        .read(first, Consistency.EVENTUAL, 0, deadline)
+        .thenCompose(
+            reading -> {
+              if (((Response.Page) reading.response()).entries().isEmpty()) {
+                return CompletableFuture.completedFuture(done.add(keyspace));
+              }
+              Command.Purge purge = new Command.Purge(keyspace, STEP_ENTRIES);
+              Command delete =
+                  state.featureLevel() >= FeatureLevel.POINT_IN_TIME ? purge : purge.removal();
+              return replica.submit(Submission.of(delete), deadline).thenApply(applied -> true);
+            });
+  }
+}

@@ -1,0 +1,173 @@
+package dev.quoin.kv.consensus.cluster.hosting;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.catalog.Catalog;
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.consensus.catalog.CatalogResult;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.membership.CatalogView;
+import dev.quoin.kv.consensus.group.GroupMember;
+import dev.quoin.kv.consensus.group.GroupParts;
+import dev.quoin.kv.consensus.group.GroupSpec;
+import dev.quoin.kv.consensus.group.LeadershipListener;
+import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.codec.Operation;
+import dev.quoin.kv.consensus.raft.loop.GroupOptions;
+import dev.quoin.kv.spi.message.ReplicaStatus;
+import io.microraft.statemachine.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * This node's replica of the catalog, group {@value CatalogState#CATALOG_GROUP}. Its state is in
+ * memory; what is on disk is its log and a snapshot of it, which is small and stands in the log as
+ * well. Thread-safe; the methods of {@link StateMachine} are the loop's.
+ */
+public final class CatalogReplica implements StateMachine, AutoCloseable {
+  private static final int CHUNK_BYTES = 32 << 10;
+  private static final Operation NOTHING = Operation.of(Bytes.EMPTY);
+
+  /** The catalog changes seldom; what is replayed at a start is at most so much. */
+  private static final GroupOptions OPTIONS = GroupOptions.usual().snapshotEvery(500);
+
+  private final GroupParts parts;
+  private final GroupLog log;
+  private final CatalogView view;
+  private final GroupMember member;
+  private final Catalog catalog = new Catalog();
+
+  private CatalogReplica(
+      GroupParts parts,
+      NodeId self,
+      List<NodeId> originalMembers,
+      CatalogView view,
+      LeadershipListener leadership) {
+    this.parts = parts;
+    this.log = parts.log().group(CatalogState.CATALOG_GROUP);
+    this.view = view;
+    // There is no engine that lags behind the log.
+    log.appliedDurably(Long.MAX_VALUE);
+    this.member =
+        GroupMember.of(
+            new GroupSpec(log.group(), CatalogState.CATALOG_POOL, self, originalMembers),
+            parts,
+            OPTIONS,
+            this,
+            leadership);
+  }
+
+  /**
+   * Opens the replica where it was left, or makes it, and takes part.
+   *
+   * @param view is told what is decided
+   */
+  static CatalogReplica start(
+      GroupParts parts,
+      NodeId self,
+      List<NodeId> originalMembers,
+      CatalogView view,
+      LeadershipListener leadership) {
+    CatalogReplica replica = new CatalogReplica(parts, self, originalMembers, view, leadership);
+    parts.router().join(replica.member.group());
+    var unused =
+        replica
+            .member
+            .group()
+            .start()
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    parts.loop().halt(failure);
+                  }
+                });
+    return replica;
+  }
+
+  public GroupMember member() {
+    return member;
+  }
+
+  /** Has a change decided, if this replica leads. */
+  public CompletableFuture<CatalogResult> propose(Bytes command) {
+    CatalogCommand.decode(command);
+    return member.propose(Operation.of(command)).thenApply(CatalogResult.class::cast);
+  }
+
+  @Override
+  public Object runOperation(long index, Object operation) {
+    Bytes command = ((Operation) operation).payload();
+    if (command.isEmpty()) {
+      return NOTHING;
+    }
+    try {
+      CatalogResult result = CatalogResult.decode(catalog.apply(index, command));
+      view.learn(catalog.state());
+      return result;
+    } catch (RuntimeException e) {
+      // Others may have understood it: this replica would differ from them.
+      parts.loop().halt(e);
+      throw e;
+    }
+  }
+
+  @Override
+  public void takeSnapshot(long index, Consumer<Object> chunks) {
+    chunks(catalog.snapshot()).forEach(chunk -> chunks.accept(Operation.of(chunk)));
+  }
+
+  /** Returns the parts in which a snapshot of the catalog is kept and sent. */
+  public static List<Bytes> chunks(Bytes snapshot) {
+    List<Bytes> chunks = new ArrayList<>();
+    for (int at = 0; at < snapshot.length(); at += CHUNK_BYTES) {
+      chunks.add(snapshot.slice(at, Math.min(at + CHUNK_BYTES, snapshot.length())));
+    }
+    return chunks;
+  }
+
+  @Override
+  public void installSnapshot(long index, List<Object> chunks) {
+    try {
+      Bytes snapshot = Bytes.EMPTY;
+      for (Object chunk : chunks) {
+        snapshot = snapshot.concat(((Operation) chunk).payload());
+      }
+      catalog.restore(snapshot);
+      view.learn(catalog.state());
+    } catch (RuntimeException e) {
+      parts.loop().halt(e);
+      throw e;
+    }
+  }
+
+  @Override
+  public Object getNewTermOperation() {
+    return NOTHING;
+  }
+
+  ReplicaStatus status() {
+    var unused = member.refresh();
+    NodeId leader = member.leader();
+    return new ReplicaStatus(
+        log.group(),
+        CatalogState.CATALOG_POOL,
+        ReplicaStatus.Role.valueOf(member.role().name()),
+        leader == null ? null : leader.name(),
+        member.term(),
+        log.lastIndex(),
+        member.commitIndex(),
+        member.commitIndex(),
+        log.state().trimMark().index(),
+        0,
+        false);
+  }
+
+  /** Ceases to take part. Blocks; the loop goes on turning meanwhile. May be called twice. */
+  @Override
+  public void close() {
+    parts.router().leave(member.group());
+    parts.loop().await(member.group().terminate());
+  }
+}

@@ -1,0 +1,307 @@
+package dev.quoin.kv.consensus.cluster.hosting;
+
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
+import dev.quoin.kv.consensus.eventual.Coordinator;
+import dev.quoin.kv.consensus.eventual.EventualCalls;
+import dev.quoin.kv.consensus.eventual.EventualReplica;
+import dev.quoin.kv.consensus.eventual.HandOver;
+import dev.quoin.kv.consensus.eventual.Members;
+import dev.quoin.kv.consensus.eventual.Repair;
+import dev.quoin.kv.consensus.eventual.RepairListener;
+import dev.quoin.kv.consensus.eventual.Stamps;
+import dev.quoin.kv.consensus.eventual.WriteFeed;
+import dev.quoin.kv.consensus.group.GroupParts;
+import dev.quoin.kv.consensus.group.GroupSpec;
+import dev.quoin.kv.consensus.peer.EventualWrite;
+import dev.quoin.kv.consensus.peer.LocalShard;
+import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.consensus.replica.Applied;
+import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
+import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.runtime.BoundedExecutor;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of eventual shards on this node, and what they have in common. Thread-safe. */
+public final class EventualGroups {
+  /** For how long removals are remembered at least: longer than any message is on its way. */
+  private static final Duration GRACE = Duration.ofHours(1);
+
+  private static final int READING_THREADS =
+      Math.max(2, Runtime.getRuntime().availableProcessors());
+
+  private final GroupParts parts;
+  private final EventualRing ring;
+  private final Stamps stamps;
+
+  private final Repair repair;
+  private final Coordinator coordinator;
+
+  private final WriteFeed feed;
+  private final EventualCalls calls;
+  private final Map<Long, EventualReplica> replicas = new ConcurrentSkipListMap<>();
+  private final Map<Long, HandOver> leaving = new ConcurrentHashMap<>();
+
+  EventualGroups(
+      String node, GroupParts parts, PeerCalls peers, EventualRing ring, RepairListener listener) {
+
+    this.parts = parts;
+    this.ring = ring;
+    Platform platform = parts.platform();
+    Executor threads = platform.scheduler()::execute;
+    Executor reading = new BoundedExecutor(threads, READING_THREADS);
+    this.stamps = new Stamps(platform.clock(), node);
+
+    this.calls = new EventualCalls(peers, replicas::get, reading);
+    this.feed = new WriteFeed(calls, ring, platform.clock());
+    this.coordinator = new Coordinator(calls, ring, feed, stamps, platform.clock(), reading);
+    this.repair =
+        new Repair(
+            calls,
+            ring,
+            stamps,
+            platform,
+            parts.throttle(),
+            new BoundedExecutor(threads, 1),
+            listener);
+
+    ring.judge(group -> repair.isBehind(group) || lacksRoom(group));
+  }
+
+  private boolean lacksRoom(long group) {
+    EventualReplica replica = replicas.get(group);
+    return replica != null && replica.lacksRoom();
+  }
+
+  /** Opens a replica, or makes it. Blocks. */
+  void open(GroupSpec spec, CatalogState state) {
+    EventualReplica replica = EventualReplica.open(spec, parts, GRACE);
+    stamps.observe(replica.store().latest());
+    replica.follow(state);
+    replicas.put(spec.number(), replica);
+  }
+
+  /**
+   * Returns whether others have all that a replica took which is to go; sees to it that they do.
+   */
+  boolean isHandedOver(long group, CatalogState state) {
+    EventualReplica replica = replicas.get(group);
+    return replica == null
+        || leaving
+            .computeIfAbsent(
+                group,
+                number ->
+                    new HandOver(
+                        calls,
+                        ring,
+                        replica,
+                        repair.told(group),
+                        parts.platform().clock(),
+                        parts.platform().scheduler()::execute))
+            .isDone(state);
+  }
+
+  /** Closes a replica and removes all that is left of it; returns whether there was one. */
+  boolean remove(long group) {
+    EventualReplica replica = replicas.remove(group);
+    leaving.remove(group);
+    repair.forget(group);
+    if (replica != null) {
+      replica.destroy();
+    }
+    return replica != null;
+  }
+
+  boolean has(long group) {
+    return replicas.containsKey(group);
+  }
+
+  /** Returns the replica of a group, unless there is none here or it is catching up. */
+  public @Nullable EventualReplica upToDate(long group) {
+    return has(group) && !repair.isBehind(group) ? replicas.get(group) : null;
+  }
+
+  Collection<EventualReplica> all() {
+    return replicas.values();
+  }
+
+  /** Returns the hybrid time that all eventual replicas here share. */
+  long now() {
+    return stamps.now();
+  }
+
+  public Repair repair() {
+    return repair;
+  }
+
+  public EventualRing ring() {
+    return ring;
+  }
+
+  public Stamps stamps() {
+    return stamps;
+  }
+
+  /** Returns the open replica of a group, whatever its state, or null. */
+  public @Nullable EventualReplica replica(long group) {
+    return replicas.get(group);
+  }
+
+  public boolean isEventual(long group) {
+    return ring.isEventual(group);
+  }
+
+  void follow(CatalogState state) {
+    replicas.values().forEach(replica -> replica.follow(state));
+  }
+
+  void tick() {
+    ring.look();
+    feed.tick();
+    replicas.values().forEach(EventualReplica::tick);
+    repair.tick(replicas.values());
+  }
+
+  /** Returns how the replicas are doing: they have no common log, and so no indexes. */
+  List<ReplicaStatus> status() {
+    List<ReplicaStatus> all = new ArrayList<>();
+    for (EventualReplica replica : replicas.values()) {
+      String primary = ring.primary(replica.group());
+      all.add(
+          new ReplicaStatus(
+              replica.group(),
+              replica.pool(),
+              ring.node().equals(primary) ? ReplicaStatus.Role.LEADER : ReplicaStatus.Role.FOLLOWER,
+              primary,
+              0,
+              0,
+              0,
+              0,
+              0,
+              replica.diskBytes(),
+              repair.isBehind(replica.group())));
+    }
+    return all;
+  }
+
+  /** Returns what there is to say of each eventual pool, by its name. */
+  public Map<String, EventualPoolStatus> describe(
+      CatalogState state, Map<String, NodeHeartbeat> present) {
+    Map<String, EventualPoolStatus> pools = new TreeMap<>();
+    for (CatalogState.Pool pool : state.pools().values()) {
+      if (pool.mode() == PoolMode.EVENTUAL) {
+        pools.put(pool.name(), describe(pool, state, present));
+      }
+    }
+    return pools;
+  }
+
+  private EventualPoolStatus describe(
+      CatalogState.Pool pool, CatalogState state, Map<String, NodeHeartbeat> there) {
+    int coordinated = 0;
+    int behind = 0;
+    Set<String> suspects = new TreeSet<>();
+    Repair.Totals totals = Repair.Totals.NONE;
+    for (long group : pool.groups()) {
+      coordinated += ring.node().equals(ring.primary(group)) ? 1 : 0;
+      if (replicas.containsKey(group)) {
+        behind += repair.isBehind(group) ? 1 : 0;
+        totals = totals.plus(repair.totals(group));
+      }
+      for (String id : Members.of(state, group).all()) {
+        String name = Members.name(id);
+        if (!name.equals(ring.node()) && !there.containsKey(name)) {
+          suspects.add(name);
+        }
+      }
+    }
+    boolean isCompared = totals.comparedNanos() != 0 && !totals.equals(Repair.Totals.NONE);
+    return new EventualPoolStatus(
+        pool.groups().size(),
+        coordinated,
+        behind,
+        List.copyOf(suspects),
+        isCompared
+            ? Duration.ofNanos(parts.platform().clock().nanos() - totals.comparedNanos())
+            : null,
+        totals.entries(),
+        totals.bytes());
+  }
+
+  /** Closes all replicas. May be called twice. */
+  void close() {
+    feed.tick();
+    List<EventualReplica> last = List.copyOf(replicas.values());
+    replicas.clear();
+    last.forEach(EventualReplica::close);
+  }
+
+  /** Returns this node's replica of a shard, as clients and other nodes use it; or null. */
+  public @Nullable LocalShard get(long group) {
+    EventualReplica replica = replicas.get(group);
+    return replica == null || replica.isRetired() ? null : new Here(replica);
+  }
+
+  private final class Here implements LocalShard {
+    private final EventualReplica replica;
+
+    Here(EventualReplica replica) {
+      this.replica = replica;
+    }
+
+    @Override
+    public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
+      return write(
+          new EventualWrite(submission.command(), EventualWrite.Mode.FAST, 0, Long.MAX_VALUE),
+          deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<Applied> write(EventualWrite write, long deadlineNanos) {
+      return coordinator.write(replica, write, deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<ReadResult> read(
+        Query query, Consistency consistency, long seen, long deadlineNanos) {
+      return coordinator.read(replica, query, consistency, deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex() {
+      return CompletableFuture.failedFuture(hasNoLog());
+    }
+
+    @Override
+    public SnapshotPeer snapshots() {
+      throw hasNoLog();
+    }
+
+    private KvException hasNoLog() {
+      return KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "group " + replica.group() + " is of mode eventual and has no common log");
+    }
+  }
+}

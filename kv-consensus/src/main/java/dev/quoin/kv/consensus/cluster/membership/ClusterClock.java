@@ -1,0 +1,209 @@
+package dev.quoin.kv.consensus.cluster.membership;
+
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time of day as the majority of the cluster's nodes has it. Thread-safe.
+ *
+ * <p>Hybrid time never goes back, so a single write stamped by a wrong clock would have lasting
+ * effects. This clock therefore returns the system's time only while that is within a bound of the
+ * agreed time. The agreed time is kept as an offset from monotonic time, so a step of the system's
+ * clock is rejected at once, before the next heartbeat. The offset follows the median of the clocks
+ * that the members report.
+ */
+public final class ClusterClock implements Clock {
+  /** A reading whose round trip took longer is too imprecise to use. */
+  private static final long MAX_ROUND_TRIP_NANOS = Duration.ofMillis(500).toNanos();
+
+  private static final long MAX_AGE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** How long a starting node waits to hear another clock before it relies on its own. */
+  private static final long SETTLING_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /** A step of all clocks takes a few heartbeats to be agreed on, and is not worth a warning. */
+  private static final long WARN_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
+
+  /**
+   * What a node reports of its clocks.
+   *
+   * @param systemMillis its system clock, uncorrected
+   * @param leadMillis how far the hybrid time of its replicas is ahead of the agreed time
+   */
+  record Reading(long systemMillis, long leadMillis) {}
+
+  private record Sample(long offsetMillis, long leadMillis, long atNanos) {}
+
+  private final String node;
+  private final Clock system;
+  private final long startNanos;
+  private final long maxSkewMillis;
+  private final Map<String, Sample> samples = new ConcurrentHashMap<>();
+
+  /** The agreed time of day minus monotonic time. */
+  private volatile long offsetMillis;
+
+  private volatile boolean isSettled;
+  private volatile boolean isAlone;
+  private volatile long ownLeadMillis;
+  private volatile long leadMillis;
+
+  // For the thread that calls update.
+  private boolean isConfirmed;
+  private boolean hasWarned;
+  private long rightAtNanos;
+
+  public ClusterClock(String node, Clock system, Duration maxSkew) {
+    this.node = node;
+    this.system = system;
+    this.maxSkewMillis = maxSkew.toMillis();
+    this.startNanos = system.nanos();
+    this.rightAtNanos = startNanos;
+    this.offsetMillis = system.wallMillis() - millis(rightAtNanos);
+  }
+
+  private static long millis(long nanos) {
+    return Math.floorDiv(nanos, 1_000_000);
+  }
+
+  @Override
+  public long nanos() {
+    return system.nanos();
+  }
+
+  @Override
+  public long wallMillis() {
+    long own = system.wallMillis();
+    long agreed = agreedMillis();
+    return isAlone || Math.abs(own - agreed) <= maxSkewMillis ? own : agreed;
+  }
+
+  @Override
+  public boolean isSettled() {
+    return isSettled;
+  }
+
+  private long agreedMillis() {
+    return millis(system.nanos()) + offsetMillis;
+  }
+
+  /** Returns how far the system's clock is ahead of the agreed time; negative if it is behind. */
+  public long skewMillis() {
+    return isAlone ? 0 : system.wallMillis() - agreedMillis();
+  }
+
+  /** Returns how far the latest hybrid time in the cluster is ahead of the agreed time. */
+  public long leadMillis() {
+    return leadMillis;
+  }
+
+  /** Returns about the latest hybrid time in the cluster, in milliseconds since 1970. */
+  public long latestMillis() {
+    return wallMillis() + leadMillis;
+  }
+
+  public Reading reading() {
+    return new Reading(system.wallMillis(), ownLeadMillis);
+  }
+
+  /** Records the reading that a node has returned to a request sent at {@code sentNanos}. */
+  void heard(String other, Reading reading, long sentNanos) {
+    long now = system.nanos();
+    if (now - sentNanos <= MAX_ROUND_TRIP_NANOS) {
+      long offset = reading.systemMillis() - millis(sentNanos + (now - sentNanos) / 2);
+      samples.put(other, new Sample(offset, reading.leadMillis(), now));
+    }
+  }
+
+  /**
+   * Recomputes the agreed time. For one thread at a time.
+   *
+   * @param members the nodes whose clocks count
+   * @param hybridMillis the latest hybrid time of this node's replicas
+   */
+  public void update(Set<String> members, long hybridMillis) {
+    long now = system.nanos();
+    ownLeadMillis = Math.max(0, hybridMillis - wallMillis());
+    samples.put(node, new Sample(system.wallMillis() - millis(now), ownLeadMillis, now));
+    samples.values().removeIf(sample -> now - sample.atNanos() > MAX_AGE_NANOS);
+
+    long lead = ownLeadMillis;
+    List<Long> offsets = new ArrayList<>();
+    for (String member : members) {
+      Sample sample = samples.get(member);
+      if (sample != null) {
+        offsets.add(sample.offsetMillis());
+        lead = Math.max(lead, sample.leadMillis());
+      }
+    }
+    leadMillis = lead;
+    isAlone = members.equals(Set.of(node));
+    agree(offsets, members.size());
+    int others = offsets.size() - (members.contains(node) ? 1 : 0);
+    if (isAlone || others > 0 || now - startNanos > SETTLING_NANOS) {
+      isSettled = true;
+    }
+    report(now);
+  }
+
+  private void agree(List<Long> offsets, int members) {
+    if (offsets.isEmpty()) {
+      return;
+    }
+    Collections.sort(offsets);
+    long lower = offsets.get((offsets.size() - 1) / 2);
+    long upper = offsets.get(offsets.size() / 2);
+    // Without history the earlier clock wins a tie: being behind is harmless, being ahead is not.
+    long median =
+        isConfirmed && Math.abs(upper - offsetMillis) < Math.abs(lower - offsetMillis)
+            ? upper
+            : lower;
+    long agreeing =
+        offsets.stream().filter(offset -> Math.abs(offset - median) <= maxSkewMillis).count();
+    if (agreeing > members / 2 || offsets.size() == members) {
+      offsetMillis = median;
+      isConfirmed = true;
+    } else if (!isConfirmed) {
+      offsetMillis = Math.min(offsetMillis, median);
+    }
+  }
+
+  private void report(long now) {
+    String problem = problem();
+    if (problem == null) {
+      rightAtNanos = now;
+      if (hasWarned) {
+        hasWarned = false;
+        LOG.log(
+            System.Logger.Level.INFO, "the clock of node {0} agrees with the cluster again", node);
+      }
+    } else if (!hasWarned && now - rightAtNanos >= WARN_AFTER_NANOS) {
+      hasWarned = true;
+      LOG.log(System.Logger.Level.WARNING, problem);
+    }
+  }
+
+  /** Returns a description of the skew if it is beyond the bound, or null. */
+  public @Nullable String problem() {
+    long skew = skewMillis();
+    if (Math.abs(skew) <= maxSkewMillis) {
+      return null;
+    }
+    return String.format(
+        Locale.ROOT,
+        "the clock of node %s is %.1f s %s the cluster's and is ignored; synchronize it",
+        node,
+        Math.abs(skew) / 1e3,
+        skew > 0 ? "ahead of" : "behind");
+  }
+}

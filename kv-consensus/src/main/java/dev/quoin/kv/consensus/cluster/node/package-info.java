@@ -1,0 +1,10 @@
+/**
+ * Assembles, starts and stops a cluster node.
+ *
+ * <p>Start at {@link dev.quoin.kv.consensus.cluster.node.ClusterNode}. May use everything in this
+ * module.
+ */
+@NullMarked
+package dev.quoin.kv.consensus.cluster.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,234 @@
+package dev.quoin.kv.consensus.cluster.recovery;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.Catalog;
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
+import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
+import dev.quoin.kv.consensus.cluster.membership.Founding;
+import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.placement.PlacedGroup;
+import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.store.SeededGroup;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.export.EngineImport;
+import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.core.state.LastWriteWinsStore;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the directories of all nodes of a new cluster from an image. The cluster has an id of its
+ * own and knows no addresses, so it never mixes with nodes of the old one.
+ */
+public final class ClusterImport {
+  private final Image image;
+  private final NodeStorage storage;
+  private final Map<String, NodeDirectory> nodes = new TreeMap<>();
+
+  /** By the number that a group has in the image. */
+  private final Map<Long, Seed> seeds = new TreeMap<>();
+
+  private @Nullable Seed filling;
+
+  /** The first replica of a group, of which the others are copies. */
+  private record Seed(
+      CatalogState.Group group, PoolMode mode, StorageEngine engine, EngineImport rows) {}
+
+  private ClusterImport(Image image, NodeStorage storage) {
+    this.image = image;
+    this.storage = storage;
+  }
+
+  /**
+   * Makes a directory for each node, named after it, in {@code parent}. Blocks. A node refuses to
+   * start on one that was not finished.
+   */
+  public static void run(Image image, List<String> names, Path parent, NodeStorage storage) {
+    names.forEach(name -> Arguments.checkName("node", name));
+    if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "nodes: " + names + " (expected: distinct names, at least one)");
+    }
+    try (Closers opened = new Closers()) {
+      new ClusterImport(image, storage).found(names, parent, opened);
+    }
+  }
+
+  private void found(List<String> names, Path parent, Closers opened) {
+    Platform platform = storage.platform();
+    Map<String, Long> disks = new TreeMap<>();
+    for (String name : names) {
+      NodeDirectory node =
+          NodeDirectory.open(platform.files(), parent.resolve(name), name, platform.random());
+      opened.add(node::close);
+      node.beginRestore();
+      nodes.put(name, node);
+      disks.put(name, node.identity().disk());
+    }
+    String id =
+        image.layout().store()
+            + ClusterExport.RESTORED
+            + "%016x".formatted(platform.random().nextLong());
+    Founding founding = new Founding(id, disks);
+    CatalogState state = catalog(founding);
+    openSeeds(state, opened);
+    image.replay(this::add);
+    seeds.values().forEach(this::finish);
+    nodes.values().forEach(node -> writeLog(node, state));
+    nodes.values().forEach(node -> node.save(node.identity().founds(founding)));
+  }
+
+  private CatalogState catalog(Founding founding) {
+    Layout layout = image.layout();
+    List<CatalogCommand.NewNode> founders = new ArrayList<>();
+    founding
+        .disks()
+        .forEach(
+            (name, disk) ->
+                founders.add(
+                    new CatalogCommand.NewNode(name, disk, FeatureLevel.LATEST, Map.of())));
+    List<PlacedGroup> groups = new ArrayList<>();
+    layout
+        .pools()
+        .forEach(
+            pool ->
+                pool.groups()
+                    .forEach(group -> groups.add(new PlacedGroup(group, pool.name(), List.of()))));
+    List<PlacedGroup> placed =
+        Placement.place(
+            groups, nodes.keySet().stream().map(ClusterImport::id).toList(), Placement.COPIES);
+    Catalog catalog = new Catalog();
+    for (Layout.Pool pool : layout.pools()) {
+      List<List<String>> shards =
+          placed.stream()
+              .filter(group -> group.pool().equals(pool.name()))
+              .map(PlacedGroup::replicas)
+              .toList();
+      CatalogCommand.CreatePool create =
+          new CatalogCommand.CreatePool(pool.name(), storage.engine().name(), shards, pool.mode());
+      // The keyspace that a bootstrap needs is replaced below by those of the image.
+      CatalogCommand command =
+          catalog.state().isBootstrapped()
+              ? create
+              : new CatalogCommand.Bootstrap(
+                  founding.clusterId(),
+                  founders,
+                  founding.catalog(),
+                  create,
+                  new CatalogCommand.CreateKeyspace(
+                      Kv.DEFAULT_KEYSPACE, pool.name(), RouteRule.tag(), 1, 1));
+      StoreFounding.change(catalog, catalog.appliedIndex() + 1, command.encode());
+    }
+    return catalog.state().withKeyspaces(layout.routes(), layout.lastKeyspace());
+  }
+
+  private static String id(String node) {
+    return node + "#1";
+  }
+
+  private void openSeeds(CatalogState state, Closers opened) {
+    for (Layout.Pool pool : image.layout().pools()) {
+      List<Long> numbers = Objects.requireNonNull(state.pools().get(pool.name())).groups();
+      for (int shard = 0; shard < numbers.size(); shard++) {
+        CatalogState.Group group = Objects.requireNonNull(state.groups().get(numbers.get(shard)));
+        StorageEngine engine = storage.open(home(group, group.replicas().get(0)));
+        opened.add(engine::close);
+        seeds.put(
+            pool.groups().get(shard),
+            new Seed(
+                group, pool.mode(), engine, new EngineImport(engine, storage.platform().random())));
+      }
+    }
+  }
+
+  private Path home(CatalogState.Group group, String replica) {
+    return Objects.requireNonNull(nodes.get(new NodeId(replica).name())).engine(group.number());
+  }
+
+  /** Rows come in long runs of one group; only that group holds any in memory. */
+  private void add(Row row) {
+    Seed seed = Objects.requireNonNull(seeds.get(row.group()));
+    if (filling != null && filling.group().number() != seed.group().number()) {
+      filling.rows().flush();
+    }
+    filling = seed;
+    seed.rows().add(row);
+  }
+
+  private void finish(Seed seed) {
+    seed.rows().flush();
+    if (seed.mode() == PoolMode.EVENTUAL) {
+      LastWriteWinsStore.begin(seed.engine(), seed.rows().lastIndex());
+    } else {
+      KeyspaceStateMachine.begin(
+          seed.engine(),
+          seed.rows().nextIndex(),
+          HybridLogicalClock.at(image.layout().millis() + 1));
+    }
+    seed.engine().sync();
+    seed.group().replicas().stream()
+        .skip(1)
+        .forEach(replica -> seed.engine().checkpoint(home(seed.group(), replica)));
+    seed.engine().close();
+  }
+
+  private void writeLog(NodeDirectory node, CatalogState state) {
+    NodeId self = new NodeId(id(node.identity().node()));
+    try (Closers opened = new Closers()) {
+      SharedLog log = node.openLog(storage.log(), storage.platform(), opened);
+      List<NodeId> keepers =
+          members(Objects.requireNonNull(state.groups().get(CatalogState.CATALOG_GROUP)));
+      if (keepers.contains(self)) {
+        SeededGroup.write(
+            log.group(CatalogState.CATALOG_GROUP),
+            self,
+            keepers,
+            1,
+            CatalogReplica.chunks(Catalog.snapshotOf(state)));
+      }
+      for (Seed seed : seeds.values()) {
+        List<NodeId> members = members(seed.group());
+        if (!members.contains(self)) {
+          continue;
+        }
+        GroupLog its = log.group(seed.group().number());
+        if (seed.mode() == PoolMode.EVENTUAL) {
+          SeededGroup.identify(its, self);
+        } else {
+          SeededGroup.write(its, self, members, seed.rows().nextIndex(), List.of(Bytes.EMPTY));
+        }
+      }
+      log.sync();
+    }
+    new CatalogFile(storage.platform().files(), node.catalog()).save(state);
+  }
+
+  private static List<NodeId> members(CatalogState.Group group) {
+    return group.replicas().stream().map(NodeId::new).toList();
+  }
+}

@@ -1,0 +1,314 @@
+package dev.quoin.kv.consensus.cluster.recovery;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.Catalog;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
+import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
+import dev.quoin.kv.consensus.eventual.CellCodec;
+import dev.quoin.kv.consensus.group.GroupLogView;
+import dev.quoin.kv.consensus.log.GroupLog;
+import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.log.SnapshotMetadata;
+import dev.quoin.kv.consensus.raft.store.RestoredGroup;
+import dev.quoin.kv.consensus.replica.EntryCodec;
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.export.Image;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.export.Row;
+import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.core.state.Decision;
+import dev.quoin.kv.core.state.KeyspaceStateMachine;
+import dev.quoin.kv.core.state.LastWriteWinsStore;
+import dev.quoin.kv.core.state.LogEntry;
+import dev.quoin.kv.spi.log.PhysicalLogFactory;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Cursor;
+import dev.quoin.kv.spi.storage.ScanRange;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What the remaining disks of a cluster hold, after a majority was lost. Each group is taken from
+ * the replica that Raft would elect, with all of its log: an entry that is not known to be
+ * committed may have been acknowledged. The work is done on copies. For one thread.
+ */
+public final class QuorumLossRecovery implements Image, AutoCloseable {
+  /**
+   * What is left of a shard.
+   *
+   * @param left on how many of the disks it is
+   * @param replicas how many replicas it had
+   * @param latestMillis the time of its last write that is there, or 0
+   */
+  public record Finding(
+      long group, String pool, PoolMode mode, int left, int replicas, long latestMillis) {
+    /** Returns whether every acknowledged write must be on one of the disks. */
+    public boolean isComplete() {
+      return left == replicas || (mode == PoolMode.RAFT && left + replicas / 2 >= replicas);
+    }
+  }
+
+  private record Disk(NodeDirectory directory, SharedLog log) {}
+
+  private final Closers opened = new Closers();
+  private final List<Disk> disks = new ArrayList<>();
+  private final Map<Long, StorageEngine> engines = new TreeMap<>();
+  private final Map<Long, KeyspaceStateMachine> machines = new TreeMap<>();
+  private final List<Finding> findings = new ArrayList<>();
+  private final Path scratch;
+  private final NodeStorage storage;
+  private final Layout layout;
+  private int undecided;
+
+  /**
+   * Reads the directories of nodes that are not running. Blocks.
+   *
+   * @param scratch an empty directory for the copies, which the caller removes
+   * @param engine finds an engine by its name
+   */
+  public QuorumLossRecovery(
+      List<Path> directories,
+      Path scratch,
+      Platform platform,
+      PhysicalLogFactory log,
+      Function<String, StorageEngineFactory> engine) {
+    this.scratch = scratch;
+    try {
+      for (Path path : directories) {
+        NodeDirectory directory =
+            NodeDirectory.openMember(platform.files(), path, platform.random());
+        opened.add(directory::close);
+        disks.add(new Disk(directory, directory.openLog(log, platform, opened)));
+      }
+      CatalogState state = newestCatalog(platform.files());
+      layout =
+          ClusterExport.layoutOf(
+              state,
+              state.keyspaces().values().stream()
+                  .map(route -> new Layout.Lifetime(route, 0, Layout.Lifetime.NEVER))
+                  .toList(),
+              platform.clock().wallMillis());
+      storage = new NodeStorage(platform, log, engine.apply(layout.engine()), Map.of());
+      for (Layout.Pool pool : layout.pools()) {
+        pool.groups()
+            .forEach(group -> read(Objects.requireNonNull(state.groups().get(group)), pool.mode()));
+      }
+      machines.values().forEach(this::resolveTransactions);
+    } catch (RuntimeException e) {
+      opened.closeAfter(e);
+      throw e;
+    }
+  }
+
+  private CatalogState newestCatalog(FileStore files) {
+    List<NodeIdentity> nodes = disks.stream().map(disk -> disk.directory().identity()).toList();
+    if (nodes.stream().map(NodeIdentity::clusterId).distinct().count() != 1
+        || nodes.stream().map(NodeIdentity::node).distinct().count() != nodes.size()) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          "the directories are of %s (expected: different nodes of one cluster)"
+              .formatted(
+                  nodes.stream()
+                      .map(node -> node.node() + " in cluster " + node.clusterId())
+                      .toList()));
+    }
+    return Stream.concat(
+            disks.stream().map(disk -> new CatalogFile(files, disk.directory().catalog()).load()),
+            holders(CatalogState.CATALOG_GROUP).stream()
+                .limit(1)
+                .map(disk -> catalogOf(disk.log().group(CatalogState.CATALOG_GROUP))))
+        .filter(CatalogState::isBootstrapped)
+        .max(Comparator.comparingLong(CatalogState::epoch))
+        .orElseThrow(
+            () ->
+                KvException.notApplied(ErrorCode.DAMAGED, "none of the directories has a catalog"));
+  }
+
+  private static CatalogState catalogOf(GroupLog log) {
+    Catalog catalog = new Catalog();
+    SnapshotMetadata mark = log.state().trimMark();
+    if (mark.index() > 0) {
+      catalog.restore(mark.chunks().stream().reduce(Bytes.EMPTY, Bytes::concat));
+    }
+    for (long index = mark.index() + 1; index <= log.lastIndex(); index++) {
+      Bytes command = new GroupLogView(log).read(index);
+      if (command != null) {
+        catalog.apply(index, command);
+      }
+    }
+    return catalog.state();
+  }
+
+  /** Returns the disks that have a group, the most up-to-date log first. */
+  private List<Disk> holders(long group) {
+    Comparator<GroupLog> order =
+        Comparator.comparingInt(QuorumLossRecovery::lastTerm)
+            .thenComparingLong(GroupLog::lastIndex);
+    return disks.stream()
+        .filter(disk -> RestoredGroup.member(disk.log().group(group)) != null)
+        .sorted(Comparator.comparing(disk -> disk.log().group(group), order.reversed()))
+        .toList();
+  }
+
+  private static int lastTerm(GroupLog log) {
+    SnapshotMetadata mark = log.state().trimMark();
+    return log.lastIndex() > mark.index() ? log.term(log.lastIndex()) : mark.term();
+  }
+
+  private void read(CatalogState.Group group, PoolMode mode) {
+    long number = group.number();
+    List<Disk> holders = holders(number);
+    long latest = 0;
+    if (!holders.isEmpty()) {
+      Path copy = scratch.resolve(Long.toString(number));
+      try (StorageEngine original = storage.open(holders.get(0).directory().engine(number))) {
+        original.checkpoint(copy);
+      }
+      StorageEngine engine = storage.open(copy);
+      opened.add(engine::close);
+      engines.put(number, engine);
+      latest =
+          mode == PoolMode.RAFT
+              ? applyLog(engine, holders.get(0).log().group(number))
+              : mergeAll(engine, number, holders);
+    }
+    int members =
+        (int)
+            holders.stream()
+                .filter(disk -> group.replicas().contains(disk.directory().identity().id().text()))
+                .count();
+    findings.add(
+        new Finding(
+            number,
+            group.pool(),
+            mode,
+            members,
+            group.replicas().size(),
+            HybridLogicalClock.millis(latest)));
+  }
+
+  private long applyLog(StorageEngine engine, GroupLog log) {
+    KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
+    checkWhole(log, machine.appliedIndex());
+    for (long index = machine.appliedIndex() + 1; index <= log.lastIndex(); index++) {
+      Bytes payload = new GroupLogView(log).read(index);
+      if (payload != null) {
+        machine.apply(List.of(EntryCodec.decode(index, payload)));
+      }
+    }
+    machines.put(log.group(), machine);
+    return machine.appliedTimestamp();
+  }
+
+  private long mergeAll(StorageEngine engine, long group, List<Disk> holders) {
+    LastWriteWinsStore store =
+        LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), Duration.ZERO);
+    checkWhole(holders.get(0).log().group(group), store.position());
+    for (Disk other : holders.subList(1, holders.size())) {
+      try (StorageEngine its = storage.open(other.directory().engine(group))) {
+        forEachCell(its, cell -> store.merge(List.of(cell)));
+      }
+    }
+    for (Disk disk : holders) {
+      GroupLog log = disk.log().group(group);
+      for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
+        store.merge(CellCodec.decode(log.entry(index).data()));
+      }
+    }
+    return store.latest();
+  }
+
+  private static void checkWhole(GroupLog log, long applied) {
+    if (applied + 1 < log.firstIndex()) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "group %s: the engine ends at entry %s and the log begins at %s (expected: no gap), so files were lost"
+              .formatted(log.group(), applied, log.firstIndex()));
+    }
+  }
+
+  private void resolveTransactions(KeyspaceStateMachine machine) {
+    machine
+        .preparedBefore(Long.MAX_VALUE)
+        .forEach(
+            (id, decider) -> {
+              KeyspaceStateMachine deciding = machines.get(decider);
+              Decision decision =
+                  deciding == null ? null : deciding.decidedBefore(Long.MAX_VALUE).get(id);
+              if (decision == null) {
+                undecided++;
+              } else {
+                Submission resolve = Submission.of(new Command.Resolve(id, decision.time()));
+                machine.apply(
+                    List.of(new LogEntry(machine.appliedIndex() + 1, 0, List.of(resolve))));
+              }
+            });
+  }
+
+  private void forEachCell(StorageEngine engine, Consumer<Cell> action) {
+    Set<String> tables = engine.tableNames();
+    for (KeyspaceRoute keyspace : layout.routes().values()) {
+      String table = StoreLayout.table(keyspace.number());
+      if (tables.contains(table)) {
+        try (Cursor cursor = engine.scan(engine.table(table), ScanRange.all())) {
+          while (cursor.next()) {
+            action.accept(new Cell(keyspace.number(), cursor.key(), cursor.value()));
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns what is left of each shard. */
+  public List<Finding> findings() {
+    return List.copyOf(findings);
+  }
+
+  /** Returns how many prepared parts of transactions are dropped, as no decision was found. */
+  public int undecided() {
+    return undecided;
+  }
+
+  @Override
+  public Layout layout() {
+    return layout;
+  }
+
+  @Override
+  public void replay(Consumer<Row> sink) {
+    engines.forEach(
+        (group, engine) ->
+            forEachCell(
+                engine,
+                cell ->
+                    sink.accept(new Row(group, cell.keyspace(), cell.key(), 0, cell.stored()))));
+  }
+
+  @Override
+  public void close() {
+    opened.close();
+  }
+}

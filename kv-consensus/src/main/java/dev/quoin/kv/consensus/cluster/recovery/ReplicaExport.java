@@ -1,0 +1,78 @@
+package dev.quoin.kv.consensus.cluster.recovery;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.cluster.hosting.Replication;
+import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
+import dev.quoin.kv.consensus.eventual.EventualReplica;
+import dev.quoin.kv.consensus.group.GroupReplica;
+import dev.quoin.kv.consensus.replica.Replica;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.core.history.StoredChange;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas on this node, as {@link ClusterExport} reads them. Nothing is forwarded. */
+public record ReplicaExport(Supplier<@Nullable Replication> replication, ClusterClock clock)
+    implements Export {
+  private static final Duration SEALING = Duration.ofSeconds(2);
+  private static final Duration CATCHING_UP = Duration.ofMillis(500);
+
+  @Override
+  public Layout layout() {
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "a replica does not know the layout");
+  }
+
+  @Override
+  public Mark seal(long group, long millis) {
+    Replica replica = replica(group);
+    long deadline = clock.nanos() + SEALING.toNanos();
+    long index = Failure.await(replica.advance(millis, clock.latestMillis(), deadline)).index();
+    // A transaction that was prepared by then may yet write here with a time that is not later.
+    long sealed = HybridLogicalClock.at(millis + 1);
+    while (replica.read(machine -> !machine.preparedBefore(sealed).isEmpty())) {
+      index = Failure.await(replica.sequential(index + 1, deadline));
+    }
+    return replica.read(
+        machine ->
+            new Mark(
+                StoredChange.endOf(machine.appliedIndex()),
+                HybridLogicalClock.millis(machine.appliedTimestamp())));
+  }
+
+  @Override
+  public Entries scan(
+      long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
+    Replication own = replication.get();
+    EventualReplica eventual = own == null ? null : own.eventual().upToDate(group);
+    return eventual != null
+        ? eventual.store().export(keyspace, from, sinceMillis)
+        : caughtUp(group, reached).read(machine -> machine.export(keyspace, from, sinceMillis));
+  }
+
+  @Override
+  public Changes changes(long group, long position, long reached) {
+    return caughtUp(group, reached).history().export(group, position);
+  }
+
+  private Replica caughtUp(long group, long position) {
+    Replica replica = replica(group);
+    Failure.await(
+        replica.sequential(StoredChange.writeOf(position), clock.nanos() + CATCHING_UP.toNanos()));
+    return replica;
+  }
+
+  private Replica replica(long group) {
+    Replication own = replication.get();
+    GroupReplica found = own == null ? null : own.groups().get(group);
+    if (found == null) {
+      throw KvException.notApplied(ErrorCode.UNAVAILABLE, "there is no up-to-date replica here");
+    }
+    return found.replica();
+  }
+}

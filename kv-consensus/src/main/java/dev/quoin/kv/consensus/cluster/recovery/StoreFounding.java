@@ -1,0 +1,163 @@
+package dev.quoin.kv.consensus.cluster.recovery;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.Catalog;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
+import dev.quoin.kv.consensus.catalog.CatalogResult;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
+import dev.quoin.kv.consensus.cluster.membership.Bootstrapping;
+import dev.quoin.kv.consensus.cluster.membership.Founding;
+import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.node.ClusterNode;
+import dev.quoin.kv.consensus.log.SharedLog;
+import dev.quoin.kv.consensus.log.SharedLogListener;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.consensus.raft.store.SeededGroup;
+import dev.quoin.kv.core.ReplicaSeed;
+import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.storage.EngineDirectory;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Makes the directory of a cluster's first node out of an embedded store. The store's entries are
+ * the first replica of a pool of their own, {@value #POOL}, which has one shard: there any batch is
+ * atomic, as it was before. New keyspaces go to the first pool.
+ *
+ * <p>Nothing counts before the node's identity is written, last and in one step.
+ */
+public final class StoreFounding {
+  private static final String POOL = "store";
+
+  private final ClusterOptions options;
+  private final ClusterParts parts;
+  private final NodeDirectory directory;
+
+  private StoreFounding(ClusterOptions options, ClusterParts parts, NodeDirectory directory) {
+    this.options = options;
+    this.parts = parts;
+    this.directory = directory;
+  }
+
+  /** Does it; see {@link ClusterNode#create}. */
+  public static List<String> run(ClusterOptions options, ClusterParts parts, Path store) {
+    if (EngineDirectory.engineAt(parts.platform().files(), store) == null) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT,
+          parts.platform().files().exists(store)
+              ? "directory " + store + " is no store (expected: one)"
+              : "directory " + store + " does not exist (expected: a store); check the path");
+    }
+    try (NodeDirectory directory =
+        NodeDirectory.open(
+            parts.platform().files(),
+            options.directory(),
+            options.node(),
+            parts.platform().random())) {
+      if (!directory.identity().clusterId().isEmpty()) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            ("directory %s is of a node of cluster %s (expected: an empty one); start that node, or"
+                    + " choose another directory")
+                .formatted(options.directory(), directory.identity().clusterId()));
+      }
+      return new StoreFounding(options, parts, directory).run(store);
+    }
+  }
+
+  private List<String> run(Path store) {
+    directory.begin(store);
+    NodeIdentity self = directory.identity();
+    String clusterId = "%016x".formatted(parts.platform().random().nextLong());
+    Founding founding = new Founding(clusterId, Map.of(self.node(), self.disk()));
+    NodeId id = new NodeId(founding.catalog().get(0));
+    Catalog catalog = new Catalog();
+    change(catalog, 1, Bootstrapping.command(founding, options, parts.engine().name(), Map.of()));
+    CreatePool pool = new CreatePool(POOL, parts.engine().name(), List.of(List.of(id.text())));
+    change(catalog, 2, pool.encode());
+    long group = catalog.state().lastGroup();
+    ReplicaSeed seed = copy(store, group);
+    CatalogState state = withKeyspaces(catalog.state(), seed);
+    PhysicalLog physical = parts.log().open(directory.log(), parts.platform());
+    try {
+      SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
+      SeededGroup.write(
+          log.group(CatalogState.CATALOG_GROUP),
+          id,
+          List.of(id),
+          1,
+          CatalogReplica.chunks(Catalog.snapshotOf(state)));
+      SeededGroup.write(log.group(group), id, List.of(id), seed.index(), List.of(Bytes.EMPTY));
+      log.sync();
+    } finally {
+      physical.close();
+    }
+    directory.save(self.founds(founding));
+    return seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
+  }
+
+  /** Carries out a command on a catalog that is in no group yet; a refusal is thrown. */
+  static void change(Catalog catalog, long index, Bytes command) {
+    CatalogResult result = CatalogResult.decode(catalog.apply(index, command));
+    if (result instanceof CatalogResult.Refused refused) {
+      throw refused.toException();
+    }
+  }
+
+  private ReplicaSeed copy(Path store, long group) {
+    Path home = directory.engine(group);
+    try (StorageEngine engine = open(store)) {
+      engine.checkpoint(home);
+    }
+    try (StorageEngine copy = open(home)) {
+      return ReplicaSeed.convert(copy, parts.platform());
+    }
+  }
+
+  private StorageEngine open(Path at) {
+    return parts.engine().open(at, parts.platform(), parts.storage(), parts.engineSettings());
+  }
+
+  /** Every cluster has a default keyspace; the others keep their numbers. */
+  private CatalogState withKeyspaces(CatalogState state, ReplicaSeed seed) {
+    Map<String, KeyspaceRoute> keyspaces = new TreeMap<>();
+    for (KeyspaceRoute known : seed.keyspaces()) {
+      keyspaces.put(
+          known.name(),
+          new KeyspaceRoute(
+              known.name(),
+              known.number(),
+              POOL,
+              known.rule(),
+              known.keyLimitBytes(),
+              known.valueLimitBytes()));
+    }
+    int last = seed.lastKeyspace();
+    if (!keyspaces.containsKey(Kv.DEFAULT_KEYSPACE)) {
+      last++;
+      keyspaces.put(
+          Kv.DEFAULT_KEYSPACE,
+          new KeyspaceRoute(
+              Kv.DEFAULT_KEYSPACE,
+              last,
+              ClusterOptions.First.NAME,
+              RouteRule.tag(),
+              CommandCodec.MAX_KEY_BYTES,
+              options.first().valueLimitBytes()));
+    }
+    return state.withKeyspaces(keyspaces, last);
+  }
+}

@@ -1,0 +1,92 @@
+package dev.quoin.kv.consensus.transaction;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.consensus.cluster.Failure;
+import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks the transactions that this node coordinates, and finds those that no node does. A wrong
+ * answer costs time but never safety: only the deciding group commits or aborts. Thread-safe.
+ */
+public final class Coordinators {
+  /** A node that does not answer in this time coordinates nothing. */
+  private static final Duration ANSWER = Duration.ofMillis(750);
+
+  private final PeerCalls calls;
+  private final Clock clock;
+  private final Set<TransactionId> own = ConcurrentHashMap.newKeySet();
+
+  public Coordinators(PeerCalls calls, Clock clock) {
+    this.calls = calls;
+    this.clock = clock;
+    calls.serve(Kind.COORDINATED, (from, request) -> serve(request));
+  }
+
+  /** Claims a transaction for this node until the returned task is run. */
+  public Runnable claim(TransactionId id) {
+    own.add(id);
+    return () -> own.remove(id);
+  }
+
+  private CompletableFuture<Bytes> serve(Bytes request) {
+    return CompletableFuture.completedFuture(
+        encode(decode(request).stream().filter(own::contains).toList()));
+  }
+
+  /** Returns those of some transactions that neither this node nor one of {@code nodes} claims. */
+  public CompletableFuture<List<TransactionId>> orphans(
+      List<TransactionId> ids, Collection<String> nodes) {
+    List<TransactionId> foreign = without(ids, own);
+    CompletableFuture<List<TransactionId>> orphans = CompletableFuture.completedFuture(foreign);
+    if (foreign.isEmpty()) {
+      return orphans;
+    }
+    Bytes request = encode(foreign);
+    for (String node : nodes) {
+      CompletableFuture<List<TransactionId>> claimed =
+          calls
+              .call(node, Kind.COORDINATED, request, clock.nanos() + ANSWER.toNanos())
+              .thenApply(Coordinators::decode)
+              .exceptionally(failure -> isEarlierRelease(failure) ? foreign : List.of());
+      orphans = orphans.thenCombine(claimed, (left, its) -> without(left, Set.copyOf(its)));
+    }
+    return orphans;
+  }
+
+  /** Such a node cannot tell, and may coordinate any of them. */
+  private static boolean isEarlierRelease(Throwable failure) {
+    return Failure.of(failure).code() == ErrorCode.UNSUPPORTED;
+  }
+
+  private static List<TransactionId> without(List<TransactionId> ids, Set<TransactionId> claimed) {
+    return ids.stream().filter(id -> !claimed.contains(id)).toList();
+  }
+
+  private static Bytes encode(List<TransactionId> ids) {
+    BinaryWriter out = new BinaryWriter();
+    return out.list(ids, id -> out.number(id.notAfter()).number(id.number())).finish();
+  }
+
+  private static List<TransactionId> decode(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "transactions");
+    List<TransactionId> ids = new ArrayList<>();
+    for (int left = in.number("count", 0, in.remaining()); left > 0; left--) {
+      ids.add(new TransactionId(in.number(), in.number()));
+    }
+    in.end();
+    return ids;
+  }
+}

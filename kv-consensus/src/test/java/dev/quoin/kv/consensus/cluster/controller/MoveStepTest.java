@@ -1,0 +1,53 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
+import dev.quoin.kv.consensus.cluster.controller.MoveStep.NewReplica;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MoveStepTest {
+  private static final NodeId A = new NodeId("a#1");
+  private static final NodeId B = new NodeId("b#1");
+  private static final NodeId C = new NodeId("c#1");
+  private static final NodeId NEW = new NodeId("d#1").joined(9);
+  private static final NewReplica BEHIND = new NewReplica(false, false);
+  private static final NewReplica READY = new NewReplica(true, false);
+  private static final NewReplica LOST = new NewReplica(false, true);
+
+  private final List<NodeId> members = new ArrayList<>(List.of(A, B, C));
+  private final List<NodeId> voters = new ArrayList<>(List.of(A, B, C));
+
+  private MoveStep next(Stage stage, NewReplica newcomer, NodeId removed) {
+    return MoveStep.next(stage, NEW, removed, newcomer, A, members, voters);
+  }
+
+  @Test
+  void aReplicaLearnsBeforeItVotesAndVotesBeforeAnotherOneGoes() {
+    assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.AddLearner(NEW));
+    members.add(NEW);
+    assertThat(next(Stage.ADDING, BEHIND, B)).isEqualTo(new MoveStep.Await());
+    assertThat(next(Stage.ADDING, READY, B)).isEqualTo(new MoveStep.Promote(NEW));
+    voters.add(NEW);
+    assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.Report(Stage.ADDING));
+    assertThat(next(Stage.REMOVING, LOST, B)).isEqualTo(new MoveStep.RemoveMember(B));
+    members.remove(B);
+    voters.remove(B);
+    assertThat(next(Stage.REMOVING, LOST, B)).isEqualTo(new MoveStep.Report(Stage.REMOVING));
+  }
+
+  @Test
+  void whoLeadsHandsOverBeforeItGoes() {
+    assertThat(next(Stage.REMOVING, READY, A)).isEqualTo(new MoveStep.StepDown());
+  }
+
+  @Test
+  void aMoveToANodeThatIsLostIsUndone() {
+    assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.GiveUp());
+    members.add(NEW);
+    assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.RemoveMember(NEW));
+  }
+}

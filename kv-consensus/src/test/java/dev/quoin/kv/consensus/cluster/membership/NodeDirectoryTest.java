@@ -1,0 +1,78 @@
+package dev.quoin.kv.consensus.cluster.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.reference.ReferenceEngine;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeDirectoryTest {
+  private static final FileStore FILES = Platform.system().files();
+
+  @TempDir Path path;
+
+  private NodeDirectory open(String node, long drawn) {
+    return NodeDirectory.open(FILES, path, node, () -> drawn);
+  }
+
+  private void refused(ErrorCode code, String message) {
+    assertThatThrownBy(() -> open("n1", 7))
+        .isInstanceOf(KvException.class)
+        .hasMessageContaining(message)
+        .extracting(e -> ((KvException) e).code())
+        .isEqualTo(code);
+  }
+
+  @Test
+  void aNodeRemainsWhoItIs() {
+    try (NodeDirectory first = open("n1", 7)) {
+      assertThat(first.identity()).isEqualTo(NodeIdentity.fresh("n1", 7));
+      refused(ErrorCode.IN_USE, "in use");
+      first.save(first.identity().founds(new Founding("c", Map.of("n1", 7L, "n2", -2L))));
+    }
+    try (NodeDirectory again = open("n1", 8)) {
+      assertThat(again.identity())
+          .isEqualTo(
+              NodeIdentity.fresh("n1", 7).founds(new Founding("c", Map.of("n1", 7L, "n2", -2L))));
+      again.save(NodeIdentity.fresh("n1", 7).joins("d").incarnation(3));
+    }
+    try (NodeDirectory again = open("n1", 8)) {
+      assertThat(again.identity().id().text()).isEqualTo("n1#3");
+      assertThat(again.identity().clusterId()).isEqualTo("d");
+    }
+  }
+
+  @Test
+  void aDirectoryOfSomebodyElseIsRefused() {
+    open("n2", 7).close();
+    refused(ErrorCode.INVALID_ARGUMENT, "is of node n2 (expected: n1)");
+  }
+
+  @Test
+  void aDirectoryOfAnEngineIsRefusedByName() {
+    ReferenceEngine.open(path, Platform.system(), StorageListener.NONE).close();
+    refused(ErrorCode.WRONG_ENGINE, "kv cluster create --from " + path);
+  }
+
+  @Test
+  void theCatalogIsFoundAgainAndAskedForAgainIfItIsDamaged() throws Exception {
+    Path file = path.resolve("catalog");
+    CatalogFile copy = new CatalogFile(FILES, file);
+    assertThat(copy.load()).isEqualTo(CatalogState.EMPTY);
+    CatalogState state =
+        new CatalogState("c", 5, 1, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, Map.of());
+    copy.save(state);
+    assertThat(new CatalogFile(FILES, file).load()).isEqualTo(state);
+    FILES.replace(file, new byte[] {1, 2, 3, 4, 5, 6});
+    assertThat(new CatalogFile(FILES, file).load()).isEqualTo(CatalogState.EMPTY);
+  }
+}

@@ -1,0 +1,142 @@
+package dev.quoin.kv.consensus.cluster.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.spi.transport.PeerLink;
+import dev.quoin.kv.spi.transport.PeerTransport;
+import dev.quoin.kv.tck.reference.LoopbackTransport;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PeerNodesTest {
+  private final VirtualTime time = new VirtualTime(1);
+  private final LoopbackTransport network = LoopbackTransport.in(time.platform());
+  private final List<Node> nodes = new ArrayList<>();
+
+  /** A node that says who it is. */
+  private final class Node {
+    final String name;
+    final PeerTransport peers = network.peer();
+    final PeerNodes neighbours;
+    final List<String> links = new ArrayList<>();
+    final Endpoint endpoint;
+    final Listener listener;
+    long epoch;
+
+    Node(String name, int port) {
+      this.name = name;
+      this.endpoint = new Endpoint("localhost", port);
+      this.neighbours =
+          new PeerNodes(
+              name,
+              time.platform(),
+              new ClusterClock(name, time, Duration.ofSeconds(1)),
+              at -> peers.link(at, "", name),
+              this::greeting);
+      this.listener = peers.listen(ListenOptions.at(endpoint), neighbours.handler());
+      neighbours.use(
+          new PeerNodes.LinkUser() {
+            @Override
+            public void connect(String node, PeerLink urgent, PeerLink bulk) {
+              links.add("+" + node);
+            }
+
+            @Override
+            public void disconnect(String node) {
+              links.add("-" + node);
+            }
+          });
+      nodes.add(this);
+    }
+
+    private NodeHeartbeat greeting() {
+      NodeIdentity self = NodeIdentity.fresh(name, endpoint.port()).joins("c").incarnation(1);
+      return new NodeHeartbeat(
+          self,
+          endpoint,
+          epoch,
+          false,
+          2,
+          Map.of(4L, 2),
+          Map.of(5L, 600L),
+          new ClusterClock.Reading(7, 8));
+    }
+
+    void end() {
+      listener.close();
+      nodes.remove(this);
+    }
+  }
+
+  private void pass(Duration span) {
+    for (long left = span.toMillis(); left > 0; left -= 20) {
+      nodes.forEach(node -> node.neighbours.tick());
+      time.advance(Duration.ofMillis(20));
+    }
+  }
+
+  @Test
+  void nodesKnowEachOtherOnceOneHasGreeted() {
+    Node a = new Node("a", 1);
+    Node b = new Node("b", 2);
+    a.neighbours.meet("b", b.endpoint);
+    pass(Duration.ofMillis(200));
+    assertThat(a.neighbours.present()).containsOnlyKeys("b");
+    assertThat(b.neighbours.present()).containsOnlyKeys("a");
+    assertThat(b.neighbours.present().get("a")).isEqualTo(a.greeting());
+    b.epoch = 7;
+    b.neighbours.hurry();
+    pass(Duration.ofMillis(300));
+    assertThat(a.neighbours.present().get("b").epoch()).isEqualTo(7);
+    b.end();
+    pass(Duration.ofMillis(1_100));
+    assertThat(a.neighbours.present()).isEmpty();
+    assertThat(a.links).containsExactly("+b");
+  }
+
+  @Test
+  void whoMovesIsFoundAgainAndWhoTakesANameThatIsInUseIsNot() {
+    Node a = new Node("a", 1);
+    Node b = new Node("b", 2);
+    a.neighbours.meet("b", b.endpoint);
+    pass(Duration.ofMillis(200));
+    Node other = new Node("b", 3);
+    other.neighbours.meet("a", a.endpoint);
+    pass(Duration.ofMillis(500));
+    assertThat(a.neighbours.present().get("b").endpoint()).isEqualTo(b.endpoint);
+    b.end();
+    pass(Duration.ofMillis(1_500));
+    assertThat(a.neighbours.present().get("b").endpoint()).isEqualTo(other.endpoint);
+  }
+
+  @Test
+  void whoeverAnswersWhereAnotherOneIsExpectedIsNotTakenForHim() {
+    Node a = new Node("a", 1);
+    Node b = new Node("b", 2);
+    a.neighbours.meet("c", b.endpoint);
+    pass(Duration.ofMillis(300));
+    assertThat(a.neighbours.present()).doesNotContainKey("c");
+  }
+
+  @Test
+  void aStrangerIsForgottenWhenHeIsGone() {
+    Node a = new Node("a", 1);
+    Node b = new Node("b", 2);
+    b.neighbours.meet("a", a.endpoint);
+    pass(Duration.ofMillis(200));
+    b.end();
+    pass(Duration.ofSeconds(6));
+    a.neighbours.forgetLost(node -> node.equals("b"));
+    assertThat(a.links).containsExactly("+b");
+    a.neighbours.forgetLost(node -> false);
+    assertThat(a.links).containsExactly("+b", "-b");
+    a.neighbours.close();
+  }
+}
