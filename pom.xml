@@ -46,6 +46,8 @@
     <module>kv-storage-rocks</module>
     <module>kv-storage-lmdb</module>
     <module>kv-storage-mmap</module>
+    <module>kv-netty</module>
+    <module>kv-resp</module>
     <module>kv-transport-netty</module>
     <module>kv-transport-grpc</module>
     <module>kv-http</module>
@@ -226,6 +228,16 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-storage-mmap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-netty</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-resp</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

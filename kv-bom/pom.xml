@@ -75,6 +75,16 @@
       </dependency>
       <dependency>
         <groupId>dev.quoin</groupId>
+        <artifactId>kv-netty</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>kv-resp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
         <artifactId>kv-transport-netty</artifactId>
         <version>${project.version}</version>
       </dependency>

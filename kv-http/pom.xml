@@ -22,6 +22,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>kv-netty</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Not used by this module. Applications that declare only kv-http rely on it for the
+           native transport, which is a node's default listener. -->
+      <groupId>dev.quoin</groupId>
       <artifactId>kv-transport-netty</artifactId>
     </dependency>
     <dependency>
@@ -48,7 +54,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Has nodes count what they are asked. -->
+      <!-- Enables the request metrics of a node. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>

@@ -17,10 +17,9 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.transport.netty</quoin.module.name>
-    <!-- TLS is several times slower without the second compiler. -->
+    <!-- TLS is several times slower without the optimizing compiler. -->
     <quoin.test.jit/>
-    <!-- Futures of Netty are of writes and closes: what fails them closes the channel, and that is
-         what is listened to. -->
+    <!-- Netty's write and close futures are ignored: a failure closes the channel, which is handled. -->
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.* -Xep:FutureReturnValueIgnored:OFF</errorprone.args>
   </properties>
 
@@ -28,6 +27,14 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>kv-spi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>kv-resp</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -47,22 +54,6 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -77,7 +68,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Certificates of tests. -->
+      <!-- Generates certificates for tests. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>

@@ -2,6 +2,8 @@
 module dev.quoin.kv.http {
   requires transitive dev.quoin.kv.spi;
   requires com.fasterxml.jackson.core;
+  requires dev.quoin.kv.netty;
+  // Not used here. Keeps the native transport in the module graph of existing applications.
   requires dev.quoin.kv.transport.netty;
   requires io.netty.buffer;
   requires io.netty.codec;

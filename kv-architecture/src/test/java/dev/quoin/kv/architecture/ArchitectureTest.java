@@ -75,6 +75,11 @@ final class ArchitectureTest {
   }
 
   @Test
+  void httpDoesNotUseTheNativeTransport() {
+    Rules.httpDoesNotUseTheNativeTransport().check(classes);
+  }
+
+  @Test
   void honestNames() {
     Rules.honestNames().check(classes);
   }

@@ -18,7 +18,7 @@ final class ModulePathTest {
   /** What a user of these modules has beside them; the library of LMDB can be no module. */
   private static final Pattern ON_THE_PATH =
       Pattern.compile(
-          ".*/(kv-(api|spi|opentelemetry|http|json|core|backup|backup-s3|log|client|consensus|server|storage-[a-z]+|transport-netty)/target/.*"
+          ".*/(kv-(api|spi|opentelemetry|http|json|core|backup|backup-s3|log|client|consensus|server|storage-[a-z]+|netty|resp|transport-netty)/target/.*"
               + "|(jspecify|opentelemetry-(api|context|common)|slf4j-api|resilience4j-[a-z]+|netty-[a-z-]+|config|microraft|rocksdbjni"
               + "|lmdbjava|jnr-[a-z0-9]+|jffi|asm|jackson-[a-z0-9-]+|guice|jakarta.inject-api|guava|failureaccess|aopalliance|jose4j|cron-utils)-[0-9][^/]*\\.jar)");
 

@@ -34,9 +34,11 @@ final class Modules {
     module("kv-storage-rocks", "dev.quoin.kv.storage.rocks..", "kv-spi");
     module("kv-storage-lmdb", "dev.quoin.kv.storage.lmdb..", "kv-spi");
     module("kv-storage-mmap", "dev.quoin.kv.storage.mmap..", "kv-spi", "kv-log");
-    module("kv-transport-netty", "dev.quoin.kv.transport.netty..", "kv-spi");
+    module("kv-netty", "dev.quoin.kv.netty..", "kv-spi");
+    module("kv-resp", "dev.quoin.kv.resp..", "kv-netty");
+    module("kv-transport-netty", "dev.quoin.kv.transport.netty..", "kv-spi", "kv-netty", "kv-resp");
     module("kv-transport-grpc", "dev.quoin.kv.transport.grpc..", "kv-spi");
-    module("kv-http", "dev.quoin.kv.http..", "kv-transport-netty");
+    module("kv-http", "dev.quoin.kv.http..", "kv-netty", "kv-transport-netty");
     module("kv-client", "dev.quoin.kv.client..", "kv-spi");
     module("kv-server", "dev.quoin.kv.server..", "kv-consensus", "kv-core", "kv-log", "kv-backup");
     module(

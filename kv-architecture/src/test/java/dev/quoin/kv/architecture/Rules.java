@@ -17,6 +17,7 @@ import dev.quoin.kv.architecture.Modules.Module;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,7 +30,7 @@ final class Rules {
       Map.of(
           "com.fasterxml.jackson.databind..", "kv-json",
           "io.opentelemetry..", "kv-opentelemetry",
-          "io.netty..", "kv-transport-netty",
+          "io.netty..", "kv-netty",
           "io.grpc..", "kv-transport-grpc",
           "org.rocksdb..", "kv-storage-rocks",
           "org.lmdbjava..", "kv-storage-lmdb",
@@ -37,8 +38,11 @@ final class Rules {
           "io.github.resilience4j..", "kv-client",
           "com.typesafe.config..", "kv-server");
 
-  /** The wires on Netty are two modules. */
-  private static final Map<String, String> SHARERS = Map.of("io.netty..", "dev.quoin.kv.http..");
+  /** Packages outside the owning module that may also use a library. */
+  private static final Map<String, List<String>> SHARERS =
+      Map.of(
+          "io.netty..",
+          List.of("dev.quoin.kv.resp..", "dev.quoin.kv.transport.netty..", "dev.quoin.kv.http.."));
 
   private static final String GUICE = "com.google.inject..";
   private static final String MICROMETER = "io.micrometer..";
@@ -92,8 +96,9 @@ final class Rules {
         .and()
         .resideOutsideOfPackages(owner.packages().toArray(String[]::new))
         .and()
-        .resideOutsideOfPackages(
-            "dev.quoin.kv.bench..", SHARERS.getOrDefault(library, "dev.quoin.kv.bench.."))
+        .resideOutsideOfPackages(SHARERS.getOrDefault(library, List.of()).toArray(String[]::new))
+        .and()
+        .resideOutsideOfPackage("dev.quoin.kv.bench..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(library)
@@ -139,6 +144,17 @@ final class Rules {
         .beFreeOfCycles()
         .ignoreDependency(
             resideInAPackage("dev.quoin.kv.spi.routing"), equivalentTo(Endpoint.class))
+        .allowEmptyShould(true);
+  }
+
+  /** kv-http depends on kv-transport-netty only to pass it on to applications. */
+  static ArchRule httpDoesNotUseTheNativeTransport() {
+    return noClasses()
+        .that()
+        .resideInAPackage("dev.quoin.kv.http..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("dev.quoin.kv.transport.netty..", "dev.quoin.kv.resp..")
         .allowEmptyShould(true);
   }
 

@@ -2,12 +2,12 @@ package dev.quoin.kv.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.cli.Rows.Alarm;
+import dev.quoin.kv.netty.json.StatusJson;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.transport.netty.json.StatusJson;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.quoin.kv.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.transport.netty.json.JsonText;
+import dev.quoin.kv.netty.json.JsonText;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,9 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.text.Login;
+import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -8,9 +11,6 @@ import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
-import dev.quoin.kv.transport.netty.server.ConnectionContext;
-import dev.quoin.kv.transport.netty.text.Login;
-import dev.quoin.kv.transport.netty.text.Step;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;

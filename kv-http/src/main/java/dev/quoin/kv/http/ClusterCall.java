@@ -2,14 +2,14 @@ package dev.quoin.kv.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.netty.json.JsonText;
+import dev.quoin.kv.netty.json.StatusJson;
 import dev.quoin.kv.spi.message.Overview;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Overview.Traffic;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
-import dev.quoin.kv.transport.netty.json.JsonText;
-import dev.quoin.kv.transport.netty.json.StatusJson;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.time.Instant;

@@ -2,12 +2,12 @@ package dev.quoin.kv.http;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.server.Match;
+import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.NodeProbe;
-import dev.quoin.kv.transport.netty.server.ConnectionContext;
-import dev.quoin.kv.transport.netty.server.Match;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
-import dev.quoin.kv.transport.netty.text.TextConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;

@@ -1,15 +1,15 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
-import dev.quoin.kv.transport.netty.loop.EventLoops;
-import dev.quoin.kv.transport.netty.server.Memory;
-import dev.quoin.kv.transport.netty.server.NettyServer;
-import dev.quoin.kv.transport.netty.server.Service;
 import java.util.List;
 
 /** The answering end: a server of one protocol. */

@@ -3,10 +3,10 @@ package dev.quoin.kv.http;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.netty.json.JsonRefusal;
+import dev.quoin.kv.netty.json.JsonTransaction;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transaction.Transactions;
-import dev.quoin.kv.transport.netty.json.JsonRefusal;
-import dev.quoin.kv.transport.netty.json.JsonTransaction;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 

@@ -3,8 +3,7 @@
  *
  * <p>Start at {@link dev.quoin.kv.http.Routes}, which says what there is, and {@link
  * dev.quoin.kv.http.HttpDialect}, by which bytes become calls. Connections, their limits and the
- * order of answers are those of kv-transport-netty. May use Netty, Jackson's streaming core and
- * kv-spi.
+ * order of answers are those of kv-netty. May use Netty, Jackson's streaming core and kv-spi.
  */
 @NullMarked
 package dev.quoin.kv.http;

@@ -1,10 +1,10 @@
 package dev.quoin.kv.transport.netty;
 
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.spi.tls.Tls;
-import dev.quoin.kv.transport.netty.text.TextConnection;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

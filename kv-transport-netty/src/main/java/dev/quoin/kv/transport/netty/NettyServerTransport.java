@@ -1,12 +1,12 @@
 package dev.quoin.kv.transport.netty;
 
+import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
-import dev.quoin.kv.transport.netty.loop.EventLoops;
-import dev.quoin.kv.transport.netty.server.NettyServer;
-import dev.quoin.kv.transport.netty.server.Service;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 

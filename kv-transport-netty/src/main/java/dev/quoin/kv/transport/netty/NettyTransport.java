@@ -1,5 +1,11 @@
 package dev.quoin.kv.transport.netty;
 
+import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.netty.server.Service;
+import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.ServerTransport;
@@ -7,14 +13,8 @@ import dev.quoin.kv.transport.netty.binary.NativeProtocol;
 import dev.quoin.kv.transport.netty.client.ClientSettings;
 import dev.quoin.kv.transport.netty.client.NettyClient;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
-import dev.quoin.kv.transport.netty.loop.EventLoops;
 import dev.quoin.kv.transport.netty.peer.NettyPeers;
 import dev.quoin.kv.transport.netty.peer.PeerSettings;
-import dev.quoin.kv.transport.netty.resp.RespProtocol;
-import dev.quoin.kv.transport.netty.server.Memory;
-import dev.quoin.kv.transport.netty.server.NettyServer;
-import dev.quoin.kv.transport.netty.server.Service;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package dev.quoin.kv.transport.netty.binary;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
-import dev.quoin.kv.transport.netty.loop.Mailbox;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;

@@ -2,13 +2,13 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.netty.codec.Hello;
 import dev.quoin.kv.transport.netty.codec.Welcome;
 import dev.quoin.kv.transport.netty.codec.WelcomeHandler;
-import dev.quoin.kv.transport.netty.loop.EventLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -14,7 +15,6 @@ import dev.quoin.kv.transport.netty.codec.Outbox;
 import dev.quoin.kv.transport.netty.codec.RequestCodec;
 import dev.quoin.kv.transport.netty.codec.ResponseCodec;
 import dev.quoin.kv.transport.netty.codec.Welcome;
-import dev.quoin.kv.transport.netty.loop.Mailbox;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;

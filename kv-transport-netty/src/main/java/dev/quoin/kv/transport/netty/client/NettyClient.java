@@ -2,12 +2,12 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.netty.codec.Hello;
-import dev.quoin.kv.transport.netty.loop.EventLoops;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Set;

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -9,7 +10,6 @@ import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
-import dev.quoin.kv.transport.netty.loop.Mailbox;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;

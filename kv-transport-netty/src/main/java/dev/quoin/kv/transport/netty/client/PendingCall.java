@@ -3,12 +3,12 @@ package dev.quoin.kv.transport.netty.client;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Call;
-import dev.quoin.kv.transport.netty.loop.Mailbox;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 

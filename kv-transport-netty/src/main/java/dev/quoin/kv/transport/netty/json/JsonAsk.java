@@ -1,8 +1,8 @@
 package dev.quoin.kv.transport.netty.json;
 
+import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.transport.netty.text.Step;
 import io.netty.buffer.ByteBuf;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,9 @@
 package dev.quoin.kv.transport.netty.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import dev.quoin.kv.transport.netty.text.Dialect;
-import dev.quoin.kv.transport.netty.text.Step;
+import dev.quoin.kv.netty.json.JsonRefusal;
+import dev.quoin.kv.netty.text.Dialect;
+import dev.quoin.kv.netty.text.Step;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,11 +1,11 @@
 package dev.quoin.kv.transport.netty.json;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.server.Match;
+import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.transport.netty.server.ConnectionContext;
-import dev.quoin.kv.transport.netty.server.Match;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
-import dev.quoin.kv.transport.netty.text.TextConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;

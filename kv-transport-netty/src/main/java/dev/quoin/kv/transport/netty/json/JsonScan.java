@@ -2,9 +2,9 @@ package dev.quoin.kv.transport.netty.json;
 
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import dev.quoin.kv.transport.netty.text.Step;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
 package dev.quoin.kv.transport.netty.peer;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.server.Match;
+import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.netty.codec.Handshake;
 import dev.quoin.kv.transport.netty.codec.Hello;
 import dev.quoin.kv.transport.netty.codec.HelloHandler;
 import dev.quoin.kv.transport.netty.codec.Welcome;
-import dev.quoin.kv.transport.netty.server.ConnectionContext;
-import dev.quoin.kv.transport.netty.server.Match;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;

@@ -2,12 +2,12 @@ package dev.quoin.kv.transport.netty.peer;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.FrameHandler;
 import dev.quoin.kv.transport.netty.codec.FrameReader;
 import dev.quoin.kv.transport.netty.codec.FrameWriter;
-import dev.quoin.kv.transport.netty.server.ConnectionContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;

@@ -2,13 +2,13 @@ package dev.quoin.kv.transport.netty.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.netty.server.EmbeddedListener;
+import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.tck.Seeds;
-import dev.quoin.kv.transport.netty.server.EmbeddedListener;
-import dev.quoin.kv.transport.netty.server.Memory;
-import dev.quoin.kv.transport.netty.server.Service;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -39,7 +39,7 @@ final class MalformedInputTest {
 
   private static final int MESSAGES_OF_A_CONNECTION = 50;
 
-  private final Logger logger = Logger.getLogger("dev.quoin.kv.transport.netty");
+  private final Logger logger = Logger.getLogger("dev.quoin.kv");
   private final Queue<String> defects = new ConcurrentLinkedQueue<>();
   private final ResourceLeakDetector.Level levelBefore = ResourceLeakDetector.getLevel();
 

@@ -1,12 +1,12 @@
 package dev.quoin.kv.transport.netty.fuzz;
 
+import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.transport.netty.binary.NativeProtocol;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import dev.quoin.kv.transport.netty.peer.PeerWire;
-import dev.quoin.kv.transport.netty.resp.RespProtocol;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
-import dev.quoin.kv.transport.netty.text.TextConnection;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.io.InputStream;

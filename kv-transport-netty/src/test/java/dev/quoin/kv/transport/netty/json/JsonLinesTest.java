@@ -6,12 +6,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.netty.server.Match;
+import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.transport.netty.server.Match;
 import dev.quoin.kv.transport.netty.text.Conversation;
 import dev.quoin.kv.transport.netty.text.LaterExecutor;
 import dev.quoin.kv.transport.netty.text.MemoryHandler;
-import dev.quoin.kv.transport.netty.text.TextConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -178,7 +178,8 @@ final class JsonLinesTest {
   void errorsSayWhatWasExpected() {
     assertThat(ask("{'Put':{}}"))
         .isEqualTo(
-            "{'Err':'unknown request \\'Put\\' (expected: Set, Get, Remove, Scan, Incr, Append, Expire, Expiry, Login)'}");
+            "{'Err':'unknown request \\'Put\\' (expected: Set, Get, Remove, Scan, Incr, Append,"
+                + " Expire, Expiry, Login)'}");
     assertThat(ask("{'Get':{'k':1}}"))
         .isEqualTo("{'Err':'unknown field \\'k\\' of Get (expected: [key, keyspace])'}");
     assertThat(ask("{'Set':{'key':'a'}}"))
@@ -259,7 +260,11 @@ final class JsonLinesTest {
       }
       assertThat(slow.hear())
           .matches(
-              "\\{\"Ok\":null}\n\\{\"Ok\":\"1\"}\n\\{\"Err\":.*}\n\\{\"Ok\":null}\n\\{\"Ok\":null}\n");
+              "\\{\"Ok\":null}\n"
+                  + "\\{\"Ok\":\"1\"}\n"
+                  + "\\{\"Err\":.*}\n"
+                  + "\\{\"Ok\":null}\n"
+                  + "\\{\"Ok\":null}\n");
     }
   }
 

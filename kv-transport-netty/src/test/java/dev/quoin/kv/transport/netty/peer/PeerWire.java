@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.netty.peer;
 
+import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.spi.transport.PeerHandler;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
 
 /** The protocol between nodes, for tests of other packages. */
 public final class PeerWire {

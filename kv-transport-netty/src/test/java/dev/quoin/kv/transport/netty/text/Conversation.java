@@ -2,14 +2,14 @@ package dev.quoin.kv.transport.netty.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.Service;
+import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.RequestHandler;
-import dev.quoin.kv.transport.netty.server.ConnectionContext;
-import dev.quoin.kv.transport.netty.server.Memory;
-import dev.quoin.kv.transport.netty.server.Service;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;

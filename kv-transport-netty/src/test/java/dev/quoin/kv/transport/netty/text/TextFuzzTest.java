@@ -2,10 +2,11 @@ package dev.quoin.kv.transport.netty.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
-import dev.quoin.kv.transport.netty.resp.RespProtocol;
-import dev.quoin.kv.transport.netty.server.WireProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

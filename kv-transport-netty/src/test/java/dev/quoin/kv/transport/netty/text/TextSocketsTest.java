@@ -2,6 +2,12 @@ package dev.quoin.kv.transport.netty.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.NettyServer;
+import dev.quoin.kv.netty.server.Service;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -9,11 +15,6 @@ import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.transport.netty.BufferLeaks;
 import dev.quoin.kv.transport.netty.json.JsonProtocol;
-import dev.quoin.kv.transport.netty.loop.EventLoops;
-import dev.quoin.kv.transport.netty.resp.RespProtocol;
-import dev.quoin.kv.transport.netty.server.Memory;
-import dev.quoin.kv.transport.netty.server.NettyServer;
-import dev.quoin.kv.transport.netty.server.Service;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

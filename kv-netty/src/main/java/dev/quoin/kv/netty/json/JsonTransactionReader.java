@@ -1,0 +1,123 @@
+package dev.quoin.kv.netty.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.TransactionRequest;
+import dev.quoin.kv.TransactionRequest.Operation;
+import dev.quoin.kv.Version;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads {@code {"if":[…],"then":[…],"else":[…]}}, each of which may be left out.
+ *
+ * @param json at the beginning
+ * @param keyspace the keyspace of what names none
+ */
+record JsonTransactionReader(JsonParser json, String keyspace) {
+  private static final String FORM =
+      "{\"if\":[{\"key\":…,\"version\":…}],\"then\":[{\"put\":{\"key\":…,\"value\":…}}],\"else\":[…]}";
+
+  private static final String KEY = "key";
+  private static final String VALUE = "value";
+  private static final Pattern VERSION = Pattern.compile("([0-9]{1,20})\\.([0-9]{1,10})");
+
+  TransactionRequest read() throws IOException, JsonRefusal {
+    expect(json.nextToken() == JsonToken.START_OBJECT, "no object");
+    TransactionRequest.Builder request = TransactionRequest.builder();
+    Set<String> seen = new HashSet<>();
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String name = json.currentName();
+      expect(Set.of("if", "then", "else").contains(name), "unknown field \"" + name + "\"");
+      expect(seen.add(name), "field \"" + name + "\" twice");
+      expect(json.nextToken() == JsonToken.START_ARRAY, "no list in \"" + name + "\"");
+      while (json.nextToken() != JsonToken.END_ARRAY) {
+        switch (name) {
+          case "if" -> addComparison(request);
+          case "then" -> request.then(operation());
+          default -> request.otherwise(operation());
+        }
+      }
+    }
+    expect(json.nextToken() == null, "something after the object");
+    return request.build();
+  }
+
+  private void addComparison(TransactionRequest.Builder request) throws IOException, JsonRefusal {
+    JsonFields fields = fields("if", JsonFields.VERSION, JsonFields.ABSENT);
+    String version = fields.version();
+    expect(
+        fields.isAbsent() == (version == null),
+        "a comparison with neither or both of \"version\" and \"absent\":true");
+    if (version == null) {
+      request.ifAbsent(fields.keyspace(keyspace), fields.bytes(KEY));
+    } else {
+      request.ifVersion(fields.keyspace(keyspace), fields.bytes(KEY), version(version));
+    }
+  }
+
+  private static Version version(String text) throws JsonRefusal {
+    Matcher parts = VERSION.matcher(text);
+    try {
+      if (parts.matches()) {
+        return new Version(
+            Long.parseUnsignedLong(parts.group(1)), Integer.parseUnsignedInt(parts.group(2)));
+      }
+    } catch (NumberFormatException e) {
+      // Larger than any that there is.
+    }
+    throw new JsonRefusal(
+        "version \"" + text + "\" (expected: the one that an entry was read with, as \"17.0\")");
+  }
+
+  private Operation[] operation() throws IOException, JsonRefusal {
+    expect(json.currentToken() == JsonToken.START_OBJECT, "something else than an operation");
+    String verb = String.valueOf(json.nextFieldName());
+    json.nextToken();
+    Operation[] read = operation(verb);
+    expect(json.nextToken() == JsonToken.END_OBJECT, "several operations in one object");
+    return read;
+  }
+
+  private Operation[] operation(String verb) throws IOException, JsonRefusal {
+    JsonFields fields =
+        switch (verb) {
+          case "get", "delete" -> fields(verb);
+          case "put" -> fields(verb, VALUE, JsonFields.TTL);
+          case "increment" -> fields(verb, JsonFields.DELTA);
+          default ->
+              throw new JsonRefusal(
+                  "unknown operation \"" + verb + "\" (expected: get, put, delete or increment)");
+        };
+    String in = fields.keyspace(keyspace);
+    Bytes key = fields.bytes(KEY);
+    Operation get = Operation.get(in, key);
+    return switch (verb) {
+      case "get" -> new Operation[] {get};
+      case "delete" -> new Operation[] {Operation.delete(in, key)};
+      case "increment" -> new Operation[] {Operation.increment(in, key, fields.by()), get};
+      default ->
+          new Operation[] {
+            new TransactionRequest.Put(in, key, fields.bytes(VALUE), fields.expiry())
+          };
+    };
+  }
+
+  private JsonFields fields(String verb, String... more) throws IOException, JsonRefusal {
+    List<String> allowed = new ArrayList<>(List.of(JsonFields.KEYSPACE, KEY));
+    allowed.addAll(List.of(more));
+    return JsonFields.read(json, verb, allowed);
+  }
+
+  private static void expect(boolean holds, String found) throws JsonRefusal {
+    if (!holds) {
+      throw new JsonRefusal(found + " (expected: " + FORM + ")");
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package dev.quoin.kv.netty.loop;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/** A number of event loops, each a daemon thread that starts when it is first used. Thread-safe. */
+public final class EventLoops implements AutoCloseable {
+  private final EventLoopGroup group;
+  private final boolean epoll;
+
+  private EventLoops(EventLoopGroup group, boolean epoll) {
+    this.group = group;
+    this.epoll = epoll;
+  }
+
+  /**
+   * Makes event loops.
+   *
+   * @param name what their threads are called, with a number behind it
+   * @param epollWanted whether native epoll is used where there is one
+   */
+  @SuppressWarnings(
+      "deprecation") // Their successors do not exist in Netty 4.1, which Spring Boot 3 selects.
+  public static EventLoops open(String name, int threads, boolean epollWanted) {
+    boolean epoll = epollWanted && Epoll.isAvailable();
+    ThreadFactory factory = new DefaultThreadFactory(name, true);
+    return new EventLoops(
+        epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory),
+        epoll);
+  }
+
+  /** Returns them as Netty has them. */
+  public EventLoopGroup group() {
+    return group;
+  }
+
+  /** Returns each of them. */
+  public List<EventLoop> all() {
+    List<EventLoop> loops = new ArrayList<>();
+    for (EventExecutor executor : group) {
+      loops.add((EventLoop) executor);
+    }
+    return loops;
+  }
+
+  /** Returns the kind of socket that goes with them. */
+  public Class<? extends Channel> socket() {
+    return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  /** Returns the kind of listening socket that goes with them. */
+  public Class<? extends ServerChannel> serverSocket() {
+    return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /**
+   * Ends the threads. Returns when they have ended, unless one of them is the caller. May be called
+   * twice.
+   */
+  @Override
+  public void close() {
+    group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    for (EventExecutor executor : group) {
+      if (executor.inEventLoop()) {
+        return;
+      }
+    }
+    group.terminationFuture().awaitUninterruptibly();
+  }
+}

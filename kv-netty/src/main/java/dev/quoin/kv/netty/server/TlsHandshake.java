@@ -1,0 +1,94 @@
+package dev.quoin.kv.netty.server;
+
+import dev.quoin.kv.spi.tls.Tls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Stands before the handler of TLS until the handshake is over. One that fails ends with an alert
+ * that says why, and a client who has sent more by then would lose it if the socket were closed at
+ * once: so what he sends is read for a while and dropped.
+ */
+final class TlsHandshake extends ChannelDuplexHandler {
+  private static final int HANDSHAKE_RECORD = 0x16;
+  private static final long TIMEOUT_MILLIS = 1_000;
+
+  private boolean closing;
+
+  private TlsHandshake() {}
+
+  /** Returns whether a connection that begins with these bytes, at least one, speaks TLS. */
+  static boolean beginsWith(ByteBuf first) {
+    return first.getByte(first.readerIndex()) == HANDSHAKE_RECORD;
+  }
+
+  /**
+   * Puts TLS before a handler.
+   *
+   * @param first what has arrived
+   */
+  static void begin(ChannelHandlerContext before, Tls tls, Duration timeout, ByteBuf first) {
+    ChannelPipeline pipeline = before.pipeline();
+    TlsHandshake handshake = new TlsHandshake();
+    SslHandler handler = new SslHandler(tls.accepting());
+    handler.setHandshakeTimeoutMillis(timeout.toMillis());
+    pipeline.addBefore(before.name(), null, handshake).addBefore(before.name(), null, handler);
+    handler
+        .handshakeFuture()
+        .addListener(
+            over -> {
+              if (over.isSuccess()) {
+                pipeline.remove(handshake);
+              }
+            });
+    handshake.handOn(pipeline, first);
+  }
+
+  private void handOn(ChannelPipeline pipeline, ByteBuf first) {
+    pipeline.context(this).fireChannelRead(first);
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    if (closing) {
+      ReferenceCountUtil.release(message);
+    } else {
+      ctx.fireChannelRead(message);
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (closing && event == ChannelInputShutdownEvent.INSTANCE) {
+      ctx.close();
+    } else {
+      ctx.fireUserEventTriggered(event);
+    }
+  }
+
+  @Override
+  public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+    if (closing) {
+      ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
+      return;
+    }
+    if (!(ctx.channel() instanceof DuplexChannel socket) || socket.isInputShutdown()) {
+      ctx.close(promise);
+      return;
+    }
+    closing = true;
+    ctx.flush();
+    ctx.channel().config().setAutoRead(true);
+    socket.shutdownOutput();
+    ctx.executor().schedule(() -> ctx.close(promise), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * The connection handler that RESP, JSON lines and HTTP share. It executes commands one after
+ * another and sends their replies in the same order.
+ *
+ * <p>Start at {@link dev.quoin.kv.netty.text.TextConnection}. A protocol supplies a {@link
+ * dev.quoin.kv.netty.text.Dialect}, which parses bytes into {@link dev.quoin.kv.netty.text.Step}s.
+ * May depend on kv-spi, Netty and {@code netty.server}.
+ */
+@NullMarked
+package dev.quoin.kv.netty.text;
+
+import org.jspecify.annotations.NullMarked;

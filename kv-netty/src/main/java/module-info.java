@@ -1,0 +1,29 @@
+/** Internal support for the transports that run on Netty. Has no public API. */
+@SuppressWarnings("module") // The targets of the exports are compiled after this module.
+module dev.quoin.kv.netty {
+  requires transitive dev.quoin.kv.spi;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires io.netty.transport.classes.epoll;
+  requires io.netty.transport.unix.common;
+  // Only the json package needs Jackson, and clients do not use that package.
+  requires static com.fasterxml.jackson.core;
+
+  exports dev.quoin.kv.netty.json to
+      dev.quoin.kv.http,
+      dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.netty.loop to
+      dev.quoin.kv.http,
+      dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.netty.server to
+      dev.quoin.kv.http,
+      dev.quoin.kv.resp,
+      dev.quoin.kv.transport.netty;
+  exports dev.quoin.kv.netty.text to
+      dev.quoin.kv.http,
+      dev.quoin.kv.resp,
+      dev.quoin.kv.transport.netty;
+}

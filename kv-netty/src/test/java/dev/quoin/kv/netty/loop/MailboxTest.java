@@ -1,0 +1,121 @@
+package dev.quoin.kv.netty.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.tck.Awaits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class MailboxTest {
+  private final Queue<Runnable> loop = new ArrayDeque<>();
+  private final List<String> delivered = new ArrayList<>();
+  private final Mailbox mailbox = new Mailbox(loop::add, () -> delivered.add("flush"));
+
+  private void post(String name) {
+    mailbox.post(
+        new Mailbox.Task() {
+          @Override
+          protected void deliver() {
+            delivered.add(name);
+          }
+        });
+  }
+
+  private void runLoop() {
+    for (Runnable task = loop.poll(); task != null; task = loop.poll()) {
+      task.run();
+    }
+  }
+
+  @Test
+  void lettersAreDeliveredInOrderAndTheLoopIsWokenOnce() {
+    post("a");
+    post("b");
+    assertThat(loop).hasSize(1);
+    runLoop();
+    post("c");
+    runLoop();
+    assertThat(delivered).containsExactly("a", "b", "flush", "c", "flush");
+  }
+
+  @Test
+  void whatIsPostedTogetherWakesTheLoopAtTheEnd() {
+    mailbox.together(
+        () -> {
+          post("a");
+          assertThat(loop).isEmpty();
+          mailbox.together(() -> post("b"));
+          post("c");
+        });
+    runLoop();
+    assertThat(delivered).startsWith("a", "b", "c", "flush");
+  }
+
+  @Test
+  void aTaskThatThrowsHoldsNothingUp() {
+    assertThatThrownBy(
+            () ->
+                mailbox.together(
+                    () -> {
+                      post("a");
+                      throw new IllegalStateException("broken on purpose");
+                    }))
+        .hasMessage("broken on purpose");
+    runLoop();
+    assertThat(delivered).contains("a");
+    mailbox.together(() -> {});
+    assertThat(loop).isEmpty();
+  }
+
+  @Test
+  void noLetterIsForgottenHoweverManyHold() throws Exception {
+    int threads = 4;
+    int rounds = 20_000;
+    ExecutorService real = Executors.newSingleThreadExecutor();
+    AtomicInteger arrived = new AtomicInteger();
+    Mailbox shared = new Mailbox(real, () -> {});
+    List<Thread> posters = new ArrayList<>();
+    for (int i = 0; i < threads; i++) {
+      boolean holds = i % 2 == 0;
+      Thread poster =
+          new Thread(
+              () -> {
+                for (int round = 0; round < rounds; round++) {
+                  Runnable one = () -> shared.post(new Counted(arrived));
+                  if (holds) {
+                    shared.together(one);
+                  } else {
+                    one.run();
+                  }
+                }
+              });
+      posters.add(poster);
+      poster.start();
+    }
+    for (Thread poster : posters) {
+      poster.join();
+    }
+    Awaits.until("all letters are delivered", () -> arrived.get() == threads * rounds);
+    real.shutdownNow();
+  }
+
+  private static final class Counted extends Mailbox.Task {
+    private final AtomicInteger arrived;
+
+    Counted(AtomicInteger arrived) {
+      this.arrived = arrived;
+    }
+
+    @Override
+    protected void deliver() {
+      arrived.incrementAndGet();
+    }
+  }
+}

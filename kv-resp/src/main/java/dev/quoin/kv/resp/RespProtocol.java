@@ -1,0 +1,99 @@
+package dev.quoin.kv.resp;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.server.Match;
+import dev.quoin.kv.netty.server.WireProtocol;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespVersion;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.RespCommands;
+import dev.quoin.kv.resp.command.RespDialect;
+import dev.quoin.kv.resp.command.RespSession;
+import dev.quoin.kv.resp.command.ScanCursors;
+import dev.quoin.kv.resp.pubsub.Subscriptions;
+import dev.quoin.kv.resp.rewrite.Rewrites;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelPipeline;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * RESP2 and RESP3, for redis-cli, redis-benchmark and clients of Redis. A connection begins with an
+ * array, or with the name of a command that somebody types. {@code docs/protocol.md} says which
+ * commands there are.
+ */
+public final class RespProtocol implements WireProtocol {
+
+  private static final int LONGEST_NAME = 12;
+
+  private final Platform platform;
+  private final ScanCursors cursors;
+  private final Rewrites rewrites = new Rewrites();
+  private final Duration timeout;
+  private final AtomicLong connections = new AtomicLong();
+
+  /** Makes the protocol of a listener, whose commands may take {@code timeout}. */
+  public RespProtocol(Platform platform, Duration timeout) {
+    this.platform = platform;
+    this.cursors = new ScanCursors(platform.clock());
+    this.timeout = timeout;
+  }
+
+  @Override
+  public String name() {
+    return RespVersion.PROTOCOL;
+  }
+
+  @Override
+  public Match recognise(ByteBuf firstBytes) {
+    int start = firstBytes.readerIndex();
+    int length = firstBytes.readableBytes();
+    if (firstBytes.getByte(start) == '*') {
+      return Match.YES;
+    }
+    int letters = 0;
+    while (letters < length && letters <= LONGEST_NAME && isLetter(firstBytes, start + letters)) {
+      letters++;
+    }
+    String word =
+        firstBytes.toString(start, letters, StandardCharsets.US_ASCII).toUpperCase(Locale.ROOT);
+    if (letters == length) {
+      boolean known = RespCommands.names().stream().anyMatch(name -> name.startsWith(word));
+      return known && letters > 0 ? Match.MORE : Match.NO;
+    }
+    byte behind = firstBytes.getByte(start + letters);
+    if (!RespCommands.names().contains(word)
+        || (behind != ' ' && behind != '\r' && behind != '\n')) {
+      return Match.NO;
+    }
+    return Match.YES;
+  }
+
+  private static boolean isLetter(ByteBuf bytes, int index) {
+    int lower = bytes.getByte(index) | 0x20;
+    return lower >= 'a' && lower <= 'z';
+  }
+
+  @Override
+  public void install(ChannelPipeline pipeline, ConnectionContext context) {
+    Subscriptions subscriptions = new Subscriptions(pipeline.channel(), context, platform);
+    RespSession session =
+        new RespSession(connections.incrementAndGet(), context, cursors, rewrites, subscriptions);
+    RespDialect dialect = new RespDialect(session, context.options().maxFrameBytes());
+    pipeline.addLast(new TextConnection(dialect, context, timeout));
+  }
+
+  @Override
+  public ByteBuf refusal(ByteBufAllocator allocator, KvException why) {
+    ByteBuf out = allocator.buffer();
+    RespWriter.error(out, RespErrors.of(Response.Failed.of(why)));
+    return out;
+  }
+}

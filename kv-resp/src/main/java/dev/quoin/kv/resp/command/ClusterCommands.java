@@ -1,0 +1,262 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.Members.Member;
+import dev.quoin.kv.resp.command.Members.Slots;
+import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** What clients of Redis Cluster ask to find the nodes: CLUSTER, READONLY, READWRITE. */
+final class ClusterCommands {
+  static final List<RespCommand> ALL =
+      List.of(
+          of("CLUSTER", -2, "Tells of the nodes of the cluster.", ClusterCommands::cluster),
+          of("READONLY", 1, "Changes nothing: all nodes answer.", ClusterCommands::ok),
+          of("READWRITE", 1, "Changes nothing: all nodes answer.", ClusterCommands::ok));
+
+  private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
+
+  /** How far links between nodes are from the port for clients, to those who want to know. */
+  private static final int BUS_OFFSET = 10_000;
+
+  private ClusterCommands() {}
+
+  private static RespCommand of(String name, int arity, String summary, RespCommand.Body body) {
+    return new RespCommand(name, arity, "fast", Keys.NONE, "cluster", summary, body);
+  }
+
+  private static Step ok(RespArguments arguments, RespSession session) {
+    return (Step.Reply) RespWriter::ok;
+  }
+
+  private static Step cluster(RespArguments arguments, RespSession session) {
+    String subcommand = arguments.text(1, 64).toLowerCase(Locale.ROOT);
+    int expected =
+        switch (subcommand) {
+          case "slots", "shards", "nodes", "info", "myid" -> 2;
+          case "keyslot", "countkeysinslot" -> 3;
+          default -> 0;
+        };
+    if (expected == 0) {
+      return ServerCommands.unknownSubcommand(arguments);
+    } else if (arguments.count() != expected) {
+      return RespErrors.reply(
+          "ERR wrong number of arguments for 'cluster|" + subcommand + "' command");
+    }
+    return switch (subcommand) {
+      case "slots" -> ask((map, out) -> slots(new Members(map), out));
+      case "shards" -> ask((map, out) -> shards(new Members(map), session, out));
+      case "nodes" -> askAsMyself((map, me, out) -> nodes(map, me, session, out));
+      case "myid" ->
+          askAsMyself(
+              (map, me, out) ->
+                  new Members(map)
+                      .all().stream()
+                          .filter(member -> member.name().equals(me))
+                          .findFirst()
+                          .ifPresentOrElse(
+                              member -> RespWriter.bulk(out, member.id()),
+                              () -> RespWriter.nothing(out, session)));
+      case "info" -> ask((map, out) -> info(map, session, out));
+      case "keyslot" -> {
+        int slot = KeySlot.of(arguments.bytes(2));
+        yield ask((map, out) -> RespWriter.integer(out, slot));
+      }
+      default -> countKeys(arguments, session);
+    };
+  }
+
+  /** What follows from a map. */
+  private interface WithMap {
+    @Nullable Step answered(ShardMap map, ByteBuf out);
+  }
+
+  /** What is told of a map. */
+  private interface Told {
+    void tell(ShardMap map, ByteBuf out);
+  }
+
+  /** What is told of a map by a node that knows its name. */
+  private interface ToldByMyself {
+    void tell(ShardMap map, String me, ByteBuf out);
+  }
+
+  private static Step ask(Told told) {
+    return map(
+        (map, out) -> {
+          told.tell(map, out);
+          return null;
+        });
+  }
+
+  private static Step askAsMyself(ToldByMyself told) {
+    return map(
+        (map, out) ->
+            new RespAsk<>(
+                new Request.Describe(),
+                Response.Described.class,
+                (described, rest) -> {
+                  told.tell(map, described.facts().getOrDefault("node", ""), rest);
+                  return null;
+                }));
+  }
+
+  /** Asks for the map; a node that is its own store has none. */
+  private static Step map(WithMap then) {
+    return new RespAsk<>(
+        new Request.GetShardMap(0),
+        Response.class,
+        (response, out) -> {
+          if (response instanceof Response.Mapped mapped) {
+            return then.answered(mapped.map(), out);
+          } else if (response instanceof Response.Failed failed
+              && failed.code() != ErrorCode.UNSUPPORTED) {
+            RespWriter.error(out, RespErrors.of(failed));
+          } else {
+            RespWriter.error(out, NO_CLUSTER);
+          }
+          return null;
+        });
+  }
+
+  private static void slots(Members members, ByteBuf out) {
+    RespWriter.array(out, members.leaders().size());
+    for (Member leader : members.leaders()) {
+      List<Member> followers = members.followers(leader);
+      RespWriter.array(out, 3 + followers.size());
+      ends(leader.slots(), out);
+      address(leader, out);
+      followers.forEach(follower -> address(follower, out));
+    }
+  }
+
+  private static void ends(@Nullable Slots slots, ByteBuf out) {
+    if (slots != null) {
+      RespWriter.integer(out, slots.first());
+      RespWriter.integer(out, slots.last());
+    }
+  }
+
+  private static void address(Member member, ByteBuf out) {
+    RespWriter.array(out, 4);
+    RespWriter.bulk(out, member.host());
+    RespWriter.integer(out, member.port());
+    RespWriter.bulk(out, member.id());
+    RespWriter.array(out, 0);
+  }
+
+  private static void shards(Members members, RespSession session, ByteBuf out) {
+    RespWriter.array(out, members.leaders().size());
+    for (Member leader : members.leaders()) {
+      List<Member> followers = members.followers(leader);
+      RespWriter.map(out, session, 2);
+      RespWriter.bulk(out, "slots");
+      RespWriter.array(out, 2);
+      ends(leader.slots(), out);
+      RespWriter.bulk(out, "nodes");
+      RespWriter.array(out, 1 + followers.size());
+      shardNode(leader, "master", session, out);
+      followers.forEach(follower -> shardNode(follower, "replica", session, out));
+    }
+  }
+
+  private static void shardNode(Member member, String role, RespSession session, ByteBuf out) {
+    RespWriter.map(out, session, 7);
+    RespWriter.bulk(out, "id");
+    RespWriter.bulk(out, member.id());
+    RespWriter.bulk(out, "port");
+    RespWriter.integer(out, member.port());
+    RespWriter.bulk(out, "ip");
+    RespWriter.bulk(out, member.host());
+    RespWriter.bulk(out, "endpoint");
+    RespWriter.bulk(out, member.host());
+    RespWriter.bulk(out, "role");
+    RespWriter.bulk(out, role);
+    RespWriter.bulk(out, "replication-offset");
+    RespWriter.integer(out, 0);
+    RespWriter.bulk(out, "health");
+    RespWriter.bulk(out, "online");
+  }
+
+  private static void nodes(ShardMap map, String me, RespSession session, ByteBuf out) {
+    Members members = new Members(map);
+    StringBuilder text = new StringBuilder();
+    for (Member member : members.all()) {
+      Member followed = members.followedBy(member);
+      text.append(member.id()).append(' ').append(member.host()).append(':').append(member.port());
+      text.append('@').append(member.port() + BUS_OFFSET).append(' ');
+      text.append(member.name().equals(me) ? "myself," : "");
+      text.append(followed == null ? "master -" : "slave " + followed.id());
+      text.append(" 0 0 ").append(map.epoch()).append(" connected");
+      Slots slots = member.slots();
+      if (slots != null) {
+        text.append(' ').append(slots.first()).append('-').append(slots.last());
+      }
+      text.append('\n');
+    }
+    RespWriter.verbatim(out, session, text.toString());
+  }
+
+  private static void info(ShardMap map, RespSession session, ByteBuf out) {
+    Members members = new Members(map);
+    String text =
+        """
+        cluster_enabled:1
+        cluster_state:ok
+        cluster_slots_assigned:%1$s
+        cluster_slots_ok:%1$s
+        cluster_slots_pfail:0
+        cluster_slots_fail:0
+        cluster_known_nodes:%2$s
+        cluster_size:%3$s
+        cluster_current_epoch:%4$s
+        cluster_my_epoch:%4$s
+        """
+            .formatted(Members.SLOTS, members.all().size(), members.leaders().size(), map.epoch());
+    RespWriter.verbatim(out, session, text.replace("\n", "\r\n"));
+  }
+
+  private static Step countKeys(RespArguments arguments, RespSession session) {
+    Long slot = arguments.number(2);
+    if (slot == null) {
+      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
+    } else if (slot < 0 || slot >= Members.SLOTS) {
+      return RespErrors.reply("ERR Invalid slot");
+    }
+    String keyspace = session.keyspace();
+    return map((map, out) -> countKeys(keyspace, slot, KeyRange.all(), 0));
+  }
+
+  /** Looks at all keys, as they are kept by another hash. */
+  private static Step countKeys(String keyspace, long slot, KeyRange range, long before) {
+    return new RespAsk<>(
+        new Request.Scan(keyspace, Scan.range(range).keysOnly().limit(ScanCommand.MAX_KEYS), 1),
+        Response.Page.class,
+        (page, out) -> {
+          List<Entry> entries = page.entries();
+          long count =
+              before + entries.stream().filter(entry -> KeySlot.of(entry.key()) == slot).count();
+          if (page.more() || entries.size() >= ScanCommand.MAX_KEYS) {
+            Bytes last = entries.get(entries.size() - 1).key();
+            return countKeys(keyspace, slot, new KeyRange(KeyRange.after(last), null), count);
+          }
+          RespWriter.integer(out, count);
+          return null;
+        });
+  }
+}

@@ -1,0 +1,141 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Edit.When;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * When keys expire: EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST, TTL, PTTL, EXPIRETIME,
+ * PEXPIRETIME.
+ */
+final class ExpiryCommands {
+  static final List<RespCommand> ALL =
+      List.of(
+          sets("EXPIRE", "Has a key expire after seconds.", ExpiryUnit.EX),
+          sets("PEXPIRE", "Has a key expire after milliseconds.", ExpiryUnit.PX),
+          sets("EXPIREAT", "Has a key expire at a second.", ExpiryUnit.EXAT),
+          sets("PEXPIREAT", "Has a key expire at a millisecond.", ExpiryUnit.PXAT),
+          of("PERSIST", 2, "write", "Has a key stay.", ExpiryCommands::persist),
+          tells("TTL", "Tells in how many seconds a key expires.", false, 1_000),
+          tells("PTTL", "Tells in how many milliseconds a key expires.", false, 1),
+          tells("EXPIRETIME", "Tells at which second a key expires.", true, 1_000),
+          tells("PEXPIRETIME", "Tells at which millisecond a key expires.", true, 1));
+
+  private static final long NO_KEY = -2;
+  private static final long STAYS = -1;
+
+  private ExpiryCommands() {}
+
+  private static RespCommand of(
+      String name, int arity, String kind, String summary, RespCommand.Body body) {
+    return new RespCommand(name, arity, kind, Keys.ONE, "generic", summary, body);
+  }
+
+  private static RespCommand sets(String name, String summary, ExpiryUnit unit) {
+    return of(name, -3, "write", summary, (arguments, session) -> expire(arguments, session, unit));
+  }
+
+  private static Step expire(RespArguments arguments, RespSession session, ExpiryUnit unit) {
+    boolean ifNone = false;
+    boolean ifAny = false;
+    boolean ifLater = false;
+    boolean ifEarlier = false;
+    for (int i = 3; i < arguments.count(); i++) {
+      if (arguments.is(i, "NX")) {
+        ifNone = true;
+      } else if (arguments.is(i, "XX")) {
+        ifAny = true;
+      } else if (arguments.is(i, "GT")) {
+        ifLater = true;
+      } else if (arguments.is(i, "LT")) {
+        ifEarlier = true;
+      } else {
+        return RespErrors.reply("ERR Unsupported option " + arguments.text(i, 128));
+      }
+    }
+    if (ifNone && (ifAny || ifLater || ifEarlier)) {
+      return RespErrors.reply(
+          "ERR NX and XX, GT or LT options at the same time are not compatible");
+    } else if (ifLater && ifEarlier) {
+      return RespErrors.reply("ERR GT and LT options at the same time are not compatible");
+    }
+    Expiry expiry = unit.ofEntry(arguments, 2, session);
+    When when =
+        ifLater
+            ? When.IF_LATER
+            : ifEarlier
+                ? When.IF_EARLIER
+                : ifAny ? When.IF_ANY : ifNone ? When.IF_NONE : When.ALWAYS;
+    Step.Ask changes = change(session.keyspace(), arguments.bytes(1), expiry, when);
+    // A key that stays is later than any, and XX leaves it out.
+    return ifAny && ifEarlier
+        ? lifetime(
+            session.keyspace(),
+            arguments.bytes(1),
+            (found, out) -> {
+              if (found.expiresAtMillis() != 0) {
+                return changes;
+              }
+              RespWriter.integer(out, 0);
+              return null;
+            })
+        : changes;
+  }
+
+  private static Step.Ask change(String keyspace, Bytes key, Expiry expiry, When when) {
+    return new RespAsk<>(
+        new Request.Update(keyspace, key, new Edit.Expire(expiry, when)),
+        Response.Updated.class,
+        (updated, out) -> {
+          RespWriter.integer(out, updated.version() == null ? 0 : 1);
+          return null;
+        });
+  }
+
+  private static Step persist(RespArguments arguments, RespSession session) {
+    return change(session.keyspace(), arguments.bytes(1), Expiry.NEVER, When.IF_ANY);
+  }
+
+  static Step.Ask lifetime(String keyspace, Bytes key, RespAsk.Then<Response.Lifetime> then) {
+    return new RespAsk<>(
+        new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT), Response.Lifetime.class, then);
+  }
+
+  private static RespCommand tells(String name, String summary, boolean moment, long unit) {
+    return of(
+        name,
+        2,
+        "readonly",
+        summary,
+        (arguments, session) -> {
+          LongUnaryOperator told =
+              moment
+                  ? millis -> millis
+                  : millis -> Math.max(0, millis - session.clock.wallMillis());
+          return lifetime(
+              session.keyspace(),
+              arguments.bytes(1),
+              (found, out) -> {
+                long millis = found.expiresAtMillis();
+                RespWriter.integer(
+                    out,
+                    !found.exists()
+                        ? NO_KEY
+                        : millis == 0 ? STAYS : (told.applyAsLong(millis) + unit / 2) / unit);
+                return null;
+              });
+        });
+  }
+}

@@ -1,0 +1,161 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * {@code LCS key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]}: the longest common subsequence
+ * of two values. Time and memory grow with the product of their lengths, which is limited as it is
+ * worked out on an event loop.
+ *
+ * @param asksLength whether only the length is asked for
+ * @param asksMatches whether it is asked where the matches are
+ * @param leastMatch how long a match must be to be told
+ * @param withLengths whether each match is told with its length
+ */
+record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean withLengths) {
+  private static final long MAX_CELLS = 4 << 20;
+
+  static Step start(RespArguments arguments, RespSession session) {
+    boolean asksLength = false;
+    boolean asksMatches = false;
+    boolean withLengths = false;
+    long least = 0;
+    for (int i = 3; i < arguments.count(); i++) {
+      if (arguments.is(i, "LEN")) {
+        asksLength = true;
+      } else if (arguments.is(i, "IDX")) {
+        asksMatches = true;
+      } else if (arguments.is(i, "WITHMATCHLEN")) {
+        withLengths = true;
+      } else if (arguments.is(i, "MINMATCHLEN") && i + 1 < arguments.count()) {
+        Long given = arguments.number(++i);
+        if (given == null) {
+          return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
+        }
+        least = Math.max(0, given);
+      } else {
+        return RespErrors.reply(RespErrors.SYNTAX);
+      }
+    }
+    if (asksLength && asksMatches) {
+      return RespErrors.reply("ERR If you want both the length and indexes, please just use IDX.");
+    }
+    Lcs lcs = new Lcs(asksLength, asksMatches, least, withLengths);
+    List<Bytes> keys = arguments.bytes(1, 3);
+    return new RespAsk<>(
+        new Request.GetAll(session.keyspace(), keys, ReadOptions.DEFAULT),
+        Response.Entries.class,
+        (found, out) -> {
+          lcs.reply(valueOf(keys.get(0), found), valueOf(keys.get(1), found), session, out);
+          return null;
+        });
+  }
+
+  private static Bytes valueOf(Bytes key, Response.Entries found) {
+    return found.entries().stream()
+        .filter(entry -> entry.key().equals(key))
+        .findFirst()
+        .map(Entry::value)
+        .orElse(Bytes.EMPTY);
+  }
+
+  /** Parts of both values that are the same, both ends included. */
+  private record Match(int from, int otherFrom, int length) {}
+
+  private void reply(Bytes one, Bytes other, RespSession session, ByteBuf out) {
+    if ((long) (one.length() + 1) * (other.length() + 1) > MAX_CELLS) {
+      RespWriter.error(
+          out, "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
+      return;
+    }
+    int[][] lengths = lengths(one, other);
+    int length = lengths[one.length()][other.length()];
+    if (asksLength) {
+      RespWriter.integer(out, length);
+      return;
+    }
+    byte[] common = new byte[length];
+    List<Match> matches = new ArrayList<>();
+    walk(one, other, lengths, common, matches);
+    if (!asksMatches) {
+      RespWriter.bulk(out, Bytes.copyOf(common));
+      return;
+    }
+    matches.removeIf(match -> match.length() < leastMatch);
+    RespWriter.map(out, session, 2);
+    RespWriter.bulk(out, "matches");
+    RespWriter.array(out, matches.size());
+    matches.forEach(match -> write(match, out));
+    RespWriter.bulk(out, "len");
+    RespWriter.integer(out, length);
+  }
+
+  private void write(Match match, ByteBuf out) {
+    RespWriter.array(out, withLengths ? 3 : 2);
+    for (int from : new int[] {match.from(), match.otherFrom()}) {
+      RespWriter.array(out, 2);
+      RespWriter.integer(out, from);
+      RespWriter.integer(out, from + match.length() - 1L);
+    }
+    if (withLengths) {
+      RespWriter.integer(out, match.length());
+    }
+  }
+
+  /** Returns how long the common subsequence is of the first i and the first j bytes. */
+  private static int[][] lengths(Bytes one, Bytes other) {
+    int[][] lengths = new int[one.length() + 1][other.length() + 1];
+    for (int i = 1; i <= one.length(); i++) {
+      for (int j = 1; j <= other.length(); j++) {
+        lengths[i][j] =
+            one.byteAt(i - 1) == other.byteAt(j - 1)
+                ? lengths[i - 1][j - 1] + 1
+                : Math.max(lengths[i - 1][j], lengths[i][j - 1]);
+      }
+    }
+    return lengths;
+  }
+
+  /** Finds the subsequence and its matches, from the end on, as Redis tells them. */
+  private static void walk(
+      Bytes one, Bytes other, int[][] lengths, byte[] common, List<Match> matches) {
+    int i = one.length();
+    int j = other.length();
+    int left = common.length;
+    int run = 0;
+    while (left > 0) {
+      if (one.byteAt(i - 1) == other.byteAt(j - 1)) {
+        i--;
+        j--;
+        left--;
+        run++;
+        common[left] = one.byteAt(i);
+        continue;
+      }
+      if (run > 0) {
+        matches.add(new Match(i, j, run));
+        run = 0;
+      }
+      if (lengths[i - 1][j] > lengths[i][j - 1]) {
+        i--;
+      } else {
+        j--;
+      }
+    }
+    if (run > 0) {
+      matches.add(new Match(i, j, run));
+    }
+  }
+}

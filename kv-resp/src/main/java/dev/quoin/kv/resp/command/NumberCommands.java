@@ -1,0 +1,130 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespNumbers;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.resp.rewrite.Rewrite;
+import dev.quoin.kv.resp.rewrite.Rewrite.Decision;
+import dev.quoin.kv.spi.message.Edit;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Values that are numbers: INCR, INCRBY, DECR, DECRBY, INCRBYFLOAT. */
+final class NumberCommands {
+  static final List<RespCommand> ALL =
+      List.of(
+          of("INCR", 2, "Adds one to a number.", (words, session) -> add(words, session, 1)),
+          of("DECR", 2, "Takes one from a number.", (words, session) -> add(words, session, -1)),
+          of("INCRBY", 3, "Adds to a number.", NumberCommands::incrBy),
+          of("DECRBY", 3, "Takes from a number.", NumberCommands::decrBy),
+          of("INCRBYFLOAT", 3, "Adds to a decimal number.", NumberCommands::incrByFloat));
+
+  private static final String NOT_A_FLOAT = "ERR value is not a valid float";
+
+  /** The largest number has so many digits in Redis, on the processors it is mostly run on. */
+  private static final int MAX_DIGITS = 4932;
+
+  /** How many decimals a reply has, and how exact a sum is. */
+  private static final int DECIMALS = 17;
+
+  private NumberCommands() {}
+
+  private static RespCommand of(String name, int arity, String summary, RespCommand.Body body) {
+    return new RespCommand(name, arity, "write", Keys.ONE, "string", summary, body);
+  }
+
+  private static Step incrBy(RespArguments arguments, RespSession session) {
+    Long amount = arguments.number(2);
+    return amount == null
+        ? RespErrors.reply(RespErrors.NOT_AN_INTEGER)
+        : add(arguments, session, amount);
+  }
+
+  private static Step decrBy(RespArguments arguments, RespSession session) {
+    Long amount = arguments.number(2);
+    if (amount == null) {
+      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
+    }
+    return amount == Long.MIN_VALUE
+        ? RespErrors.reply("ERR decrement would overflow")
+        : add(arguments, session, -amount);
+  }
+
+  private static Step add(RespArguments arguments, RespSession session, long amount) {
+    return new Rewrite(
+        session.rewrites,
+        session.keyspace(),
+        arguments.bytes(1),
+        new Edit.Increment(amount),
+        found -> {
+          Long number = found == null ? Long.valueOf(0) : number(found);
+          if (number == null) {
+            return Decision.leave(RespErrors.reply(RespErrors.NOT_AN_INTEGER));
+          }
+          long sum = number + amount;
+          if (((number ^ sum) & (amount ^ sum)) < 0) {
+            return Decision.leave(RespErrors.reply("ERR increment or decrement would overflow"));
+          }
+          return Decision.write(
+              Bytes.utf8(Long.toString(sum)), out -> RespWriter.integer(out, sum));
+        });
+  }
+
+  private static @Nullable Long number(Bytes value) {
+    return value.length() > RespNumbers.LONGEST ? null : RespNumbers.parse(value.toUtf8());
+  }
+
+  private static Step incrByFloat(RespArguments arguments, RespSession session) {
+    if (arguments.text(2, DECIMALS).toLowerCase(Locale.ROOT).matches("[+-]?inf(inity)?")) {
+      return RespErrors.reply("ERR increment would produce NaN or Infinity");
+    }
+    BigDecimal amount = decimal(arguments.bytes(2));
+    if (amount == null) {
+      return RespErrors.reply(NOT_A_FLOAT);
+    }
+    return new Rewrite(
+        session.rewrites,
+        session.keyspace(),
+        arguments.bytes(1),
+        found -> {
+          BigDecimal number = found == null ? BigDecimal.ZERO : decimal(found);
+          if (number == null) {
+            return Decision.leave(RespErrors.reply(NOT_A_FLOAT));
+          }
+          Bytes sum = Bytes.utf8(text(number.add(amount)));
+          return Decision.write(sum, out -> RespWriter.bulk(out, sum));
+        });
+  }
+
+  /** Returns a number of the form that C reads, or null. */
+  private static @Nullable BigDecimal decimal(Bytes text) {
+    if (text.isEmpty() || text.length() > MAX_DIGITS + DECIMALS) {
+      return null;
+    }
+    try {
+      BigDecimal number = new BigDecimal(text.toUtf8(), new MathContext(MAX_DIGITS));
+      if (number.signum() == 0) {
+        return BigDecimal.ZERO;
+      }
+      // An exponent takes few letters, and what it stands for a lot of memory.
+      long magnitude = (long) number.precision() - number.scale();
+      return Math.abs(magnitude) > MAX_DIGITS
+          ? null
+          : number.setScale(DECIMALS, RoundingMode.HALF_EVEN);
+    } catch (NumberFormatException | ArithmeticException e) {
+      return null;
+    }
+  }
+
+  private static String text(BigDecimal number) {
+    return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
+  }
+}

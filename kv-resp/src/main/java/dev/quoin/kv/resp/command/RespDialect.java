@@ -1,0 +1,113 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.netty.text.Dialect;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.ProtocolFault;
+import dev.quoin.kv.resp.codec.Refusal;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespDecoder;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** One connection that speaks RESP: its commands, one after another. */
+public final class RespDialect implements Dialect {
+  /** How much of an unknown command is said back, as in Redis. */
+  private static final int SHOWN_BYTES = 128;
+
+  private static final List<String> SCRIPT_COMMANDS =
+      List.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO");
+
+  private final RespDecoder decoder;
+  private final RespSession session;
+  private final ReplyMode replies;
+
+  public RespDialect(RespSession session, int longestCommandBytes) {
+    this.session = session;
+    this.replies = session.replies();
+    this.decoder = new RespDecoder(longestCommandBytes);
+  }
+
+  @Override
+  public @Nullable Step next(ByteBuf in, boolean ended) {
+    try {
+      while (decoder.decode(in)) {
+        RespArguments arguments = decoder.arguments();
+        Step step = arguments.count() == 0 ? null : replies.apply(start(arguments));
+        decoder.skip(in);
+        if (step != null) {
+          return step;
+        }
+      }
+      return null;
+    } catch (ProtocolFault e) {
+      return (Step.Farewell) out -> RespWriter.error(out, "ERR Protocol error: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public boolean hasNews() {
+    return session.subscriptions().hasNews();
+  }
+
+  @Override
+  public void tellNews(ByteBuf out) {
+    session.subscriptions().tellNews(session, out);
+  }
+
+  private Step start(RespArguments arguments) {
+    replies.next();
+    RespCommand command = RespCommands.of(arguments);
+    if (command == null) {
+      session.transaction().refuse();
+      return RespErrors.reply(unknown(arguments));
+    }
+    if (session.connection.isStranger() && !ConnectionCommands.isForStrangers(command)) {
+      session
+          .connection
+          .handler()
+          .rejected(command.name(), session.keyspace(), session.connection.client());
+      return RespErrors.reply(RespErrors.NO_AUTH);
+    }
+    if (!command.takes(arguments.count())) {
+      session.transaction().refuse();
+      return RespErrors.reply(
+          "ERR wrong number of arguments for '"
+              + command.name().toLowerCase(Locale.ROOT)
+              + "' command");
+    }
+    Step refusal = session.isListener() ? SubscriptionCommands.refusal(command) : null;
+    if (refusal != null) {
+      return refusal;
+    }
+    boolean isQueued =
+        session.transaction().isBegun() && !TransactionCommands.isCarriedOut(command);
+    try {
+      return isQueued
+          ? TransactionCommands.queue(command, arguments, session)
+          : command.body().start(arguments, session);
+    } catch (Refusal e) {
+      session.transaction().refuse();
+      return RespErrors.reply(e.error());
+    }
+  }
+
+  private static String unknown(RespArguments arguments) {
+    // Redisson resends a script forever if the error begins with "ERR unknown command".
+    if (SCRIPT_COMMANDS.stream().anyMatch(name -> arguments.is(0, name))) {
+      return "ERR scripts are not supported; use MULTI and EXEC with WATCH instead";
+    }
+    StringBuilder shown = new StringBuilder();
+    for (int i = 1; i < arguments.count() && shown.length() < SHOWN_BYTES; i++) {
+      String argument = arguments.text(i, SHOWN_BYTES - shown.length());
+      shown.append('\'').append(argument).append("' ");
+    }
+    return "ERR unknown command '"
+        + arguments.text(0, SHOWN_BYTES)
+        + "', with args beginning with: "
+        + shown;
+  }
+}

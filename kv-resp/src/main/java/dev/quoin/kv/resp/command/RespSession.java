@@ -1,0 +1,154 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespNumbers;
+import dev.quoin.kv.resp.pubsub.Subscriber;
+import dev.quoin.kv.resp.pubsub.Subscriptions;
+import dev.quoin.kv.resp.rewrite.Rewrites;
+import dev.quoin.kv.resp.transaction.RespTransaction;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.runtime.Clock;
+import org.jspecify.annotations.Nullable;
+
+/** What a connection has asked for itself. For its event loop only. */
+public final class RespSession implements Subscriber {
+  private static final int LONGEST_KEYSPACE_BYTES = 64;
+
+  /** Of which Redis the replies are, for clients that go by it. */
+  static final String REDIS_VERSION = "7.0.0";
+
+  final long id;
+  final ConnectionContext connection;
+  final Clock clock;
+  final ScanCursors cursors;
+  final Rewrites rewrites;
+  private final String defaultKeyspace;
+  private String keyspace;
+  private boolean resp3;
+  private Bytes name = Bytes.EMPTY;
+  private final RespTransaction transaction;
+  private final Subscriptions subscriptions;
+  private final ReplyMode replies = new ReplyMode();
+
+  public RespSession(
+      long id,
+      ConnectionContext connection,
+      ScanCursors cursors,
+      Rewrites rewrites,
+      Subscriptions subscriptions) {
+    this.id = id;
+    this.connection = connection;
+    this.clock = connection.clock();
+    this.defaultKeyspace = connection.defaultKeyspace();
+    this.keyspace = defaultKeyspace;
+    this.cursors = cursors;
+    this.rewrites = rewrites;
+    this.transaction = new RespTransaction(connection);
+    this.subscriptions = subscriptions;
+  }
+
+  @Override
+  public String keyspace() {
+    return keyspace;
+  }
+
+  /**
+   * Returns the keyspace that an argument names: 0 is the default one, another number n the one
+   * called dbn.
+   *
+   * @throws KvException with the words of Redis if it names none
+   */
+  String keyspaceOf(RespArguments arguments, int index) {
+    return keyspaceOf(arguments.text(index, LONGEST_KEYSPACE_BYTES + 1));
+  }
+
+  @Override
+  public String keyspaceOf(String text) {
+    Long number = RespNumbers.parse(text);
+    if (number != null && number < 0) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "DB index is out of range");
+    }
+    if (text.isEmpty() || text.length() > LONGEST_KEYSPACE_BYTES) {
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "invalid DB index");
+    }
+    if (text.equals("0")) {
+      return defaultKeyspace;
+    }
+    String name = text.chars().allMatch(c -> c >= '0' && c <= '9') ? "db" + text : text;
+    try {
+      Arguments.checkKeyspace(name);
+    } catch (KvException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "invalid DB index: " + e.getMessage(), e);
+    }
+    return name;
+  }
+
+  /** Returns which database a keyspace is, such as db0, or null if it has a name of its own. */
+  @Nullable String databaseOf(String name) {
+    return name.equals(defaultKeyspace) ? "db0" : name.matches("db[1-9][0-9]*") ? name : null;
+  }
+
+  @Override
+  public String databaseName(String name) {
+    String database = databaseOf(name);
+    return database == null ? name : database.substring(2);
+  }
+
+  /** Goes to another keyspace. */
+  void select(String chosen) {
+    keyspace = chosen;
+  }
+
+  @Override
+  public boolean isResp3() {
+    return resp3;
+  }
+
+  void speak(boolean third) {
+    resp3 = third;
+  }
+
+  Bytes name() {
+    return name;
+  }
+
+  void name(Bytes chosen) {
+    name = chosen;
+  }
+
+  RespTransaction transaction() {
+    return transaction;
+  }
+
+  @Override
+  public Subscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  /**
+   * Returns whether the connection is there for news alone: in RESP2 a client could not tell them
+   * from the replies to other commands.
+   */
+  boolean isListener() {
+    return !resp3 && subscriptions.count() > 0;
+  }
+
+  ReplyMode replies() {
+    return replies;
+  }
+
+  /** Makes everything as it was when the connection began. */
+  void reset() {
+    keyspace = defaultKeyspace;
+    resp3 = false;
+    name = Bytes.EMPTY;
+    transaction.end();
+    subscriptions.end();
+    connection.forgetIdentity();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.Glob;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.RespCommand.Keys;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What the server says of itself: INFO, COMMAND, CONFIG GET; and how it refuses. */
+final class ServerCommands {
+  static final List<RespCommand> ALL =
+      List.of(
+          of("INFO", -1, "Tells of the node.", InfoCommand::start),
+          of("COMMAND", -1, "Tells of the commands.", CommandCommand::start),
+          of("CONFIG", -2, "Tells what clients ask on connecting.", ServerCommands::config));
+
+  private static final String NOTIFICATIONS = "notify-keyspace-events";
+
+  /**
+   * What redis-benchmark prints beside its figures: it asks how the data is kept; and which
+   * notifications there are, in the letters of Redis.
+   */
+  private static final Map<String, String> SETTINGS =
+      Map.of("save", "", "appendonly", "no", NOTIFICATIONS, "g$xKE");
+
+  private ServerCommands() {}
+
+  private static RespCommand of(String name, int arity, String summary, RespCommand.Body body) {
+    return new RespCommand(name, arity, "fast", Keys.NONE, "server", summary, body);
+  }
+
+  static Step.Reply unknownSubcommand(RespArguments arguments) {
+    return RespErrors.reply(
+        "ERR unknown subcommand '"
+            + arguments.text(1, 128)
+            + "'. Try "
+            + arguments.text(0).toUpperCase(Locale.ROOT)
+            + " HELP.");
+  }
+
+  private static Step config(RespArguments arguments, RespSession session) {
+    if (arguments.is(1, "SET")
+        && arguments.count() == 4
+        && arguments.text(2).equalsIgnoreCase(NOTIFICATIONS)) {
+      // Clients that want some have them turned on; whoever listens has them all here.
+      return (Step.Reply) RespWriter::ok;
+    }
+    if (!arguments.is(1, "GET")) {
+      return unknownSubcommand(arguments);
+    }
+    if (arguments.count() < 3) {
+      return RespErrors.reply("ERR wrong number of arguments for 'config|get' command");
+    }
+    Map<String, String> asked = new TreeMap<>();
+    for (int i = 2; i < arguments.count(); i++) {
+      Glob pattern = new Glob(Bytes.utf8(arguments.text(i).toLowerCase(Locale.ROOT)));
+      SETTINGS.forEach(
+          (name, value) -> {
+            if (pattern.matches(Bytes.utf8(name))) {
+              asked.put(name, value);
+            }
+          });
+    }
+    return (Step.Reply)
+        out -> {
+          RespWriter.map(out, session, asked.size());
+          asked.forEach(
+              (name, value) -> {
+                RespWriter.bulk(out, name);
+                RespWriter.bulk(out, value);
+              });
+        };
+  }
+}

@@ -1,0 +1,206 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.resp.rewrite.Rewrite;
+import dev.quoin.kv.resp.rewrite.Rewrite.Decision;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One value, with conditions and an expiry: SET, SETNX, SETEX, PSETEX, GETSET, GETEX. */
+final class SetCommands {
+  static final List<RespCommand> ALL =
+      List.of(
+          of("SET", -3, "Sets the value of a key.", SetCommands::set),
+          of("SETNX", 3, "Sets the value of a key that has none.", SetCommands::setNx),
+          of("SETEX", 4, "Sets a value that expires after seconds.", setEx(ExpiryUnit.EX)),
+          of("PSETEX", 4, "Sets a value that expires after milliseconds.", setEx(ExpiryUnit.PX)),
+          of("GETSET", 3, "Sets a value and returns the old one.", SetCommands::getSet),
+          of("GETEX", -2, "Returns a value and has it expire.", SetCommands::getEx));
+
+  private SetCommands() {}
+
+  private static RespCommand of(String name, int arity, String summary, RespCommand.Body body) {
+    return new RespCommand(name, arity, "write", Keys.ONE, "string", summary, body);
+  }
+
+  /** What SET and GETEX say of expiry: one way at most, though more than once. */
+  private static final class ExpiryOption {
+    private @Nullable Object word;
+    private Expiry expiry;
+    private int at;
+
+    ExpiryOption(Expiry otherwise) {
+      expiry = otherwise;
+    }
+
+    /** Takes the argument if it is of expiry; returns how many were taken. */
+    int take(RespArguments arguments, int index, String constant, Expiry meaning) {
+      ExpiryUnit unit = ExpiryUnit.of(arguments, index);
+      Object said = unit == null && arguments.is(index, constant) ? constant : unit;
+      if (said == null
+          || (word != null && !word.equals(said))
+          || (unit != null && index + 1 == arguments.count())) {
+        return 0;
+      }
+      word = said;
+      at = index + 1;
+      if (unit == null) {
+        expiry = meaning;
+      }
+      return unit == null ? 1 : 2;
+    }
+
+    /** Returns what was said, once the words are known to be right. */
+    Expiry expiry(RespArguments arguments, RespSession session) {
+      return word instanceof ExpiryUnit unit ? unit.ofValue(arguments, at, session) : expiry;
+    }
+  }
+
+  private static Step set(RespArguments arguments, RespSession session) {
+    boolean ifAbsent = false;
+    boolean ifPresent = false;
+    boolean returnsOld = false;
+    ExpiryOption option = new ExpiryOption(Expiry.NEVER);
+    int i = 3;
+    while (i < arguments.count()) {
+      int taken = 1;
+      if (arguments.is(i, "NX") && !ifPresent) {
+        ifAbsent = true;
+      } else if (arguments.is(i, "XX") && !ifAbsent) {
+        ifPresent = true;
+      } else if (arguments.is(i, "GET")) {
+        returnsOld = true;
+      } else {
+        taken = option.take(arguments, i, "KEEPTTL", Expiry.KEPT);
+      }
+      if (taken == 0) {
+        return RespErrors.reply(RespErrors.SYNTAX);
+      }
+      i += taken;
+    }
+    Expiry expiry = option.expiry(arguments, session);
+    Bytes key = arguments.bytes(1);
+    Bytes value = arguments.bytes(2);
+    if (ifPresent || returnsOld) {
+      return new Rewrite(
+          session.rewrites,
+          session.keyspace(),
+          key,
+          replacing(value, expiry, ifAbsent, ifPresent, returnsOld, session));
+    }
+    PutOptions condition = ifAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
+    return put(
+        session,
+        key,
+        value,
+        expiry instanceof Expiry.Never ? condition : condition.expires(expiry));
+  }
+
+  private static Step put(RespSession session, Bytes key, Bytes value, PutOptions options) {
+    return new RespAsk<>(
+        new Request.Put(session.keyspace(), key, value, options),
+        Response.class,
+        (response, out) -> written(response, session, out));
+  }
+
+  private static Rewrite.Change replacing(
+      Bytes value,
+      Expiry expiry,
+      boolean ifAbsent,
+      boolean ifPresent,
+      boolean returnsOld,
+      RespSession session) {
+    return found -> {
+      boolean writes = found == null ? !ifPresent : !ifAbsent;
+      Step.Reply reply =
+          returnsOld
+              ? out -> RespWriter.bulkOrNull(out, session, found)
+              : writes ? RespWriter::ok : out -> RespWriter.nothing(out, session);
+      return writes ? Decision.replace(value, expiry, reply) : Decision.leave(reply);
+    };
+  }
+
+  private static @Nullable Step written(Response response, RespSession session, ByteBuf out) {
+    if (response instanceof Response.Written) {
+      RespWriter.ok(out);
+    } else if (response instanceof Response.ConditionFailed) {
+      RespWriter.nothing(out, session);
+    } else if (response instanceof Response.Failed failed) {
+      RespWriter.error(out, RespErrors.of(failed));
+    } else {
+      RespWriter.error(out, RespErrors.unexpected(response));
+    }
+    return null;
+  }
+
+  private static RespCommand.Body setEx(ExpiryUnit unit) {
+    return (arguments, session) ->
+        put(
+            session,
+            arguments.bytes(1),
+            arguments.bytes(3),
+            PutOptions.ALWAYS.expires(unit.ofValue(arguments, 2, session)));
+  }
+
+  private static Step getSet(RespArguments arguments, RespSession session) {
+    return new Rewrite(
+        session.rewrites,
+        session.keyspace(),
+        arguments.bytes(1),
+        replacing(arguments.bytes(2), Expiry.NEVER, false, false, true, session));
+  }
+
+  private static Step getEx(RespArguments arguments, RespSession session) {
+    ExpiryOption option = new ExpiryOption(Expiry.KEPT);
+    int i = 2;
+    while (i < arguments.count()) {
+      int taken = option.take(arguments, i, "PERSIST", Expiry.NEVER);
+      if (taken == 0) {
+        return RespErrors.reply(RespErrors.SYNTAX);
+      }
+      i += taken;
+    }
+    Expiry expiry = option.expiry(arguments, session);
+    return new Rewrite(
+        session.rewrites,
+        session.keyspace(),
+        arguments.bytes(1),
+        found -> {
+          Step.Reply reply = out -> RespWriter.bulkOrNull(out, session, found);
+          return found == null || expiry instanceof Expiry.Kept
+              ? Decision.leave(reply)
+              : Decision.replace(found, expiry, reply);
+        });
+  }
+
+  private static Step setNx(RespArguments arguments, RespSession session) {
+    return writeIfAbsent(
+        session.keyspace(), arguments.bytes(1), arguments.bytes(2), PutOptions.ifAbsent());
+  }
+
+  /** Writes a value where there is none, as the options say; the reply is 1 if it did. */
+  static Step writeIfAbsent(String keyspace, Bytes key, Bytes value, PutOptions options) {
+    return new RespAsk<>(
+        new Request.Put(keyspace, key, value, options),
+        Response.class,
+        (response, out) -> {
+          if (response instanceof Response.Failed failed) {
+            RespWriter.error(out, RespErrors.of(failed));
+          } else {
+            RespWriter.integer(out, response instanceof Response.Written ? 1 : 0);
+          }
+          return null;
+        });
+  }
+}

@@ -1,0 +1,168 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespArguments;
+import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespWriter;
+import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Whole values by their keys: GET, MGET, MSET, MSETNX, STRLEN, GETDEL, LCS. */
+final class StringCommands {
+  static final List<RespCommand> ALL =
+      List.of(
+          of("GET", 2, "readonly", Keys.ONE, "Returns the value of a key.", StringCommands::get),
+          of("MGET", -2, "readonly", Keys.ALL, "Returns the values of keys.", StringCommands::mget),
+          of("MSET", -3, "write", Keys.PAIRS, "Sets keys, all or none.", StringCommands::mset),
+          of(
+              "STRLEN",
+              2,
+              "readonly",
+              Keys.ONE,
+              "Returns the length of a value.",
+              StringCommands::strlen),
+          of(
+              "GETDEL",
+              2,
+              "write",
+              Keys.ONE,
+              "Removes a key and returns its value.",
+              StringCommands::getDel),
+          of("MSETNX", -3, "write", Keys.PAIRS, "Sets keys if none of them is.", MsetNx::start),
+          of("LCS", -3, "readonly", new Keys(1, 2, 1), "Compares two values.", Lcs::start));
+
+  private StringCommands() {}
+
+  private static RespCommand of(
+      String name, int arity, String kind, Keys keys, String summary, RespCommand.Body body) {
+    return new RespCommand(name, arity, kind, keys, "string", summary, body);
+  }
+
+  private static Step get(RespArguments arguments, RespSession session) {
+    return read(
+        session.keyspace(),
+        arguments.bytes(1),
+        (entry, out) -> RespWriter.bulkOrNull(out, session, entry == null ? null : entry.value()));
+  }
+
+  private static Step strlen(RespArguments arguments, RespSession session) {
+    return read(
+        session.keyspace(),
+        arguments.bytes(1),
+        (entry, out) -> RespWriter.integer(out, entry == null ? 0 : entry.value().length()));
+  }
+
+  interface OnEntry {
+    void found(@Nullable Entry entry, ByteBuf out);
+  }
+
+  static Step read(String keyspace, Bytes key, OnEntry then) {
+    return new RespAsk<>(
+        new Request.Get(keyspace, key, ReadOptions.DEFAULT),
+        Response.Found.class,
+        (found, out) -> {
+          then.found(found.entry(), out);
+          return null;
+        });
+  }
+
+  private static Step getDel(RespArguments arguments, RespSession session) {
+    return getDel(session.keyspace(), arguments.bytes(1), session);
+  }
+
+  /** Removes what was read, and reads again if it has changed meanwhile. */
+  private static Step getDel(String keyspace, Bytes key, RespSession session) {
+    return new RespAsk<>(
+        new Request.Get(keyspace, key, ReadOptions.DEFAULT),
+        Response.Found.class,
+        (found, out) -> {
+          Entry entry = found.entry();
+          if (entry == null) {
+            RespWriter.nothing(out, session);
+            return null;
+          }
+          return new RespAsk<>(
+              new Request.Delete(keyspace, key, DeleteOptions.ifVersion(entry.version())),
+              Response.class,
+              (response, rest) -> {
+                if (response instanceof Response.ConditionFailed) {
+                  return getDel(keyspace, key, session);
+                } else if (response instanceof Response.Failed failed) {
+                  RespWriter.error(rest, RespErrors.of(failed));
+                } else {
+                  RespWriter.bulk(rest, entry.value());
+                }
+                return null;
+              });
+        });
+  }
+
+  private static Step mset(RespArguments arguments, RespSession session) {
+    if (arguments.count() % 2 == 0) {
+      return RespErrors.reply("ERR wrong number of arguments for 'mset' command");
+    }
+    Batch.Builder batch = Batch.builder();
+    for (int i = 1; i < arguments.count(); i += 2) {
+      batch.put(arguments.bytes(i), arguments.bytes(i + 1));
+    }
+    return new RespAsk<>(
+        new Request.Batch(session.keyspace(), batch.build()),
+        Response.Written.class,
+        (written, out) -> {
+          RespWriter.ok(out);
+          return null;
+        });
+  }
+
+  private static Step mget(RespArguments arguments, RespSession session) {
+    List<Bytes> keys = arguments.bytes(1, arguments.count());
+    return ReadInParts.of(session, keys, new Values(keys.size(), session));
+  }
+
+  /** The reply of an MGET: a failure takes the place of each value that is missing by then. */
+  private static final class Values implements ReadInParts.Reader {
+    private final int count;
+    private final RespSession session;
+    private boolean begun;
+
+    Values(int count, RespSession session) {
+      this.count = count;
+      this.session = session;
+    }
+
+    @Override
+    public void read(List<Bytes> next, Map<Bytes, Entry> found, ByteBuf out) {
+      if (!begun) {
+        begun = true;
+        RespWriter.array(out, count);
+      }
+      for (Bytes key : next) {
+        Entry entry = found.get(key);
+        RespWriter.bulkOrNull(out, session, entry == null ? null : entry.value());
+      }
+    }
+
+    @Override
+    public void end(ByteBuf out) {
+      // The array was as long as it said.
+    }
+
+    @Override
+    public void fail(int from, String error, ByteBuf out) {
+      for (int missing = begun ? count - from : 1; missing > 0; missing--) {
+        RespWriter.error(out, error);
+      }
+    }
+  }
+}

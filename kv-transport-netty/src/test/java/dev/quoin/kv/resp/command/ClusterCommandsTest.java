@@ -1,0 +1,159 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.RequestHandler;
+import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What clients of Redis Cluster are told. */
+final class ClusterCommandsTest {
+  private static final String NO_CLUSTER = "-ERR This instance has cluster support disabled|";
+
+  private final MemoryHandler store = new MemoryHandler();
+
+  /** Returns the map of three nodes, with one shard for each leader that is named. */
+  private static ShardMap map(@Nullable String... leaders) {
+    List<ShardMap.Shard> shards = new ArrayList<>();
+    for (String leader : leaders) {
+      shards.add(new ShardMap.Shard(shards.size() + 1L, List.of("n1", "n2", "n3"), leader));
+    }
+    return new ShardMap(
+        "c",
+        7,
+        Map.of("n1", node("n1", 7400), "n2", node("n2", 7410), "n3", node("n3", 7420)),
+        Map.of("default", new ShardMap.Pool("default", shards)),
+        Map.of());
+  }
+
+  private static ShardMap.Node node(String name, int port) {
+    return new ShardMap.Node(name, Map.of("netty", new Endpoint("localhost", port)));
+  }
+
+  /** Returns what a node answers that calls itself n2. */
+  private String ask(@Nullable ShardMap map, String... commands) {
+    RequestHandler node =
+        (context, request, responder) -> {
+          if (request instanceof Request.Describe) {
+            responder.answer(new Response.Described(Map.of("node", "n2")), true);
+          } else if (!(request instanceof Request.GetShardMap)) {
+            store.handle(context, request, responder);
+          } else if (map == null) {
+            responder.fail(KvException.notApplied(ErrorCode.UNSUPPORTED, "no cluster"));
+          } else {
+            responder.answer(new Response.Mapped(map), true);
+          }
+        };
+    try (Conversation client =
+        new Conversation(
+            new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node)) {
+      return client.ask(String.join("\r\n", commands) + "\r\n").replace("\r\n", "|");
+    }
+  }
+
+  private static List<String> slots(ShardMap map) {
+    return new Members(map)
+        .leaders().stream()
+            .map(
+                leader ->
+                    leader.port() + " " + leader.slots().first() + "-" + leader.slots().last())
+            .toList();
+  }
+
+  @Test
+  void slotsGoToThoseWhoLead() {
+    assertThat(slots(map("n1", "n2", "n3")))
+        .containsExactly("7400 0-5460", "7410 5461-10921", "7420 10922-16383");
+    assertThat(slots(map("n3", "n1", "n3", "n3")))
+        .containsExactly("7400 0-4095", "7420 4096-16383");
+    assertThat(slots(map("n2"))).containsExactly("7410 0-16383");
+    assertThat(slots(map(null, "n2"))).containsExactly("7410 0-16383");
+    assertThat(slots(map((String) null))).as("all, while nobody leads").hasSize(3);
+  }
+
+  @Test
+  void whoeverLeadsNothingIsAReplica() {
+    Members members = new Members(map("n1"));
+    String id = members.leaders().get(0).id();
+    assertThat(members.followers(members.leaders().get(0)))
+        .extracting(Members.Member::name)
+        .containsExactly("n2", "n3");
+    assertThat(ask(map("n1"), "CLUSTER NODES").replaceAll("^[^|]*\\|", ""))
+        .contains(id + " 127.0.0.1:7400@17400 master - 0 0 7 connected 0-16383\n")
+        .contains(" 127.0.0.1:7410@17410 myself,slave " + id + " 0 0 7 connected\n");
+    assertThat(ask(map("n1"), "CLUSTER SLOTS"))
+        .startsWith("*1|*5|:0|:16383|*4|$9|127.0.0.1|:7400|$40|" + id + "|*0|*4|");
+    assertThat(ask(map("n1"), "CLUSTER SHARDS")).contains("|$6|master|").contains("|$7|replica|");
+    assertThat(ask(map("n1"), "CLUSTER MYID"))
+        .isEqualTo("$40|" + members.followers(members.leaders().get(0)).get(0).id() + "|");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "123456789,12739",
+    "foo,12182",
+    "{user1000}.following,3443",
+    "{user1000}.followers,3443",
+    "foo{}{bar},8363",
+    "foo{{bar}}zap,4015",
+    "foo{bar}{zap},5061"
+  })
+  void aKeyHasTheSlotOfRedis(String key, int slot) {
+    assertThat(KeySlot.of(Bytes.utf8(key))).isEqualTo(slot);
+  }
+
+  @Test
+  void keysOfASlotAreCounted() {
+    assertThat(
+            ask(
+                map("n1"),
+                "MSET {foo}1 1 {foo}2 2 bar 3",
+                "CLUSTER KEYSLOT {foo}1",
+                "CLUSTER COUNTKEYSINSLOT 12182",
+                "CLUSTER COUNTKEYSINSLOT 16384",
+                "CLUSTER COUNTKEYSINSLOT x"))
+        .isEqualTo("+OK|:12182|:2|-ERR Invalid slot|-ERR value is not an integer or out of range|");
+  }
+
+  @Test
+  void aStoreOfItsOwnIsNoCluster() {
+    assertThat(ask(null, "CLUSTER SLOTS", "CLUSTER NODES", "CLUSTER KEYSLOT a"))
+        .isEqualTo(NO_CLUSTER.repeat(3));
+    assertThat(ask(null, "INFO")).contains("cluster_enabled:0").contains("redis_mode:standalone");
+    assertThat(ask(map("n1"), "CLUSTER INFO")).contains("|cluster_state:ok|");
+    assertThat(ask(map("n1"), "CLUSTER FOO", "CLUSTER SLOTS x", "READONLY"))
+        .isEqualTo(
+            "-ERR unknown subcommand 'FOO'. Try CLUSTER HELP.|"
+                + "-ERR wrong number of arguments for 'cluster|slots' command|+OK|");
+  }
+
+  @Test
+  void infoHasSections() {
+    assertThat(ask(map("n1"), "SET a 1", "SELECT 3", "MSET b 1 c 2", "SELECT users", "SET d 1"))
+        .isEqualTo("+OK|".repeat(5));
+    assertThat(ask(map("n1"), "INFO keyspace"))
+        .endsWith("|# Keyspace|db0:keys=1,expires=0,avg_ttl=0|db3:keys=2,expires=0,avg_ttl=0||");
+    assertThat(ask(map("n1"), "INFO server cluster"))
+        .contains("# Server|redis_version:7.")
+        .contains("|# Cluster|cluster_enabled:1|")
+        .doesNotContain("# Memory");
+    assertThat(ask(map("n1"), "INFO", "INFO foo")).contains("|role:master|").endsWith("$0||");
+  }
+}

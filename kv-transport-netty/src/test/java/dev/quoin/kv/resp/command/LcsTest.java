@@ -1,0 +1,37 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The answers for the two values that the documentation of Redis has as its example. */
+final class LcsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "LCS a b; $6|mytext|",
+        "LCS a b LEN; :6|",
+        "LCS a none; $0||",
+        "LCS a b IDX; *4|$7|matches|*2|*2|*2|:4|:7|*2|:5|:8|*2|*2|:2|:3|*2|:0|:1|$3|len|:6|",
+        "LCS a b IDX MINMATCHLEN 4; *4|$7|matches|*1|*2|*2|:4|:7|*2|:5|:8|$3|len|:6|",
+        "LCS a b IDX MINMATCHLEN 4 WITHMATCHLEN;"
+            + " *4|$7|matches|*1|*3|*2|:4|:7|*2|:5|:8|:4|$3|len|:6|",
+        "LCS a b IDX LEN;" + " -ERR If you want both the length and indexes, please just use IDX.|",
+        "LCS a b MINMATCHLEN x; -ERR value is not an integer or out of range|",
+        "LCS a b MINMATCHLEN; -ERR syntax error|",
+      })
+  void whatTwoValuesHaveInCommon(String command, String reply) {
+    RespProtocol protocol = new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
+    try (Conversation client = new Conversation(protocol, new MemoryHandler())) {
+      client.ask("MSET a ohmytext b mynewtext\r\n");
+      assertThat(client.ask(command + "\r\n").replace("\r\n", "|")).isEqualTo(reply);
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What each command replies, byte for byte. */
+final class RespCommandsTest {
+  private final MemoryHandler node = new MemoryHandler();
+  private final RespProtocol protocol =
+      new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
+  private final Conversation client = new Conversation(protocol, node);
+
+  @AfterEach
+  void close() {
+    assertThat(client.escaped()).isNull();
+    client.close();
+  }
+
+  /** Says commands as arrays, one for each line, and returns the replies with | for CRLF. */
+  private static String ask(Conversation with, String... commands) {
+    for (String command : commands) {
+      String[] words = command.split(" ", -1);
+      StringBuilder said = new StringBuilder("*" + words.length + "\r\n");
+      for (String word : words) {
+        said.append("$" + word.length() + "\r\n" + word + "\r\n");
+      }
+      with.say(said.toString());
+    }
+    return with.hear().replace("\r\n", "|");
+  }
+
+  private String ask(String... commands) {
+    return ask(client, commands);
+  }
+
+  @Test
+  void valuesAreSetAndRead() {
+    assertThat(ask("GET a", "SET a 1", "GET a", "strlen a", "STRLEN b", "DEL a b", "GET a"))
+        .isEqualTo("$-1|+OK|$1|1|:1|:0|:1|$-1|");
+  }
+
+  @Test
+  void aValueMayBeAnyBytes() {
+    String value =
+        IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
+    client.say("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$256\r\n" + value + "\r\n");
+    assertThat(client.hear()).isEqualTo("+OK\r\n");
+    assertThat(client.ask("GET a\r\n")).isEqualTo("$256\r\n" + value + "\r\n");
+    client.say("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$0\r\n\r\n");
+    assertThat(client.hear()).isEqualTo("+OK\r\n");
+    assertThat(client.ask("GET a\r\n")).isEqualTo("$0\r\n\r\n");
+  }
+
+  @Test
+  void setHasConditions() {
+    assertThat(ask("SET a 1 XX", "SET a 1 nx", "SET a 2 NX", "SET a 3 XX", "GET a"))
+        .isEqualTo("$-1|+OK|$-1|+OK|$1|3|");
+    assertThat(ask("SET a 4 GET", "SET b 5 GET", "SET a 6 NX GET", "SET c 7 XX GET", "MGET a b c"))
+        .isEqualTo("$1|3|$-1|$1|4|$-1|*3|$1|4|$1|5|$-1|");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET a 1 EX",
+    "SET a 1 NX XX",
+    "SET a 1 KEEPTTL PX 10",
+    "SET a 1 PERSIST",
+    "SET a 1 XX GET NX",
+    "SET a 1 2"
+  })
+  void setRefusesWhatItDoesNotKnow(String command) {
+    assertThat(ask(command)).isEqualTo("-ERR syntax error|");
+    assertThat(node.requests()).isEmpty();
+  }
+
+  @Test
+  void severalKeysAtOnce() {
+    assertThat(ask("MSET a 1 b 2", "MGET a x b a", "EXISTS a a x b", "DEL a a x b", "DBSIZE"))
+        .isEqualTo("+OK|*4|$1|1|$-1|$1|2|$1|1|:3|:2|:0|");
+  }
+
+  @Test
+  void valuesThatAreTooMuchForOneAnswerAreReadInSeveral() {
+    String value = "v".repeat(100_000);
+    String keys = "a b c d e f g h i j k l m n o p q r s t u v w x y z";
+    for (String key : keys.split(" ", -1)) {
+      ask("SET " + key + " " + value);
+    }
+    assertThat(ask("EXISTS 0 " + keys)).isEqualTo(":26|");
+    assertThat(ask("MGET 0 " + keys)).isEqualTo("*27|$-1|" + ("$100000|" + value + "|").repeat(26));
+  }
+
+  @Test
+  void keysThatWereRemovedBeforeAFailureAreToldOf() {
+    assertThat(ask("SET a 1", "DEL a fail:UNAVAILABLE", "DEL a fail:UNAVAILABLE"))
+        .isEqualTo(
+            "+OK|-ERR 1 keys were removed, then: as was asked for (in doubt)|"
+                + "-CLUSTERDOWN as was asked for|");
+  }
+
+  @Test
+  void verySeveralKeysAtOnce() {
+    String keys =
+        IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+    String pairs =
+        IntStream.range(0, 300).mapToObj(i -> i + " " + i % 10).collect(Collectors.joining(" "));
+    String values =
+        IntStream.range(0, 300).mapToObj(i -> "$1|" + i % 10 + "|").collect(Collectors.joining());
+    assertThat(ask("MSET " + pairs, "MGET " + keys)).isEqualTo("+OK|*300|" + values);
+    assertThat(ask("EXISTS x " + keys, "DEL " + keys + " x", "EXISTS " + keys))
+        .isEqualTo(":300|:300|:0|");
+  }
+
+  @Test
+  void aFailureInTheMiddleOfAReplyTakesThePlaceOfEachValue() {
+    String keys = "a ".repeat(ReadInParts.KEYS_AT_A_TIME);
+    assertThat(ask("MGET fail:OVERLOADED a")).isEqualTo("-BUSY as was asked for|");
+    assertThat(ask("MGET " + keys + "b fail:OVERLOADED", "PING"))
+        .isEqualTo(
+            "*34|"
+                + "$-1|".repeat(ReadInParts.KEYS_AT_A_TIME)
+                + "-BUSY as was asked for|".repeat(2)
+                + "+PONG|");
+    assertThat(ask("EXISTS a fail:DAMAGED", "DEL a fail:DAMAGED"))
+        .isEqualTo("-ERR as was asked for|".repeat(2));
+  }
+
+  @Test
+  void incrAddsToANumber() {
+    assertThat(ask("INCR n", "INCR n", "GET n", "SET n -1", "INCR n", "SET n 9223372036854775807"))
+        .isEqualTo(":1|:2|$1|2|+OK|:0|+OK|");
+    assertThat(ask("INCR n", "SET n 1.5", "INCR n", "SET n 01", "INCR n"))
+        .isEqualTo(
+            "-ERR increment or decrement would overflow|+OK|"
+                + "-ERR value is not an integer or out of range|+OK|"
+                + "-ERR value is not an integer or out of range|");
+  }
+
+  @Test
+  void keyspacesAreSelected() {
+    assertThat(ask("SET a 0", "SELECT 1", "GET a", "SET a 1", "SELECT users", "SET a 2"))
+        .isEqualTo("+OK|+OK|$-1|+OK|+OK|+OK|");
+    assertThat(ask("SELECT db1", "GET a", "SELECT 0", "GET a", "SELECT default", "GET a"))
+        .isEqualTo("+OK|$1|1|+OK|$1|0|+OK|$1|0|");
+    assertThat(ask("SELECT -1", "SELECT " + "x".repeat(65)))
+        .isEqualTo("-ERR DB index is out of range|-ERR invalid DB index|");
+    assertThat(ask("SELECT a/b", "GET a")).matches("-ERR invalid DB index: .*\\|\\$1\\|0\\|");
+  }
+
+  @Test
+  void helloChoosesTheProtocol() {
+    String id = ask("CLIENT ID").substring(1).replace("|", "");
+    String facts =
+        "$6|server|$5|quoin|$7|version|$5|7.0.0|$5|proto|:%d|$2|id|:"
+            + id
+            + "|$4|mode|$10|standalone|$4|role|$6|master|$7|modules|*0|";
+    assertThat(ask("HELLO")).isEqualTo("*14|" + facts.formatted(2));
+    assertThat(ask("HELLO 3 SETNAME me", "GET x", "CLIENT GETNAME", "CONFIG GET save"))
+        .isEqualTo("%7|" + facts.formatted(3) + "_|$2|me|%1|$4|save|$0||");
+    assertThat(ask("INFO quoin")).isEqualTo("=28|txt:# Quoin|engine:memory||");
+    assertThat(ask("HELLO 2", "GET x")).isEqualTo("*14|" + facts.formatted(2) + "$-1|");
+    assertThat(ask("HELLO 4", "HELLO x", "HELLO 3 AUTH a b", "HELLO 3 FOO", "HELLO 3 SETNAME"))
+        .isEqualTo(
+            "-NOPROTO unsupported protocol version|"
+                + "-ERR Protocol version is not an integer or out of range|"
+                + "-WRONGPASS invalid username-password pair or user is disabled.|"
+                + "-ERR Syntax error in HELLO option 'FOO'|"
+                + "-ERR Syntax error in HELLO option 'SETNAME'|");
+    assertThat(ask("GET x")).isEqualTo("$-1|");
+  }
+
+  @Test
+  void withoutPasswordsTheDefaultUserIsLetInWithAny() {
+    assertThat(ask("AUTH default x", "AUTH x", "AUTH somebody x", "AUTH default x y", "AUTH"))
+        .isEqualTo(
+            "+OK|-ERR AUTH <password> called without any password configured for the default user."
+                + " Are you sure your configuration is correct?|"
+                + "-WRONGPASS invalid username-password pair or user is disabled.|"
+                + "-ERR syntax error|-ERR wrong number of arguments for 'auth' command|");
+    assertThat(ask("HELLO 2 AUTH default x SETNAME me", "CLIENT GETNAME"))
+        .startsWith("*14|")
+        .endsWith("$2|me|");
+  }
+
+  @Test
+  void theNameOfAConnectionHasALimit() {
+    String longest = "n".repeat(ConnectionCommands.LONGEST_NAME_BYTES);
+    assertThat(ask("CLIENT SETNAME " + longest, "CLIENT SETNAME n" + longest))
+        .isEqualTo("+OK|-ERR client name: 257 bytes (expected: <= 256)|");
+    assertThat(ask("HELLO 2 SETNAME n" + longest, "CLIENT GETNAME"))
+        .isEqualTo("-ERR client name: 257 bytes (expected: <= 256)|$256|" + longest + "|");
+  }
+
+  @Test
+  void whoeverWantsNoRepliesGetsNone() {
+    assertThat(ask("CLIENT REPLY SKIP", "SET a 1", "GET a")).isEqualTo("$1|1|");
+    assertThat(ask("CLIENT REPLY OFF", "SET a 2", "GET a", "MGET a b", "FOO", "CLIENT SETNAME me"))
+        .isEmpty();
+    assertThat(ask("CLIENT REPLY ON", "GET a", "CLIENT GETNAME", "CLIENT REPLY FOO"))
+        .isEqualTo("+OK|$1|2|$2|me|-ERR syntax error|");
+  }
+
+  @Test
+  void theConnectionTellsOfItself() {
+    assertThat(ask("PING", "PING hi", "ECHO hi", "CLIENT GETNAME", "CLIENT SETNAME me"))
+        .isEqualTo("+PONG|$2|hi|$2|hi|$-1|+OK|");
+    assertThat(ask("CLIENT GETNAME", "CLIENT SETINFO LIB-NAME x", "CLIENT KILL", "CLIENT ID 1"))
+        .isEqualTo(
+            "$2|me|+OK|-ERR unknown subcommand 'KILL'. Try CLIENT HELP.|"
+                + "-ERR wrong number of arguments for 'client|id' command|");
+  }
+
+  @Test
+  void theServerTellsOfItself() {
+    assertThat(ask("INFO quoin")).isEqualTo("$24|# Quoin|engine:memory||");
+    assertThat(ask("CONFIG GET save appendonly", "CONFIG GET a*", "CONFIG GET x", "CONFIG SET a b"))
+        .isEqualTo(
+            "*4|$10|appendonly|$2|no|$4|save|$0||*2|$10|appendonly|$2|no|*0|"
+                + "-ERR unknown subcommand 'SET'. Try CONFIG HELP.|");
+    int commands = RespCommands.names().size();
+    assertThat(ask("COMMAND COUNT")).isEqualTo(":" + commands + "|");
+    assertThat(ask("COMMAND")).startsWith("*" + commands + "|*6|$3|get|:2|*1|+readonly|:1|:1|:1|");
+    assertThat(ask("COMMAND INFO get foo")).isEqualTo("*2|*6|$3|get|:2|*1|+readonly|:1|:1|:1|$-1|");
+    assertThat(ask("COMMAND DOCS")).startsWith("*" + 2 * commands + "|$3|get|*4|$7|summary|");
+    assertThat(ask("COMMAND DOCS foo", "COMMAND FOO"))
+        .isEqualTo("*0|-ERR unknown subcommand 'FOO'. Try COMMAND HELP.|");
+  }
+
+  @Test
+  void whatIsUnknownIsRefusedAsRedisRefusesIt() {
+    assertThat(ask("FOO", "FOO a b", "XGETRANGE k 0 -1"))
+        .isEqualTo(
+            "-ERR unknown command 'FOO', with args beginning with: |"
+                + "-ERR unknown command 'FOO', with args beginning with: 'a' 'b' |"
+                + "-ERR unknown command 'XGETRANGE', with args beginning with: 'k' '0' '-1' |");
+    assertThat(ask("GET", "get a b", "MSET a 1 b", "PING a b", "SET a"))
+        .isEqualTo(
+            "-ERR wrong number of arguments for 'get' command|".repeat(2)
+                + "-ERR wrong number of arguments for 'mset' command|"
+                + "-ERR wrong number of arguments for 'ping' command|"
+                + "-ERR wrong number of arguments for 'set' command|");
+    assertThat(ask("FOO " + "x".repeat(500) + " y").length()).isLessThan(300);
+  }
+
+  @Test
+  void aScriptIsRejectedInWordsThatNoClientRetries() {
+    assertThat(ask("EVAL x 0", "evalsha abc 0", "EVALSHA_RO abc 0"))
+        .matches("(-ERR scripts are not supported[^|]*\\|){3}");
+  }
+
+  @Test
+  void lineBreaksDoNotEscapeIntoTheReply() {
+    assertThat(client.ask("*2\r\n$3\r\nFOO\r\n$9\r\na\r\n+OK\r\nb\r\nPING\r\n"))
+        .isEqualTo(
+            "-ERR unknown command 'FOO', with args beginning with: 'a  +OK  b' \r\n+PONG\r\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OVERLOADED,BUSY", "DEADLINE_EXCEEDED,TIMEOUT", "NO_SPACE,OOM", "CROSS_SHARD,CROSSSLOT",
+    "UNAVAILABLE,CLUSTERDOWN", "CLOSED,CLUSTERDOWN", "IO_ERROR,MISCONF", "TOO_LARGE,ERR",
+    "INVALID_ARGUMENT,ERR", "INTERNAL,ERR"
+  })
+  void failuresAreErrors(String code, String word) {
+    String error = "-" + word + " as was asked for|";
+    assertThat(ask("GET fail:" + code, "SET fail:" + code + " x", "APPEND fail:" + code + " x"))
+        .isEqualTo(error.repeat(3));
+    assertThat(ask("MSET fail:" + code + " x", "DEL fail:" + code)).isEqualTo(error.repeat(2));
+    // After these two, clients send a command again by themselves.
+    boolean repeated = word.equals("BUSY") || word.equals("CLUSTERDOWN");
+    assertThat(ask("SET doubt:" + code + " x", "DEL a doubt:" + code))
+        .isEqualTo(("-" + (repeated ? "ERR" : word) + " who knows (in doubt)|").repeat(2));
+  }
+
+  @Test
+  void quitAnswersAndLeaves() {
+    assertThat(ask("SET a 1", "QUIT", "SET a 2")).isEqualTo("+OK|+OK|");
+    assertThat(client.isOpen()).isFalse();
+    assertThat(node.requests()).hasSize(1);
+  }
+
+  @Test
+  void aFaultIsToldAndEndsTheConnection() {
+    assertThat(client.ask("PING\r\n*1\r\n:1\r\nPING\r\n"))
+        .isEqualTo("+PONG\r\n-ERR Protocol error: expected '$', got ':'\r\n");
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void aCommandThatIsTooLongEndsTheConnection() {
+    try (Conversation small = new Conversation(protocol, node, 100)) {
+      assertThat(small.ask("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$101\r\n"))
+          .isEqualTo("-ERR Protocol error: invalid bulk length\r\n");
+      assertThat(small.isOpen()).isFalse();
+    }
+    assertThat(ask("PING")).isEqualTo("+PONG|");
+  }
+}

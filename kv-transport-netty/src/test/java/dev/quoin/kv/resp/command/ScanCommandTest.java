@@ -1,0 +1,130 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.transport.netty.text.Conversation;
+import dev.quoin.kv.transport.netty.text.MemoryHandler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class ScanCommandTest {
+  private final MemoryHandler node = new MemoryHandler();
+  private final RespProtocol protocol =
+      new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT);
+  private final Conversation client = new Conversation(protocol, node);
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private void load(String prefix, int count) {
+    for (int i = 0; i < count; i++) {
+      client.ask("SET %s%03d x\r\n".formatted(prefix, i));
+    }
+  }
+
+  /** The cursor a page ends with, and its keys. */
+  private record Page(String cursor, List<String> keys) {}
+
+  private static Page scan(Conversation with, String arguments) {
+    String[] lines = with.ask("SCAN " + arguments + "\r\n").split("\r\n", -1);
+    assertThat(lines[0]).isEqualTo("*2");
+    List<String> keys = new ArrayList<>();
+    for (int i = 5; i < lines.length - 1; i += 2) {
+      keys.add(lines[i]);
+    }
+    assertThat(lines[3]).isEqualTo("*" + keys.size());
+    return new Page(lines[2], keys);
+  }
+
+  private List<String> all(String options) {
+    List<String> keys = new ArrayList<>();
+    String cursor = "0";
+    do {
+      Page page = scan(client, cursor + options);
+      keys.addAll(page.keys());
+      cursor = page.cursor();
+    } while (!cursor.equals("0"));
+    return keys;
+  }
+
+  private static List<String> expected(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> "%s%03d".formatted(prefix, i)).toList();
+  }
+
+  @Test
+  void goesThroughAllKeysOnce() {
+    load("k", 103);
+    assertThat(scan(client, "0").keys()).hasSize(10);
+    for (int count : new int[] {1, 7, 10, 103, 104, 100_000}) {
+      assertThat(all(" COUNT " + count)).isEqualTo(expected("k", 103));
+    }
+  }
+
+  @Test
+  void anEmptyKeyspaceIsOneEmptyPage() {
+    assertThat(scan(client, "0")).isEqualTo(new Page("0", List.of()));
+  }
+
+  @Test
+  void aPatternLimitsTheRangeThatIsRead() {
+    load("a", 20);
+    load("b", 20);
+    load("c", 20);
+    node.requests().clear();
+    assertThat(all(" MATCH b* COUNT 6")).isEqualTo(expected("b", 20));
+    assertThat(node.requests())
+        .allSatisfy(
+            request -> {
+              Request.Scan scan = (Request.Scan) request;
+              assertThat(scan.pages()).isEqualTo(1);
+              assertThat(scan.scan().isKeysOnly()).isTrue();
+              assertThat(scan.scan().range().to()).isEqualTo(Bytes.utf8("c"));
+            })
+        .hasSize(4);
+    assertThat(all(" MATCH ?00[12] COUNT 7"))
+        .containsExactly("a001", "a002", "b001", "b002", "c001", "c002");
+  }
+
+  @Test
+  void aCursorGoesOnAtAnotherConnection() {
+    load("k", 25);
+    try (Conversation other = new Conversation(protocol, node)) {
+      Page first = scan(client, "0");
+      Page second = scan(other, first.cursor());
+      // The answer may have been lost: the same page can be had again.
+      assertThat(scan(client, first.cursor()).keys()).isEqualTo(second.keys());
+      Page third = scan(client, second.cursor());
+      List<String> keys = new ArrayList<>(first.keys());
+      keys.addAll(second.keys());
+      keys.addAll(third.keys());
+      assertThat(keys).isEqualTo(expected("k", 25));
+      assertThat(third.cursor()).isEqualTo("0");
+      assertThat(client.ask("SCAN " + first.cursor() + "\r\n"))
+          .isEqualTo("-ERR invalid cursor\r\n");
+    }
+  }
+
+  @Test
+  void whatMakesNoSenseIsRefused() {
+    assertThat(client.ask("SCAN x\r\nSCAN -1\r\nSCAN 12345\r\n"))
+        .isEqualTo("-ERR invalid cursor\r\n".repeat(3));
+    assertThat(
+            client.ask("SCAN 0 MATCH\r\nSCAN 0 FOO a\r\nSCAN 0 COUNT 0\r\nSCAN 0 TYPE string\r\n"))
+        .isEqualTo("-ERR syntax error\r\n".repeat(4));
+    assertThat(client.ask("SCAN 0 COUNT x\r\n"))
+        .isEqualTo("-ERR value is not an integer or out of range\r\n");
+    load("k", 1);
+    client.ask("SET xfail:OVERLOADED x\r\n");
+    assertThat(client.ask("SCAN 0 MATCH x*\r\n")).isEqualTo("-BUSY as was asked for\r\n");
+  }
+}

@@ -1,0 +1,239 @@
+package dev.quoin.kv.resp.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.netty.text.TextConnection;
+import dev.quoin.kv.resp.RespProtocol;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.transport.netty.text.Conversation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keyspace notifications, byte by byte. */
+final class SubscriptionCommandsTest {
+  private final WatchedNode node = new WatchedNode();
+  private final Conversation client =
+      new Conversation(
+          new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node, 1 << 20);
+
+  @AfterEach
+  void close() {
+    assertThat(client.escaped()).isNull();
+    client.close();
+  }
+
+  private String ask(String commands) {
+    return client.ask(commands.replace("|", "\r\n")).replace("\r\n", "|");
+  }
+
+  private String hear() {
+    return client.hear().replace("\r\n", "|");
+  }
+
+  /** Returns an array of texts as it is on the wire. */
+  private static String array(char type, String... texts) {
+    StringBuilder all = new StringBuilder().append(type).append(texts.length).append('|');
+    for (String text : texts) {
+      all.append(text.startsWith(":") ? text : "$" + text.length() + "|" + text).append('|');
+    }
+    return all.toString();
+  }
+
+  @Test
+  void aChangeIsToldByItsKeyAndByWhatHappened() {
+    assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyevent@0__:del|"))
+        .isEqualTo(
+            array('*', "subscribe", "__keyspace@0__:a", ":1")
+                + array('*', "subscribe", "__keyevent@0__:del", ":2"));
+    node.change("default", "a", "1");
+    assertThat(hear()).isEqualTo(array('*', "message", "__keyspace@0__:a", "set"));
+    node.change("default", "a", null);
+    assertThat(hear())
+        .isEqualTo(
+            array('*', "message", "__keyspace@0__:a", "del")
+                + array('*', "message", "__keyevent@0__:del", "a"));
+    node.change("default", "b", "1");
+    node.change("db1", "a", "1");
+    assertThat(hear()).isEmpty();
+  }
+
+  @Test
+  void patternsAreOfKeysDatabasesAndEvents() {
+    ask("SELECT 3|");
+    assertThat(ask("PSUBSCRIBE __keyspace@users__:u?: __key*__:* __keyevent@0__:s*|"))
+        .isEqualTo(
+            array('*', "psubscribe", "__keyspace@users__:u?:", ":1")
+                + array('*', "psubscribe", "__key*__:*", ":2")
+                + array('*', "psubscribe", "__keyevent@0__:s*", ":3"));
+    node.change("users", "u1:", "1");
+    assertThat(hear())
+        .isEqualTo(
+            array('*', "pmessage", "__keyspace@users__:u?:", "__keyspace@users__:u1:", "set"));
+    node.change("db3", "x", null);
+    assertThat(hear())
+        .as("the keyspace of the connection, which is empty")
+        .isEqualTo(
+            array('*', "pmessage", "__key*__:*", "__keyspace@3__:x", "del")
+                + array('*', "pmessage", "__key*__:*", "__keyevent@3__:del", "x"));
+    node.change("default", "x", "1");
+    assertThat(hear())
+        .isEqualTo(
+            array('*', "pmessage", "__key*__:*", "__keyspace@0__:x", "set")
+                + array('*', "pmessage", "__key*__:*", "__keyevent@0__:set", "x")
+                + array('*', "pmessage", "__keyevent@0__:s*", "__keyevent@0__:set", "x"));
+  }
+
+  @Test
+  void onlyWhatMattersIsWatched() {
+    ask("PSUBSCRIBE __keyspace@0__:user:*|SUBSCRIBE __keyspace@0__:user:1 __keyspace@0__:b|");
+    assertThat(node.watches())
+        .extracting(Request.Watch::range)
+        .containsExactlyInAnyOrder(
+            KeyRange.prefix(Bytes.utf8("user:")), KeyRange.single(Bytes.utf8("b")));
+    ask("PUNSUBSCRIBE|UNSUBSCRIBE __keyspace@0__:user:1|");
+    node.change("default", "user:1", "1");
+    assertThat(hear()).isEmpty();
+    assertThat(node.watches())
+        .as("the other one has ended")
+        .extracting(Request.Watch::range)
+        .containsExactly(KeyRange.single(Bytes.utf8("b")));
+  }
+
+  @Test
+  void manySubscriptionsAreFewWatches() {
+    StringBuilder command = new StringBuilder("SUBSCRIBE");
+    for (int i = 100; i < 300; i++) {
+      command.append(" __keyspace@0__:k").append(i);
+    }
+    ask(command + "|");
+    assertThat(node.watches()).hasSize(17);
+    node.change("default", "k299", "1");
+    node.change("default", "k100", "1");
+    assertThat(hear())
+        .isEqualTo(
+            array('*', "message", "__keyspace@0__:k299", "set")
+                + array('*', "message", "__keyspace@0__:k100", "set"));
+  }
+
+  @Test
+  void resp2HasNothingElseMeanwhile() {
+    ask("SUBSCRIBE __keyspace@0__:a|");
+    assertThat(ask("PING|PING hi|GET a|"))
+        .isEqualTo(
+            array('*', "pong", "")
+                + array('*', "pong", "hi")
+                + "-ERR Can't execute 'get': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT /"
+                + " RESET are allowed in this context|");
+    assertThat(ask("UNSUBSCRIBE|GET a|PING|"))
+        .isEqualTo(array('*', "unsubscribe", "__keyspace@0__:a", ":0") + "$-1|+PONG|");
+    assertThat(ask("UNSUBSCRIBE|PUNSUBSCRIBE x|"))
+        .isEqualTo("*3|$11|unsubscribe|$-1|:0|" + array('*', "punsubscribe", "x", ":0"));
+    assertThat(ask("SUBSCRIBE __keyspace@0__:a|QUIT|")).endsWith("+OK|");
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void resp3PushesBetweenReplies() {
+    ask("HELLO 3|");
+    assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyspace@0__:a|SET a 1|PING|"))
+        .isEqualTo(array('>', "subscribe", "__keyspace@0__:a", ":1").repeat(2) + "+OK|+PONG|");
+    node.change("default", "a", "1");
+    assertThat(ask("GET a|")).isEqualTo("$1|1|" + array('>', "message", "__keyspace@0__:a", "set"));
+  }
+
+  @Test
+  void resetMakesTheConnectionAsItWas() {
+    ask("HELLO 3 SETNAME me|SELECT 5|SET a 1|SUBSCRIBE __keyspace@5__:a|MULTI|");
+    assertThat(ask("RESET|CLIENT GETNAME|GET a|EXEC|"))
+        .isEqualTo("+RESET|$-1|$-1|-ERR EXEC without MULTI|");
+    node.change("db5", "a", "1");
+    assertThat(hear()).isEmpty();
+    assertThat(node.watches()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SUBSCRIBE news",
+        "SUBSCRIBE __keyspace@0__",
+        "SUBSCRIBE __keyevent@0__:lpush",
+        "PSUBSCRIBE __keyevent@*__:evicted",
+        "SUBSCRIBE __keyspace@0__:a news",
+        "PSUBSCRIBE news.*",
+        "PSUBSCRIBE __keyevent@*__:h*"
+      })
+  void whatNobodyEverHearsIsRefused(String command) {
+    assertThat(ask(command + "|GET a|"))
+        .startsWith("-ERR nothing is ever told on the channel '")
+        .endsWith(
+            "(expected: __keyspace@0__: and a key, or __keyevent@0__: and one of set, del,"
+                + " expired)|$-1|");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "PUBLISH a b; -ERR there are no channels but those of keyspace notifications,",
+        "SUBSCRIBE __keyspace@-1__:a; -ERR DB index is out of range",
+        "SUBSCRIBE __keyspace@a/b__:a; -ERR invalid DB index: ",
+        "SUBSCRIBE; -ERR wrong number of arguments for 'subscribe' command",
+        "MULTI|SUBSCRIBE __keyspace@0__:a; +OK|-ERR subscribe is not possible like this in a"
+            + " transaction",
+        "CONFIG GET notify-keyspace-events; *2|$22|notify-keyspace-events|$5|g$xKE|",
+        "CONFIG SET notify-keyspace-events KEA; +OK|",
+        "CONFIG SET save x; -ERR unknown subcommand 'SET'"
+      })
+  void othersAreAnsweredAsInRedis(String command, String answer) {
+    assertThat(ask(command + "|")).startsWith(answer);
+  }
+
+  @Test
+  void thereAreLimits() {
+    String channel = " __keyspace@0__:" + "k".repeat(100);
+    assertThat(ask("SUBSCRIBE" + " __keyspace@0__:a".repeat(1_001) + "|"))
+        .isEqualTo("-ERR subscriptions: 1001 (expected: <= 1000)|");
+    assertThat(ask("SUBSCRIBE" + channel.repeat(500) + "|")).startsWith("*3|$9|subscribe|");
+  }
+
+  @Test
+  void whoMayNotReadIsTold() {
+    node.forbidden.add("db1");
+    assertThat(ask("SUBSCRIBE __keyspace@0__:a __keyspace@1__:a|"))
+        .isEqualTo("-NOPERM not for you|");
+    node.change("default", "a", "1");
+    assertThat(hear()).as("all or none").isEmpty();
+    ask("SELECT 1|");
+    assertThat(ask("PSUBSCRIBE __keyevent@*__:set|"))
+        .as("of those that one may read")
+        .isEqualTo(array('*', "psubscribe", "__keyevent@*__:set", ":1"));
+    ask("PUNSUBSCRIBE|");
+    node.forbidden.add("default");
+    assertThat(ask("PSUBSCRIBE __keyevent@*__:set|PING|")).isEqualTo("-NOPERM not for you|+PONG|");
+  }
+
+  @Test
+  void whoIsTooSlowForTheHistoryGoesOnFromNow() {
+    ask("SUBSCRIBE __keyevent@0__:set|");
+    node.add("default", "missed", "1");
+    node.fail(ErrorCode.HISTORY_GONE);
+    assertThat(hear()).isEmpty();
+    node.change("default", "a", "1");
+    assertThat(hear()).isEqualTo(array('*', "message", "__keyevent@0__:set", "a"));
+  }
+
+  @Test
+  void aConnectionThatWouldHearNothingAnyMoreEnds() {
+    ask("SUBSCRIBE __keyevent@0__:set|");
+    node.fail(ErrorCode.FORBIDDEN);
+    assertThat(hear()).isEqualTo("-NOPERM as was asked for|");
+    assertThat(client.isOpen()).isFalse();
+  }
+}
