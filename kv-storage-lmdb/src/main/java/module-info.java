@@ -1,10 +1,10 @@
-/** The engine on LMDB: {@link dev.quoin.kv.storage.lmdb.LmdbEngine}. */
+/** The LMDB storage engine; see {@link dev.quoin.kv.storage.lmdb.LmdbEngine}. */
 module dev.quoin.kv.storage.lmdb {
   requires transitive dev.quoin.kv.spi;
   requires lmdbjava;
   requires org.jnrproject.constants;
   requires org.jnrproject.ffi;
-  // jnr-ffi makes classes by it, and cannot say so as an automatic module.
+  // jnr-ffi generates classes with ASM but, as an automatic module, cannot declare that.
   requires org.objectweb.asm;
   requires static com.google.guice;
 

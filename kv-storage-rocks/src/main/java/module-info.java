@@ -1,4 +1,4 @@
-/** The engine on RocksDB: {@link dev.quoin.kv.storage.rocks.RocksEngine}. */
+/** The RocksDB storage engine; see {@link dev.quoin.kv.storage.rocks.RocksEngine}. */
 module dev.quoin.kv.storage.rocks {
   requires transitive dev.quoin.kv.spi;
   requires rocksdbjni;

@@ -14,17 +14,17 @@ import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
 /**
- * Carries out groups of writes, each as one transaction. For one thread at a time: the one whose
- * turn it is in the {@link WriteQueue}.
+ * Commits each group of writes as one transaction. Only the current leader of the {@link
+ * WriteQueue} may commit.
  *
- * <p>A full map is doubled and the group written again. A request that fails its own check fails
- * alone; where LMDB fails in the middle of a group, every request gets a transaction of its own, so
- * that the one at fault fails alone too. An error of the device makes every later write fail, as
- * what the operating system still holds is unknown then.
+ * <p>If the map is full, it is doubled and the group is retried. A request that fails validation
+ * does not affect the others. If LMDB fails partway through a group, each request is retried in a
+ * separate transaction, so that only the faulty one fails. After a device error all later writes
+ * fail, because the operating system may have dropped dirty pages.
  */
 final class Committer {
   private final Environment environment;
-  private final Space space;
+  private final DiskSpaceGuard space;
   private final Clock clock;
   private final StorageListener listener;
   private final NativeBytes key = new NativeBytes(Limits.KEY_BYTES);
@@ -33,7 +33,11 @@ final class Committer {
   private final FailureLatch latch;
 
   Committer(
-      Environment environment, Path directory, Space space, Clock clock, StorageListener listener) {
+      Environment environment,
+      Path directory,
+      DiskSpaceGuard space,
+      Clock clock,
+      StorageListener listener) {
     this.environment = environment;
     this.space = space;
     this.clock = clock;
@@ -42,21 +46,21 @@ final class Committer {
     latch.onFailure(failure -> listener.deviceFailed(directory, failure));
   }
 
-  /** Returns how many transactions were committed. */
+  /** Returns the number of committed transactions. */
   long commits() {
     return commits.get();
   }
 
-  /** Returns how many requests they held. */
+  /** Returns the number of committed write requests. */
   long writes() {
     return writes.get();
   }
 
-  /** Carries out a group; what failed has its failure afterwards. */
-  void carryOut(List<WriteRequest> group) {
-    Runnable alone = group.get(0).alone();
-    if (alone != null) {
-      runAlone(group.get(0), alone);
+  /** Executes a group of requests, storing any failure in the affected requests. */
+  void execute(List<WriteRequest> group) {
+    Runnable exclusive = group.get(0).exclusive();
+    if (exclusive != null) {
+      runExclusive(group.get(0), exclusive);
       return;
     }
     try {
@@ -72,26 +76,26 @@ final class Committer {
     }
   }
 
-  /** Makes durable what was committed. */
+  /** Makes all committed transactions durable. */
   void sync(long waiting) {
-    checkWhole();
+    checkHealthy();
     int ticket = environment.enter();
     try {
-      syncInside(waiting);
+      syncInGate(waiting);
     } finally {
       environment.leave(ticket);
     }
   }
 
-  /** As {@link #sync}, for a caller to whom the gate is open anyhow. */
-  void syncInside(long waiting) {
+  /** Like {@link #sync}, for a caller that is already inside the gate or has exclusive access. */
+  void syncInGate(long waiting) {
     long begin = clock.nanos();
     try {
       environment.env().sync(true);
     } catch (RuntimeException e) {
-      // Whatever the reason, a full disk too: what is on it is unknown from here on.
+      // After any failed sync, even on a full disk, the state of the file is unknown.
       KvException failure = Failures.of("sync", Outcome.IN_DOUBT, e);
-      throw breakDown(
+      throw disableWrites(
           KvException.inDoubt(ErrorCode.IO_ERROR, String.valueOf(failure.getMessage()), e));
     }
     listener.synced(clock.nanos() - begin, waiting);
@@ -101,14 +105,14 @@ final class Committer {
     return latch.failure() != null;
   }
 
-  /** Throws if an error of the device has made it unknown what is on it. */
-  void checkWhole() {
+  /** Throws if an earlier device error has disabled writes. */
+  void checkHealthy() {
     latch.check(Outcome.NOT_APPLIED);
   }
 
-  private void runAlone(WriteRequest request, Runnable work) {
+  private void runExclusive(WriteRequest request, Runnable work) {
     try {
-      checkWhole();
+      checkHealthy();
       work.run();
     } catch (KvException e) {
       request.fail(e);
@@ -139,7 +143,7 @@ final class Committer {
   }
 
   private void commit(List<WriteRequest> group) {
-    checkWhole();
+    checkHealthy();
     space.check(group);
     while (true) {
       try {
@@ -185,9 +189,7 @@ final class Committer {
     }
   }
 
-  /**
-   * Returns false, with the failure in the request, if this request alone cannot be carried out.
-   */
+  /** Applies a request. If it fails validation, stores the failure in it and returns false. */
   private static boolean apply(WriteRequest request, Transaction transaction) {
     try {
       request.change().check();
@@ -199,30 +201,31 @@ final class Committer {
     return true;
   }
 
-  /** Commits; until LMDB writes the page that names the new state, the old one stands. */
+  /** Commits the transaction. The previous state stays valid until LMDB writes the meta page. */
   private void commit(Txn<NativeBytes> open) {
     try {
       open.commit();
     } catch (Env.MapFullException e) {
       throw e;
     } catch (RuntimeException e) {
-      // LMDB reports a write that the full disk cut short as EIO.
-      if (Failures.isErrno(e, Errno.EIO) && space.isShort()) {
-        throw KvException.notApplied(ErrorCode.NO_SPACE, "commit: the disk is full", e);
+      // LMDB reports a short write on a full disk as EIO.
+      if (Failures.isErrno(e, Errno.EIO) && space.isNearlyFull()) {
+        throw KvException.notApplied(
+            ErrorCode.NO_SPACE, "cannot commit because the disk is full", e);
       }
       KvException failure = Failures.of("commit", Outcome.NOT_APPLIED, e);
       if (failure.code() == ErrorCode.IO_ERROR) {
-        throw breakDown(
+        throw disableWrites(
             KvException.inDoubt(ErrorCode.IO_ERROR, String.valueOf(failure.getMessage()), e));
       }
       throw failure;
     }
   }
 
-  /** The writes are in by then: only those who asked for more than that fail with the sync. */
+  /** Syncs after a commit. If the sync fails, only the requests that asked for SYNC fail. */
   private void syncFor(List<WriteRequest> group, int waiting) {
     try {
-      syncInside(waiting);
+      syncInGate(waiting);
     } catch (KvException e) {
       for (WriteRequest request : group) {
         if (request.wantsSync() && !request.hasFailed()) {
@@ -232,7 +235,7 @@ final class Committer {
     }
   }
 
-  private KvException breakDown(KvException failure) {
+  private KvException disableWrites(KvException failure) {
     latch.set(failure);
     listener.backgroundFailed(failure);
     return failure;

@@ -1,24 +1,23 @@
 package dev.quoin.kv.storage.lmdb;
 
 /**
- * What a loss of power may take from an engine, decided when it is opened, because LMDB decides it
- * there: without syncing commits it reuses pages in an order the disk does not know of, so a later
- * unsynced commit can destroy what an earlier sync had made durable.
+ * The kind of crash that an LMDB store survives. It is chosen when the engine is opened, not per
+ * write: unsynced commits reuse pages and reach the disk in any order, so they can destroy data
+ * that an earlier sync made durable.
  */
 public enum CrashSafety {
   /**
-   * Every commit is synced before the page that names it is written ({@code MDB_NOMETASYNC}): after
-   * a loss of power the store is whole, without at most its last commit, and holds everything that
-   * was written with SYNC. BUFFERED then costs one flush per commit, SYNC two; concurrent writers
-   * share them.
+   * The store survives a power loss. Each commit syncs its data pages before it writes its meta
+   * page ({@code MDB_NOMETASYNC}), so a power loss leaves the store consistent, loses at most the
+   * last commit, and never loses a SYNC write. A BUFFERED commit costs one disk flush and a SYNC
+   * commit two; concurrent writers share these flushes.
    */
   POWER_LOSS,
   /**
-   * Commits are not synced ({@code MDB_NOSYNC}): they survive the end of the process, {@code kill
-   * -9} included, and nothing more. SYNC and {@code sync()} are refused with UNSUPPORTED. A store
-   * that was open when the machine went down is refused as DAMAGED when it is opened again, never
-   * read; restore it from a checkpoint. Needs an operating system that tells one boot from another
-   * (Linux).
+   * The store survives only a process crash, including {@code kill -9}. Commits are not synced
+   * ({@code MDB_NOSYNC}), and SYNC writes and {@code sync()} fail with UNSUPPORTED. If the machine
+   * goes down while the store is open, reopening it fails with DAMAGED; restore it from a
+   * checkpoint. Requires a boot ID from the operating system (Linux).
    */
   PROCESS_END
 }

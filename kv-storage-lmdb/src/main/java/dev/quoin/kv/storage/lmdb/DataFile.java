@@ -10,12 +10,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * LMDB's file, as bytes: what is done beside LMDB, because there it would end the process or block.
+ * Direct access to LMDB's data file, for checks and copies that could crash the process or block if
+ * they went through LMDB.
  */
 final class DataFile {
   static final String NAME = "data.mdb";
 
-  private static final int PIECE = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
 
   private final FileStore files;
   private final Path path;
@@ -26,12 +27,13 @@ final class DataFile {
   }
 
   /**
-   * Checks, before LMDB maps the file, that all pages in use are in it: reading a mapped page
-   * beyond the end of a file is a SIGBUS. A file may well be shorter than LMDB's last page, when
-   * pages at the end were freed by the transaction that made them; only then the trees have to be
-   * walked, and the file is made as long as it should be.
+   * Checks that the file contains every page in use. Must run before LMDB maps the file, because
+   * reading a mapped page beyond the end of a file raises SIGBUS.
    *
-   * @throws KvException DAMAGED
+   * <p>A valid file can end before LMDB's last page if a transaction allocated and then freed the
+   * final pages. Only in that case does this method walk the trees and then extend the file.
+   *
+   * @throws KvException DAMAGED if the file is missing, truncated or corrupt
    */
   void check() throws IOException {
     if (!files.exists(path)) {
@@ -47,14 +49,14 @@ final class DataFile {
     }
   }
 
-  /** Walks the state that {@code view} holds. {@code meta} was read when it was the newest. */
+  /** Verifies the commit that {@code view} pins and {@code meta} describes. */
   void verify(MetaPage meta, View view) throws IOException {
     try (StorageFile file = files.open(path, OpenMode.READ)) {
       new TreeCheck(file, meta, view::checkOpen).run();
     }
   }
 
-  /** Reads the page that names the state of a commit. No other commit is under way. */
+  /** Reads the meta page of a transaction. No commit may be in progress. */
   MetaPage meta(long transaction) {
     try (StorageFile file = files.open(path, OpenMode.READ)) {
       return MetaPage.of(file, transaction);
@@ -64,27 +66,27 @@ final class DataFile {
   }
 
   /**
-   * Copies the state that {@code view} holds, durably, into {@code target}. What LMDB writes
-   * meanwhile goes to pages that this state does not use.
+   * Durably copies the commit that {@code view} pins into the directory {@code target}. Concurrent
+   * writes are safe, because they go to pages that this commit does not use.
    *
-   * @param heads both meta pages, as they were when the state was the newest
+   * @param metaPages both meta pages, read while that commit was the latest
    */
-  void copy(MetaPage meta, ByteBuffer heads, View view, Path target) throws IOException {
+  void copy(MetaPage meta, ByteBuffer metaPages, View view, Path target) throws IOException {
     try (StorageFile from = files.open(path, OpenMode.READ);
         StorageFile to = files.open(target.resolve(NAME), OpenMode.CREATE)) {
-      to.write(heads, 0);
-      ByteBuffer piece = ByteBuffer.allocateDirect(PIECE);
-      long at = heads.limit();
+      to.write(metaPages, 0);
+      ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+      long at = metaPages.limit();
       while (at < meta.fileBytes()) {
         view.checkOpen();
-        piece.clear().limit((int) Math.min(PIECE, meta.fileBytes() - at));
-        if (from.read(piece, at) == 0) {
+        chunk.clear().limit((int) Math.min(CHUNK_BYTES, meta.fileBytes() - at));
+        if (from.read(chunk, at) == 0) {
           to.resize(meta.fileBytes());
           break;
         }
-        piece.flip();
-        int count = piece.remaining();
-        to.write(piece, at);
+        chunk.flip();
+        int count = chunk.remaining();
+        to.write(chunk, at);
         at += count;
       }
       view.checkOpen();
@@ -92,14 +94,14 @@ final class DataFile {
     }
   }
 
-  /** Reads both meta pages. No commit is under way. */
-  ByteBuffer heads(MetaPage meta) {
-    ByteBuffer heads = ByteBuffer.allocate(2 * meta.pageBytes());
+  /** Reads both meta pages. No commit may be in progress. */
+  ByteBuffer metaPages(MetaPage meta) {
+    ByteBuffer metaPages = ByteBuffer.allocate(2 * meta.pageBytes());
     try (StorageFile file = files.open(path, OpenMode.READ)) {
-      file.read(heads, 0);
+      file.read(metaPages, 0);
     } catch (IOException e) {
       throw KvException.notApplied(ErrorCode.IO_ERROR, "cannot read " + path + ": " + e, e);
     }
-    return heads.flip();
+    return metaPages.flip();
   }
 }

@@ -8,40 +8,42 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.lmdbjava.Env;
 
 /**
- * LMDB's environment behind a gate. Every native call is made inside the gate; what must have LMDB
- * to itself (a larger map, a table made or dropped, the end) closes the gate, waits until everybody
- * has left, does its work, and puts up a new gate, unless it was the end.
+ * An LMDB environment guarded by a {@link CloseGate}. Every native call is made inside the gate. An
+ * operation that needs exclusive access (growing the map, creating or dropping a table, closing)
+ * closes the gate, waits for it to drain and does its work. It then installs a new gate, unless the
+ * environment is closed.
  *
- * <p>Snapshots and cursors keep read transactions open while nobody is inside. LMDB asks that no
- * transaction be active when the map is replaced, because an active one may hold pointers into it;
- * an idle one holds none (it is page numbers and a slot in the reader table), but a native cursor
- * does. So cursors remember {@link #maps} and open themselves anew when it has changed.
+ * <p>Snapshots and cursors keep their read transactions open during exclusive operations. LMDB
+ * requires that no transaction be active while the map is replaced, because it may hold pointers
+ * into the map. An idle transaction holds only page numbers and a reader slot, but a native cursor
+ * does hold pointers. Cursors therefore reopen their native cursor when {@link #mapGrowths}
+ * changes.
  */
 final class Environment {
   private final Env<NativeBytes> env;
-  private final String what;
-  private final ReentrantLock turnstile = new ReentrantLock();
+  private final String description;
+  private final ReentrantLock exclusiveLock = new ReentrantLock();
   private volatile CloseGate gate;
   private volatile boolean closed;
-  private final AtomicInteger maps = new AtomicInteger();
+  private final AtomicInteger mapGrowths = new AtomicInteger();
   private long mapBytes;
 
-  Environment(Env<NativeBytes> env, String what, long mapBytes) {
+  Environment(Env<NativeBytes> env, String description, long mapBytes) {
     this.env = env;
-    this.what = what;
+    this.description = description;
     this.mapBytes = mapBytes;
-    this.gate = new CloseGate(what);
+    this.gate = new CloseGate(description);
   }
 
-  /** Returns LMDB's environment, to be used inside the gate only. */
+  /** Returns the LMDB environment, which may be used only inside the gate. */
   Env<NativeBytes> env() {
     return env;
   }
 
   /**
-   * Lets a call in, after waiting for whoever has LMDB to himself.
+   * Enters the gate, first waiting for any exclusive operation to finish.
    *
-   * @throws KvException CLOSED
+   * @throws KvException CLOSED if the environment is closed
    */
   int enter() {
     while (true) {
@@ -52,21 +54,21 @@ final class Environment {
         if (closed) {
           throw e;
         }
-        awaitTurnstile();
+        awaitExclusiveOperation();
       }
     }
   }
 
-  private void awaitTurnstile() {
-    turnstile.lock();
+  private void awaitExclusiveOperation() {
+    exclusiveLock.lock();
     try {
-      // Whoever had LMDB to himself is done.
+      // Acquiring the lock means that the exclusive operation has finished.
     } finally {
-      turnstile.unlock();
+      exclusiveLock.unlock();
     }
   }
 
-  /** Lets a call out. The gate is the one it entered: none is replaced while somebody is inside. */
+  /** Leaves the gate. A gate is never replaced while a thread is inside it. */
   void leave(int ticket) {
     gate.leave(ticket);
   }
@@ -81,14 +83,14 @@ final class Environment {
     }
   }
 
-  /** Returns how often the map was replaced. */
-  int maps() {
-    return maps.get();
+  /** Returns the number of times the map has been replaced by a larger one. */
+  int mapGrowths() {
+    return mapGrowths.get();
   }
 
-  /** Runs {@code work} while nobody is inside. The caller is not inside and is the only writer. */
+  /** Runs {@code work} exclusively. The caller must be the writer and outside the gate. */
   void exclusively(Runnable work) {
-    turnstile.lock();
+    exclusiveLock.lock();
     try {
       checkOpen();
       gate.close();
@@ -96,48 +98,48 @@ final class Environment {
         work.run();
       } finally {
         if (!closed) {
-          gate = new CloseGate(what);
+          gate = new CloseGate(description);
         }
       }
     } finally {
-      turnstile.unlock();
+      exclusiveLock.unlock();
     }
   }
 
-  /**
-   * Doubles the map. The caller is not inside, holds no write transaction, and is the only writer.
-   */
+  /** Doubles the map. The caller must be the writer, outside the gate and any write transaction. */
   void grow() {
     exclusively(this::growNow);
   }
 
-  /** As {@link #grow}, for work that already has LMDB to itself. */
+  /** Like {@link #grow}, for a caller that already has exclusive access. */
   void growNow() {
     long larger = Math.multiplyExact(mapBytes, 2L);
     try {
       env.setMapSize(larger);
     } catch (RuntimeException e) {
-      // LMDB has let go of the old map by then: nothing may touch it any more.
+      // LMDB has already unmapped the old map, so the environment is unusable.
       closed = true;
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
-          what + " cannot map " + larger + " bytes, and is closed: " + e.getMessage(),
+          description
+              + " was closed because its memory map could not grow to "
+              + larger
+              + " bytes: "
+              + e.getMessage(),
           e);
     }
     mapBytes = larger;
-    maps.incrementAndGet();
+    mapGrowths.incrementAndGet();
   }
 
-  /** Returns how much address space the map takes. */
+  /** Returns the size of the map's address range. */
   long mapBytes() {
     return mapBytes;
   }
 
-  /**
-   * Lets nobody in any more and, for the one who closed first, runs {@code work} on what is left.
-   */
+  /** Drains the gate, runs {@code work} and closes LMDB. Later calls only wait for the first. */
   void close(Runnable work) {
-    turnstile.lock();
+    exclusiveLock.lock();
     try {
       if (closed) {
         return;
@@ -150,7 +152,7 @@ final class Environment {
         env.close();
       }
     } finally {
-      turnstile.unlock();
+      exclusiveLock.unlock();
     }
   }
 }

@@ -9,19 +9,20 @@ import org.lmdbjava.Env;
 import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Txn;
 
-/** Says in the project's words what LMDB said in its own. */
+/** Translates LMDB exceptions into {@link KvException}s. */
 final class Failures {
   private Failures() {}
 
-  /** Returns {@code error} as a KvException: itself if it is one. */
-  static KvException of(String what, Outcome outcome, RuntimeException error) {
+  /** Translates the failure of {@code action}, a verb phrase. A KvException is returned as is. */
+  static KvException of(String action, Outcome outcome, RuntimeException error) {
     return error instanceof KvException known
         ? known
-        : new KvException(codeOf(error), outcome, what + ": " + error.getMessage(), error);
+        : new KvException(
+            codeOf(error), outcome, "failed to " + action + ": " + error.getMessage(), error);
   }
 
-  static KvException read(String what, RuntimeException error) {
-    return of(what, Outcome.NOT_APPLIED, error);
+  static KvException read(String action, RuntimeException error) {
+    return of(action, Outcome.NOT_APPLIED, error);
   }
 
   private static ErrorCode codeOf(RuntimeException error) {

@@ -2,9 +2,9 @@ package dev.quoin.kv.storage.lmdb;
 
 import dev.quoin.kv.spi.storage.EngineLimits;
 
-/** The largest things this engine takes. */
+/** The maximum key, value and batch sizes. */
 final class Limits {
-  /** LMDB's own limit as it is compiled: a leaf page of 4 KiB holds at least two nodes. */
+  /** LMDB's compile-time key size limit, which lets a 4 KiB page hold at least two nodes. */
   static final int KEY_BYTES = 511;
 
   private static final int VALUE_BYTES = 64 << 20;

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes kept on the heap, as they were handed in, until they go into a transaction. */
+/** A write batch that keeps its writes on the heap, uncopied, until it is written. */
 final class LmdbBatch implements WriteBatch, WriteRequest.Change {
-  /** What LMDB adds to a key and a value in a page: a node's header and its slot. */
+  /** LMDB's overhead per entry: the node header and its slot in the page. */
   private static final int NODE_BYTES = 10;
 
   private record Write(LmdbTable table, Bytes key, Bytes head, @Nullable Bytes body) {}
@@ -71,14 +71,14 @@ final class LmdbBatch implements WriteBatch, WriteRequest.Change {
     writes.clear();
   }
 
-  boolean isOf(Tables other) {
+  boolean belongsTo(Tables other) {
     return tables == other;
   }
 
   @Override
   public void check() {
     for (Write write : writes) {
-      write.table.checkThere();
+      write.table.checkNotDropped();
     }
   }
 

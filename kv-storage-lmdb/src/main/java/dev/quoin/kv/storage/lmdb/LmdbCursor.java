@@ -12,9 +12,9 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.SeekOp;
 
 /**
- * A walk in chunks: the gate and the view's lock are taken once per chunk, the native cursor stays
- * where it is in between, and what the caller sees are copies. Chunks begin small, for those who
- * want a few entries, and grow fourfold up to {@link #MAX_ENTRIES} or {@link #MAX_BYTES}.
+ * A cursor that copies entries to the heap in chunks. It takes the gate and the view's lock once
+ * per chunk, and the native cursor keeps its position between chunks. Chunks start small, so that
+ * short scans are cheap, and grow fourfold up to {@link #MAX_ENTRIES} or {@link #MAX_BYTES}.
  */
 final class LmdbCursor implements Cursor {
   private static final int FIRST_ENTRIES = 16;
@@ -25,10 +25,10 @@ final class LmdbCursor implements Cursor {
   private final LmdbTable table;
   private final ScanRange range;
 
-  /** Whether the view is this cursor's alone, to be closed with it. */
+  /** Whether closing this cursor also closes the view. */
   private final boolean ownsView;
 
-  /** Key and value of an entry in one array. */
+  /** The current chunk; each element holds a key followed by its value. */
   private byte[][] entries = new byte[FIRST_ENTRIES][];
 
   private int[] keyLengths = new int[FIRST_ENTRIES];
@@ -40,7 +40,7 @@ final class LmdbCursor implements Cursor {
 
   // Guarded by the view's lock.
   private org.lmdbjava.@Nullable Cursor<NativeBytes> cursor;
-  private int map;
+  private int mapGeneration;
   private @Nullable Bytes last;
 
   LmdbCursor(View view, LmdbTable table, ScanRange range, boolean ownsView) {
@@ -81,7 +81,8 @@ final class LmdbCursor implements Cursor {
 
   private byte[] current() {
     if (at < 0 || at >= count) {
-      throw new IllegalStateException("no current entry (expected: after next() was true)");
+      throw new IllegalStateException(
+          "the cursor has no current entry; call next() and check that it returns true");
     }
     return entries[at];
   }
@@ -100,7 +101,7 @@ final class LmdbCursor implements Cursor {
     try {
       ticket = view.environment().enter();
     } catch (KvException e) {
-      return; // The engine was closed, and this with it.
+      return; // Closing the engine also closed this cursor.
     }
     try {
       view.lock().lock();
@@ -115,7 +116,7 @@ final class LmdbCursor implements Cursor {
     }
   }
 
-  /** Closes what is native. With the view's lock, in the gate or after everybody left it. */
+  /** Closes the native cursor. Requires the view's lock, and the gate to be entered or drained. */
   void closeNative() {
     if (cursor != null) {
       cursor.close();
@@ -136,15 +137,15 @@ final class LmdbCursor implements Cursor {
       view.lock().lock();
       try {
         checkOpen();
-        table.checkThere();
+        table.checkNotDropped();
         count = 0;
-        if (table.isSeenBy(view.transaction())) {
+        if (table.isVisibleTo(view.transaction())) {
           fillFromLmdb();
         } else {
           atEnd = true;
         }
       } catch (RuntimeException e) {
-        throw Failures.read("scan of table " + table.name(), e);
+        throw Failures.read("scan table " + table.name(), e);
       } finally {
         view.lock().unlock();
       }
@@ -158,11 +159,11 @@ final class LmdbCursor implements Cursor {
       entries = new byte[limit][];
       keyLengths = new int[limit];
     }
-    boolean there = position();
+    boolean found = position();
     int bytes = 0;
     org.lmdbjava.Cursor<NativeBytes> open = Objects.requireNonNull(cursor);
     SeekOp step = range.reverse() ? SeekOp.MDB_PREV : SeekOp.MDB_NEXT;
-    while (there) {
+    while (found) {
       NativeBytes foundKey = open.key();
       NativeBytes foundValue = open.val();
       int keyLength = foundKey.length();
@@ -170,7 +171,7 @@ final class LmdbCursor implements Cursor {
       foundKey.copyTo(entry, 0);
       Bytes key = UnsafeBytes.wrap(entry, 0, keyLength);
       if (isPastEnd(key)) {
-        there = false;
+        found = false;
         break;
       }
       if (!range.keysOnly()) {
@@ -183,27 +184,27 @@ final class LmdbCursor implements Cursor {
       if (count == limit || bytes >= MAX_BYTES) {
         break;
       }
-      there = open.seek(step);
+      found = open.seek(step);
     }
     if (count > 0) {
       last = UnsafeBytes.wrap(entries[count - 1], 0, keyLengths[count - 1]);
     }
     limit = Math.min(limit * 4, MAX_ENTRIES);
-    if (!there) {
+    if (!found) {
       atEnd = true;
       closeNative();
     }
   }
 
-  /** Brings the native cursor onto the first entry of the next chunk. */
+  /** Moves the native cursor to the next chunk's first entry; returns false if there is none. */
   private boolean position() {
-    if (cursor != null && map == view.environment().maps()) {
+    if (cursor != null && mapGeneration == view.environment().mapGrowths()) {
       return cursor.seek(range.reverse() ? SeekOp.MDB_PREV : SeekOp.MDB_NEXT);
     }
     closeNative();
     org.lmdbjava.Cursor<NativeBytes> fresh = table.dbi().openCursor(view.reader().transaction());
     cursor = fresh;
-    map = view.environment().maps();
+    mapGeneration = view.environment().mapGrowths();
     return range.reverse() ? seekBackward(fresh) : seekForward(fresh);
   }
 
@@ -212,12 +213,13 @@ final class LmdbCursor implements Cursor {
     if (from == null || from.isEmpty()) {
       return fresh.first();
     }
-    boolean there = fresh.get(view.reader().bound(from), GetOp.MDB_SET_RANGE);
-    // The bound may be longer than a key can be, and what was cut off makes the difference.
-    while (there && isBefore(fresh.key().copy(), from)) {
-      there = fresh.next();
+    boolean found = fresh.get(view.reader().bound(from), GetOp.MDB_SET_RANGE);
+    // The seek used the bound truncated to the maximum key size. Skip keys that precede the full
+    // bound, and the key that was already returned.
+    while (found && isBefore(fresh.key().copy(), from)) {
+      found = fresh.next();
     }
-    return there;
+    return found;
   }
 
   private boolean isBefore(Bytes key, Bytes from) {

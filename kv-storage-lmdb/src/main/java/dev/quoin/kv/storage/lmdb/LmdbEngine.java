@@ -18,25 +18,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage engine on LMDB: a B+ tree of copied-on-write pages in one file, read through a memory
- * map. Reads take no lock and copy once, out of the map; writes are one at a time, and those that
- * come together are committed together.
+ * A {@link StorageEngine} backed by LMDB, a copy-on-write B+ tree in one memory-mapped file. Reads
+ * take no lock and copy each value once, out of the map. There is one writer at a time, and
+ * concurrent writes are committed together. Thread-safe.
  *
- * <p><b>Durability</b> depends on how the engine was opened ({@link CrashSafety}). By default NONE
- * and BUFFERED survive the end of the process, and a loss of power leaves the store whole and takes
- * at most the last commit of them; SYNC survives a loss of power, whatever is written after it.
- * Each commit waits for the device, so one thread that writes one value at a time is bound by it:
- * write batches, or from several threads. With {@link CrashSafety#PROCESS_END} commits wait for
- * nothing, and SYNC, {@link #sync} and durable checkpoints of the store itself are not to be had:
- * SYNC is refused with UNSUPPORTED.
+ * <p><b>Durability</b> depends on the {@link CrashSafety} option. By default, NONE and BUFFERED
+ * writes survive a process crash, and a power loss leaves the store consistent and loses at most
+ * the last commit. SYNC writes always survive a power loss. Every commit waits for the disk, so use
+ * batches or several threads for throughput. With {@link CrashSafety#PROCESS_END}, commits do not
+ * wait for the disk, and SYNC writes and {@link #sync} fail with UNSUPPORTED.
  *
- * <p><b>Long reads.</b> An open snapshot or cursor keeps pages that were freed since from being
- * used again, so the file grows; see {@link LmdbOptions.Builder#longRead} and the statistic {@code
- * oldest_read_ms}. The file never becomes smaller; free pages are used again.
+ * <p><b>Long reads.</b> An open snapshot or cursor prevents the reuse of pages freed after it was
+ * opened, so the file grows; see {@link LmdbOptions.Builder#longRead} and the statistic {@code
+ * oldest_read_ms}. Free pages are reused, but the file never shrinks.
  *
- * <p>LMDB keeps no checksums: damage to a value goes unnoticed here, and damage to a page's
- * structure is found for certain only by {@link #verify}. A file that was cut is refused on
- * opening.
+ * <p><b>Corruption.</b> LMDB has no checksums. The engine does not detect a damaged value, and only
+ * {@link #verify} reliably detects a damaged page structure. A truncated file is rejected when it
+ * is opened.
  */
 public final class LmdbEngine implements StorageEngine {
   static final String NAME = "lmdb";
@@ -60,10 +58,13 @@ public final class LmdbEngine implements StorageEngine {
   }
 
   /**
-   * Opens the engine in the directory of {@code options}, or makes one there.
+   * Opens the store in the directory given by {@code options}, creating it if necessary. The caller
+   * must close the engine.
    *
-   * @throws KvException IN_USE, WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, IO_ERROR; UNSUPPORTED for a
-   *     crash safety that this machine cannot give. All are NOT_APPLIED
+   * @throws KvException IN_USE if the store is already open; WRONG_ENGINE if another engine type
+   *     created the directory; FORMAT_TOO_NEW if a newer version did; UNSUPPORTED if this machine
+   *     cannot load the native library or provide the requested {@link CrashSafety}; DAMAGED or
+   *     IO_ERROR if the files cannot be read or written. The outcome is NOT_APPLIED
    */
   public static LmdbEngine open(LmdbOptions options) {
     NativeLibrary.load();
@@ -80,12 +81,12 @@ public final class LmdbEngine implements StorageEngine {
     environment.checkOpen();
     LmdbTable known = tables.find(name);
     if (known == null) {
-      queue.submit(WriteRequest.alone(() -> store.changeTables(() -> tables.make(name))));
+      queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.create(name))));
       known = tables.find(name);
     }
     if (known == null) {
       throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, "table " + name + " was dropped while it was made");
+          ErrorCode.NOT_FOUND, "table " + name + " was dropped while it was being created");
     }
     return known;
   }
@@ -100,7 +101,7 @@ public final class LmdbEngine implements StorageEngine {
   public void dropTable(Table table) {
     environment.checkOpen();
     LmdbTable known = tables.of(table);
-    queue.submit(WriteRequest.alone(() -> store.changeTables(() -> tables.drop(known))));
+    queue.submit(WriteRequest.exclusive(() -> store.changeTables(() -> tables.drop(known))));
   }
 
   @Override
@@ -112,15 +113,15 @@ public final class LmdbEngine implements StorageEngine {
   /**
    * {@inheritDoc}
    *
-   * @throws KvException also UNSUPPORTED for SYNC on an engine opened with {@link
-   *     CrashSafety#PROCESS_END}
+   * @throws KvException also UNSUPPORTED if {@code durability} is SYNC and the engine was opened
+   *     with {@link CrashSafety#PROCESS_END}
    */
   @Override
   public void write(WriteBatch batch, Durability durability) {
     environment.checkOpen();
-    if (!(batch instanceof LmdbBatch known) || !known.isOf(tables)) {
+    if (!(batch instanceof LmdbBatch known) || !known.belongsTo(tables)) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "batch of another engine (expected: one made by this one)");
+          ErrorCode.INVALID_ARGUMENT, "the batch was created by a different engine");
     }
     int count = known.count();
     checkDurability(durability);
@@ -164,14 +165,14 @@ public final class LmdbEngine implements StorageEngine {
   private static KvException unsupportedSync() {
     return KvException.notApplied(
         ErrorCode.UNSUPPORTED,
-        "SYNC on an engine opened with crashSafety PROCESS_END (expected: POWER_LOSS)");
+        "syncing is not supported with crashSafety PROCESS_END; open the engine with POWER_LOSS");
   }
 
   /**
    * {@inheritDoc}
    *
-   * @throws KvException UNSUPPORTED on an engine opened with {@link CrashSafety#PROCESS_END}: a
-   *     later write could undo it
+   * @throws KvException UNSUPPORTED if the engine was opened with {@link CrashSafety#PROCESS_END},
+   *     because later unsynced commits could overwrite the synced pages
    */
   @Override
   public void sync() {
@@ -195,14 +196,14 @@ public final class LmdbEngine implements StorageEngine {
     } finally {
       environment.leave(ticket);
     }
-    return getLater(table, key);
+    return awaitReaderAndGet(table, key);
   }
 
   private @Nullable Bytes get(Reader reader, LmdbTable table, Bytes key) {
     try {
       return reader.get(table, key);
     } catch (RuntimeException e) {
-      throw Failures.read("get from table " + table.name(), e);
+      throw Failures.read("read from table " + table.name(), e);
     } finally {
       readers.giveBack(reader);
     }
@@ -210,7 +211,7 @@ public final class LmdbEngine implements StorageEngine {
 
   private record Found(@Nullable Bytes value) {}
 
-  private @Nullable Bytes getLater(Table table, Bytes key) {
+  private @Nullable Bytes awaitReaderAndGet(Table table, Bytes key) {
     return readers
         .await(
             () -> {
@@ -234,7 +235,7 @@ public final class LmdbEngine implements StorageEngine {
   /**
    * {@inheritDoc}
    *
-   * @throws KvException OVERLOADED if all readers are taken by other snapshots and cursors
+   * @throws KvException OVERLOADED if other snapshots and cursors hold all available readers
    */
   @Override
   public Snapshot snapshot() {
@@ -248,10 +249,9 @@ public final class LmdbEngine implements StorageEngine {
   }
 
   /**
-   * Does nothing: LMDB uses free pages again by itself, keeps its records in the order of their
-   * keys, and could give space back only by copying all data into a new file, with no writer
-   * meanwhile. That is what {@link #checkpoint} and opening its copy do; the statistic {@code
-   * pendingBytes} says what is free.
+   * Does nothing. LMDB reuses free pages and keeps entries in key order by itself, and could shrink
+   * the file only by rewriting all data with writes paused. {@link EngineStatistics#pendingBytes}
+   * reports the size of the free pages.
    */
   @Override
   public void compact() {

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Opens engines by name and settings. The settings are those of {@link LmdbOptions.Builder}: {@code
- * crash-safety} (power-loss, process-end), {@code write-map} and {@code read-ahead} (true, false),
- * {@code map-bytes}, {@code max-readers}, {@code max-tables} (numbers), {@code reader-wait-millis},
- * {@code long-read-millis}.
+ * Opens an {@link LmdbEngine} from named settings, which correspond to the methods of {@link
+ * LmdbOptions.Builder}: {@code crash-safety} (power-loss, process-end), {@code write-map} and
+ * {@code read-ahead} (true, false), {@code map-bytes}, {@code max-readers}, {@code max-tables},
+ * {@code reader-wait-millis} and {@code long-read-millis}.
  */
 public final class LmdbEngineFactory implements StorageEngineFactory {
   private static final Map<String, CrashSafety> CRASH_SAFETY =

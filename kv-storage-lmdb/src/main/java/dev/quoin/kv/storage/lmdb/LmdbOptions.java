@@ -6,19 +6,19 @@ import dev.quoin.kv.spi.runtime.SettingsReader;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** How an {@link LmdbEngine} is opened. Immutable. */
+/** Options for opening an {@link LmdbEngine}. Immutable. */
 public final class LmdbOptions {
   private static final long DEFAULT_MAP_BYTES = 64L << 30;
 
-  /** A written map makes the file as long as the map, so it begins smaller. */
-  private static final long DEFAULT_WRITTEN_MAP_BYTES = 1L << 30;
+  /** Smaller than the usual default, because a writable map extends the file to the map's size. */
+  private static final long DEFAULT_WRITE_MAP_BYTES = 1L << 30;
 
-  private static final long LEAST_MAP_BYTES = 64 << 10;
+  private static final long MIN_MAP_BYTES = 64 << 10;
 
-  /** Doubled twice it is still a long. */
+  /** Small enough to be doubled twice without overflow. */
   private static final long MAX_MAP_BYTES = Long.MAX_VALUE / 4;
 
-  private static final long LONGEST_MILLIS = 86_400_000;
+  private static final long MAX_DURATION_MILLIS = 86_400_000;
 
   final Path directory;
   final Platform platform;
@@ -42,24 +42,24 @@ public final class LmdbOptions {
     mapBytes =
         builder.mapBytes != 0
             ? builder.mapBytes
-            : writeMap ? DEFAULT_WRITTEN_MAP_BYTES : DEFAULT_MAP_BYTES;
+            : writeMap ? DEFAULT_WRITE_MAP_BYTES : DEFAULT_MAP_BYTES;
     maxReaders = builder.maxReaders;
     maxTables = builder.maxTables;
     readerWait = builder.readerWait;
     longRead = builder.longRead;
   }
 
-  /** Returns the defaults for an engine in {@code directory}, which is made if need be. */
+  /** Returns default options for an engine in {@code directory}, which is created if missing. */
   public static LmdbOptions at(Path directory) {
     return builder(directory).build();
   }
 
-  /** Returns a builder that holds the defaults for an engine in {@code directory}. */
+  /** Returns a builder with the default options for an engine in {@code directory}. */
   public static Builder builder(Path directory) {
     return new Builder(directory);
   }
 
-  /** Collects options. For one thread. Every setter refuses a bad value with INVALID_ARGUMENT. */
+  /** Builds options. Not thread-safe. Setters reject invalid values with INVALID_ARGUMENT. */
   public static final class Builder {
     private final Path directory;
     private Platform platform = Platform.system();
@@ -77,28 +77,28 @@ public final class LmdbOptions {
       this.directory = directory;
     }
 
-    /** Sets where time, threads and files come from. Default: the real world. */
+    /** Sets the clock, scheduler and file access to use. Default: {@link Platform#system()}. */
     public Builder platform(Platform value) {
       platform = value;
       return this;
     }
 
-    /** Sets who is told what the engine does. Default: nobody. */
+    /** Sets the listener for syncs, stalls, damage, failures and long reads. Default: none. */
     public Builder listener(StorageListener value) {
       listener = StorageListener.guarded(value);
       return this;
     }
 
-    /** Sets what a loss of power may take. Default: {@link CrashSafety#POWER_LOSS}. */
+    /** Sets the kind of crash the store must survive. Default: {@link CrashSafety#POWER_LOSS}. */
     public Builder crashSafety(CrashSafety value) {
       crashSafety = value;
       return this;
     }
 
     /**
-     * Sets whether pages are written into the map rather than by system calls ({@code
-     * MDB_WRITEMAP}): faster, but a disk that fills up in spite of a margin that is kept free can
-     * end the process. Default: false.
+     * Sets whether LMDB writes pages through the memory map instead of with system calls ({@code
+     * MDB_WRITEMAP}). This is faster, but a full disk can then crash the process, although the
+     * engine rejects writes while less than 128 MiB is free. Default: false.
      */
     public Builder writeMap(boolean value) {
       writeMap = value;
@@ -106,8 +106,8 @@ public final class LmdbOptions {
     }
 
     /**
-     * Sets whether the operating system reads ahead; false serves random reads of data larger than
-     * memory. Default: true.
+     * Sets whether the operating system reads ahead. Disable it for random reads of data that is
+     * larger than memory. Default: true.
      */
     public Builder readAhead(boolean value) {
       readAhead = value;
@@ -115,45 +115,45 @@ public final class LmdbOptions {
     }
 
     /**
-     * Sets how much address space is reserved at first. It costs no memory and no disk; when the
-     * data outgrows it, it doubles, for which all calls pause for a moment. Default: 64 GiB, with
-     * {@link #writeMap} 1 GiB.
+     * Sets the initial size of the memory map, at least 64 KiB. The map reserves address space
+     * only, not memory or disk space. When the data outgrows it, the map doubles and all calls
+     * pause briefly. Default: 64 GiB, or 1 GiB with {@link #writeMap}.
      */
     public Builder mapBytes(long value) {
-      mapBytes = SettingsReader.inRange("mapBytes", value, LEAST_MAP_BYTES, MAX_MAP_BYTES);
+      mapBytes = SettingsReader.inRange("mapBytes", value, MIN_MAP_BYTES, MAX_MAP_BYTES);
       return this;
     }
 
-    /** Sets how many reads, snapshots and cursors there may be at one time. Default: 512. */
+    /** Sets the maximum number of concurrent reads, snapshots and cursors. Default: 512. */
     public Builder maxReaders(int value) {
       maxReaders = (int) SettingsReader.inRange("maxReaders", value, 4, 100_000);
       return this;
     }
 
-    /** Sets how many tables there may be. Default: 1024. */
+    /** Sets the maximum number of tables. Default: 1024. */
     public Builder maxTables(int value) {
       maxTables = (int) SettingsReader.inRange("maxTables", value, 1, 100_000);
       return this;
     }
 
-    /** Sets how long a read waits for one of the readers before it is OVERLOADED. Default: 1 s. */
+    /** Sets how long a read waits for a reader before failing with OVERLOADED. Default: 1 s. */
     public Builder readerWait(Duration value) {
-      SettingsReader.inRange("readerWait (ms)", value.toMillis(), 0, LONGEST_MILLIS);
+      SettingsReader.inRange("readerWait (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
       readerWait = value;
       return this;
     }
 
     /**
-     * Sets the age from which an open snapshot or cursor is told to the listener, once, as it keeps
-     * every page freed since from being used again and so lets the file grow. Default: 1 min.
+     * Sets the age at which an open snapshot or cursor is reported, once, to the listener. A long
+     * read prevents the reuse of freed pages and so makes the file grow. Default: 1 min.
      */
     public Builder longRead(Duration value) {
-      SettingsReader.inRange("longRead (ms)", value.toMillis(), 0, LONGEST_MILLIS);
+      SettingsReader.inRange("longRead (ms)", value.toMillis(), 0, MAX_DURATION_MILLIS);
       longRead = value;
       return this;
     }
 
-    /** Returns the options. */
+    /** Returns options with this builder's current values. */
     public LmdbOptions build() {
       return new LmdbOptions(this);
     }

@@ -7,7 +7,7 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import org.jspecify.annotations.Nullable;
 
-/** A view that the caller keeps. */
+/** A snapshot backed by a {@link View}. */
 final class LmdbSnapshot implements Snapshot {
   private final View view;
   private final Tables tables;

@@ -6,20 +6,21 @@ import dev.quoin.kv.spi.runtime.Once;
 import dev.quoin.kv.spi.storage.StorageEngine;
 
 /**
- * Binds {@link StorageEngine} to one {@link LmdbEngine}, opened when it is first asked for, in
- * every {@link com.google.inject.Stage}. Whoever asks for it closes it.
+ * A Guice module that binds {@link StorageEngine} to a single {@link LmdbEngine}, which is opened
+ * on first injection in every {@link com.google.inject.Stage}. The application must close the
+ * engine.
  */
 public final class LmdbStorageModule extends AbstractModule {
   private final LmdbOptions options;
 
-  /** Makes a module that opens the engine by these options. */
+  /** Creates a module that binds an engine opened with {@code options}. */
   public LmdbStorageModule(LmdbOptions options) {
     this.options = options;
   }
 
   @Override
   protected void configure() {
-    // A singleton of Guice would be opened with an injector of Stage.PRODUCTION.
+    // Not a Guice singleton, which Stage.PRODUCTION would open when the injector is created.
     Provider<StorageEngine> engine = new Once<StorageEngine>(() -> LmdbEngine.open(options))::get;
     bind(StorageEngine.class).toProvider(engine);
   }

@@ -6,24 +6,24 @@ import dev.quoin.kv.spi.storage.Table;
 import org.lmdbjava.Dbi;
 
 /**
- * A table: one LMDB database. Changed only while nobody is inside the engine's gate, which is what
- * makes the plain fields safe to read within it.
+ * A table, stored as one LMDB database. It is modified only with exclusive access to the
+ * environment, so threads inside the gate can safely read its non-volatile fields.
  */
 final class LmdbTable implements Table {
   private final Tables owner;
   private final String name;
 
-  /** The transaction that made the table; snapshots older than it see it empty. */
-  private final long madeBy;
+  /** The ID of the transaction that created the table. Older snapshots see the table as empty. */
+  private final long createdBy;
 
   private Dbi<NativeBytes> dbi;
   private volatile boolean dropped;
 
-  LmdbTable(Tables owner, String name, Dbi<NativeBytes> dbi, long madeBy) {
+  LmdbTable(Tables owner, String name, Dbi<NativeBytes> dbi, long createdBy) {
     this.owner = owner;
     this.name = name;
     this.dbi = dbi;
-    this.madeBy = madeBy;
+    this.createdBy = createdBy;
   }
 
   @Override
@@ -31,18 +31,17 @@ final class LmdbTable implements Table {
     return name;
   }
 
-  /** Returns the table behind a handle, if it is of this engine and still there. */
+  /** Checks that the table belongs to {@code owner} and has not been dropped. */
   static LmdbTable of(Table table, Tables owner) {
     if (!(table instanceof LmdbTable known) || known.owner != owner) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "table " + table.name() + " is of another engine (expected: one made by this one)");
+          ErrorCode.INVALID_ARGUMENT, "table " + table.name() + " belongs to a different engine");
     }
-    known.checkThere();
+    known.checkNotDropped();
     return known;
   }
 
-  void checkThere() {
+  void checkNotDropped() {
     if (dropped) {
       throw KvException.notApplied(ErrorCode.NOT_FOUND, "table " + name + " was dropped");
     }
@@ -52,8 +51,8 @@ final class LmdbTable implements Table {
     return dbi;
   }
 
-  boolean isSeenBy(long transaction) {
-    return madeBy <= transaction;
+  boolean isVisibleTo(long transaction) {
+    return createdBy <= transaction;
   }
 
   void rebind(Dbi<NativeBytes> handle) {

@@ -8,22 +8,22 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * One of the two pages at the head of LMDB's file, which name a state of the store: {@code
- * MDB_meta} of LMDB 0.9, on a 64-bit little-endian machine. A commit writes the one that its number
- * is even or odd to.
+ * One of the two meta pages at the start of the data file, each of which describes a committed
+ * state. The layout is {@code MDB_meta} of LMDB 0.9 on a 64-bit little-endian machine. Transaction
+ * n writes meta page n mod 2.
  *
- * @param pageBytes how large a page is
+ * @param pageBytes the page size
  * @param freeList the tree of free pages
- * @param main the tree of the tables' names
- * @param lastPage the highest page ever used
- * @param transaction the commit that wrote it
+ * @param main the tree that maps table names to their trees
+ * @param lastPage the highest page number ever used
+ * @param transaction the ID of the transaction that wrote this page
  */
 record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long transaction) {
   /**
-   * A tree, {@code MDB_db}.
+   * The descriptor of a B+ tree ({@code MDB_db}).
    *
-   * @param entries how many entries it says it holds
-   * @param root its root page, or -1 if it is empty
+   * @param entries the recorded number of entries
+   * @param root the root page number, or -1 if the tree is empty
    */
   record Tree(long entries, long root) {
     static final int BYTES = 48;
@@ -38,13 +38,13 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
   private static final int MAGIC = 0xBEEFC0DE;
   private static final int VERSION = 1;
   private static final int BYTES = 152;
-  private static final int LEAST_PAGE = 512;
-  private static final int LARGEST_PAGE = 64 << 10;
+  private static final int MIN_PAGE_BYTES = 512;
+  private static final int MAX_PAGE_BYTES = 64 << 10;
 
   /**
-   * Reads the newer of the two.
+   * Reads the newer of the two meta pages.
    *
-   * @throws KvException DAMAGED if either is not one
+   * @throws KvException DAMAGED if either is invalid
    */
   static MetaPage newest(StorageFile file) throws IOException {
     MetaPage first = read(file, 0);
@@ -52,7 +52,7 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
     return second.transaction > first.transaction ? second : first;
   }
 
-  /** Reads the one that names the state of this commit, or the newest one before it. */
+  /** Reads the meta page of the given transaction, or else of the latest earlier one. */
   static MetaPage of(StorageFile file, long transaction) throws IOException {
     MetaPage first = read(file, 0);
     MetaPage second = read(file, first.pageBytes);
@@ -65,32 +65,35 @@ record MetaPage(int pageBytes, Tree freeList, Tree main, long lastPage, long tra
     ByteBuffer page = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
     int count = file.read(page, position);
     if (count < BYTES) {
-      throw damaged(file, position, "ends after " + (position + count) + " bytes");
+      throw damaged(file, position, "the file is truncated at " + (position + count) + " bytes");
     }
     int pageBytes = page.getInt(40);
     if ((page.getShort(10) & META_FLAG) == 0 || page.getInt(16) != MAGIC) {
-      throw damaged(file, position, "has no meta page");
+      throw damaged(file, position, "the meta page flag or magic number is missing");
     }
     if (page.getInt(20) != VERSION) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
-          file.path() + " has LMDB's format " + page.getInt(20) + " (expected: " + VERSION + ")");
+          "%s has unsupported LMDB format version %s (expected: %s)"
+              .formatted(file.path(), page.getInt(20), VERSION));
     }
-    if (pageBytes < LEAST_PAGE
-        || pageBytes > LARGEST_PAGE
+    if (pageBytes < MIN_PAGE_BYTES
+        || pageBytes > MAX_PAGE_BYTES
         || Integer.bitCount(pageBytes) != 1
         || page.getLong(136) < 1) {
-      throw damaged(file, position, "has a meta page that makes no sense");
+      throw damaged(file, position, "the page size or last page number is invalid");
     }
     return new MetaPage(
         pageBytes, Tree.at(page, 40), Tree.at(page, 88), page.getLong(136), page.getLong(144));
   }
 
-  private static KvException damaged(StorageFile file, long position, String what) {
-    return KvException.notApplied(ErrorCode.DAMAGED, file.path() + " at " + position + ": " + what);
+  private static KvException damaged(StorageFile file, long position, String problem) {
+    return KvException.notApplied(
+        ErrorCode.DAMAGED,
+        "damaged meta page in " + file.path() + " at offset " + position + ": " + problem);
   }
 
-  /** Returns how long the file is when all its pages are in it. */
+  /** Returns the file size needed to hold all pages. */
   long fileBytes() {
     return (lastPage + 1) * pageBytes;
   }

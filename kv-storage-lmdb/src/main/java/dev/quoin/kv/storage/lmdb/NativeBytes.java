@@ -7,29 +7,29 @@ import jnr.ffi.Runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes outside the heap: an address and a length, of memory that is LMDB's (a key or value it
- * returned, valid until the next call on the same transaction or cursor) or our own (a scratch for
- * keys handed to LMDB).
+ * The address and length of off-heap bytes. The memory is either a key or value returned by LMDB,
+ * valid until the next call on the same transaction or cursor, or a scratch buffer that this object
+ * owns for passing keys to LMDB.
  *
- * <p>For one thread at a time, inside the engine's gate: nothing here checks that the memory is
- * still there. Never leaves this package; what callers get is a copy.
+ * <p>Not thread-safe. Use only inside the gate, because nothing checks that the memory is still
+ * mapped. Instances never leave this package; callers receive copies.
  */
 final class NativeBytes {
-  /** All memory, by absolute address: jnr adds an offset to the address 0. */
+  /** A pointer to address 0, so that jnr's offsets act as absolute addresses. */
   private static final Pointer MEMORY = Pointer.wrap(Runtime.getSystemRuntime(), 0L);
 
-  /** Keeps the scratch alive; {@code null} where the memory is LMDB's. */
+  /** Keeps the scratch buffer from being collected; null if LMDB owns the memory. */
   private final @Nullable Pointer owned;
 
   private long address;
   private int length;
 
-  /** Makes a view that LMDB will fill. */
+  /** Creates an empty view for LMDB to point at a key or value. */
   NativeBytes() {
     owned = null;
   }
 
-  /** Makes a scratch that holds up to {@code capacity} bytes, freed when it is garbage. */
+  /** Creates a scratch buffer of {@code capacity} bytes, which is freed on garbage collection. */
   NativeBytes(int capacity) {
     owned = Runtime.getSystemRuntime().getMemoryManager().allocateDirect(capacity, false);
     address = owned.address();
@@ -43,20 +43,20 @@ final class NativeBytes {
     return length;
   }
 
-  /** Points this at memory of LMDB's. */
+  /** Points this view at memory owned by LMDB. */
   void pointTo(long newAddress, int newLength) {
     address = newAddress;
     length = newLength;
   }
 
-  /** Fills a scratch, whose capacity the caller has checked. */
+  /** Copies {@code size} bytes into the scratch buffer. The caller must ensure that they fit. */
   NativeBytes fill(Bytes source, int size) {
     MEMORY.put(address, UnsafeBytes.array(source), UnsafeBytes.offset(source), size);
     length = size;
     return this;
   }
 
-  /** Writes {@code source} into memory that LMDB reserved, {@code at} bytes from its start. */
+  /** Writes {@code source} at offset {@code at} of the memory that LMDB reserved for a value. */
   void write(int at, Bytes source) {
     int size = source.length();
     if (at + size > length) {
@@ -67,14 +67,14 @@ final class NativeBytes {
     }
   }
 
-  /** Copies into {@code target}, which has room. */
+  /** Copies the bytes into {@code target}, which must be large enough. */
   void copyTo(byte[] target, int at) {
     if (length > 0) {
       MEMORY.get(address, target, at, length);
     }
   }
 
-  /** Copies to the heap. */
+  /** Returns a copy on the heap. */
   Bytes copy() {
     if (length == 0) {
       return Bytes.EMPTY;

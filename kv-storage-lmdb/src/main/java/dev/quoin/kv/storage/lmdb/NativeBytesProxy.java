@@ -5,12 +5,12 @@ import jnr.ffi.Pointer;
 import org.lmdbjava.BufferProxy;
 
 /**
- * Hands {@link NativeBytes} to and from LMDB.
+ * An lmdbjava buffer proxy that passes {@link NativeBytes} to and from LMDB by address.
  *
- * <p>Why not one of lmdbjava's own: both for {@code ByteBuffer} rewrite private fields of the JDK
- * and need {@code --add-opens}; the one for {@code byte[]} needs no flag, but allocates native
- * memory for every key and value it passes and copies a value even where nobody asked for it. This
- * one passes addresses, needs no flag, and copies exactly what the caller gets.
+ * <p>lmdbjava's built-in proxies are unsuitable. The two for {@code ByteBuffer} modify private JDK
+ * fields and need {@code --add-opens}. The one for {@code byte[]} allocates native memory for every
+ * key and value, and copies values that the caller never reads. This proxy needs no JVM flag and
+ * copies only the bytes that the caller receives.
  */
 final class NativeBytesProxy extends BufferProxy<NativeBytes> {
   static final NativeBytesProxy INSTANCE = new NativeBytesProxy();
@@ -26,7 +26,7 @@ final class NativeBytesProxy extends BufferProxy<NativeBytes> {
 
   @Override
   protected void deallocate(NativeBytes bytes) {
-    // A view owns nothing.
+    // A view owns no memory.
   }
 
   @Override
@@ -34,7 +34,7 @@ final class NativeBytesProxy extends BufferProxy<NativeBytes> {
     return bytes.copy().toByteArray();
   }
 
-  /** Asked for by every Dbi, used only by lmdbjava's own iterator, which we do without. */
+  /** Required by every Dbi, but called only by lmdbjava's iterator, which is not used here. */
   @Override
   protected Comparator<NativeBytes> getSignedComparator() {
     return BY_CONTENT;
@@ -52,7 +52,7 @@ final class NativeBytesProxy extends BufferProxy<NativeBytes> {
     return value;
   }
 
-  /** For {@code MDB_RESERVE}: LMDB tells the address. */
+  /** Passes only the size, for {@code MDB_RESERVE}; LMDB fills in the address. */
   @Override
   protected Pointer in(NativeBytes bytes, int size, Pointer value) {
     value.putLong(STRUCT_FIELD_OFFSET_SIZE, size);

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import org.lmdbjava.Meta;
 
 /**
- * LMDB's native library, and that of the bridge to it. Both are unpacked when their classes are
- * initialised, into directories that system properties name: they are set for that moment, unless
- * they are set already.
+ * Loads the native libraries of LMDB and of jffi, the bridge that calls it. Each is unpacked during
+ * class initialization into a directory named by a system property. This class sets those
+ * properties temporarily, unless they are already set.
  */
 final class NativeLibrary {
   private static final String LMDB_DIRECTORY = "lmdbjava.extract.dir";
@@ -19,9 +19,9 @@ final class NativeLibrary {
   private NativeLibrary() {}
 
   /**
-   * Loads the libraries if that was not done yet.
+   * Loads the libraries unless they are already loaded.
    *
-   * @throws KvException UNSUPPORTED if there are none for this machine, or they cannot be unpacked
+   * @throws KvException UNSUPPORTED if they do not exist for this platform or cannot be unpacked
    */
   static synchronized void load() {
     if (!loaded) {
@@ -34,7 +34,7 @@ final class NativeLibrary {
     boolean lmdb = setIfAbsent(LMDB_DIRECTORY, directory);
     boolean bridge = setIfAbsent(BRIDGE_DIRECTORY, directory);
     try {
-      // The first call opens the library.
+      // The first call into LMDB loads the libraries.
       Meta.version();
     } finally {
       if (lmdb) {

@@ -4,15 +4,15 @@ import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write of one key.
+ * A put or delete of a single key.
  *
- * @param body {@code null} removes the key
+ * @param body the rest of the value after {@code head}, or null to delete the key
  */
 record PointWrite(LmdbTable table, Bytes key, Bytes head, @Nullable Bytes body)
     implements WriteRequest.Change {
   @Override
   public void check() {
-    table.checkThere();
+    table.checkNotDropped();
   }
 
   @Override

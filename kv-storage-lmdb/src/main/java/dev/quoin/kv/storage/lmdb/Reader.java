@@ -4,12 +4,12 @@ import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Txn;
 
-/** A read transaction with the scratch for its keys. For one thread at a time, inside the gate. */
+/** A read transaction and its key buffer. Not thread-safe; use only inside the gate. */
 final class Reader {
   private final Txn<NativeBytes> transaction;
   private final NativeBytes key = new NativeBytes(Limits.KEY_BYTES);
 
-  /** Takes a transaction that was just begun. */
+  /** Takes ownership of a newly started transaction. */
   Reader(Txn<NativeBytes> transaction) {
     this.transaction = transaction;
   }
@@ -31,18 +31,18 @@ final class Reader {
     return found == null ? null : found.copy();
   }
 
-  /** Puts as much of a bound into the scratch as a key can have. */
+  /** Copies a range bound into the key buffer, truncating it to the maximum key size. */
   NativeBytes bound(Bytes bound) {
     return key.fill(bound, Math.min(bound.length(), Limits.KEY_BYTES));
   }
 
-  /** Frees a reader that has begun. */
+  /** Frees a reader whose transaction is active. */
   void close() {
     transaction.close();
   }
 
-  /** Frees a reader that has ended: lmdbjava frees none that is reset. */
-  void closeEnded() {
+  /** Frees a reset reader, renewing it first because lmdbjava frees only active transactions. */
+  void closeReset() {
     transaction.renew();
     transaction.close();
   }

@@ -13,51 +13,50 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.TxnFlags;
 
 /**
- * The read transactions of an engine, reset while nobody reads with them: beginning a transaction
- * anew costs a slot in LMDB's reader table and several allocations, renewing one costs neither.
+ * A pool of read transactions, which are reset while idle. Starting a new transaction takes a slot
+ * in LMDB's reader table and several allocations; renewing a reset one takes neither.
  *
- * <p>A thread finds the reader it used last in the place of its number, so that threads do not
- * meet. Snapshots and cursors keep theirs; some readers are held back from them, so that point
- * reads always find one.
+ * <p>Idle readers are striped by thread ID to avoid contention. Snapshots and cursors hold a reader
+ * until they are closed, so some readers are reserved for point reads.
  */
 final class ReaderPool {
-  private static final int PLACES = 64;
+  private static final int STRIPES = 64;
 
-  /** References between two places: a cache line. */
-  private static final int SPREAD = 16;
+  /** The array distance between two stripes: one cache line. */
+  private static final int STRIDE = 16;
 
   private static final long PAUSE_NANOS = 100_000;
 
   private final Environment environment;
   private final Clock clock;
-  private final int most;
-  private final int mostKept;
+  private final int maxReaders;
+  private final int maxPinned;
   private final long waitNanos;
   private final AtomicReferenceArray<@Nullable Reader> idle =
-      new AtomicReferenceArray<>(PLACES * SPREAD);
+      new AtomicReferenceArray<>(STRIPES * STRIDE);
   private final Queue<Reader> spare = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger made = new AtomicInteger();
-  private final AtomicInteger kept = new AtomicInteger();
+  private final AtomicInteger created = new AtomicInteger();
+  private final AtomicInteger pinned = new AtomicInteger();
 
-  ReaderPool(Environment environment, Clock clock, int most, Duration wait) {
+  ReaderPool(Environment environment, Clock clock, int maxReaders, Duration wait) {
     this.environment = environment;
     this.clock = clock;
-    this.most = most;
-    this.mostKept = most - Math.max(1, Math.min(16, most / 4));
+    this.maxReaders = maxReaders;
+    this.maxPinned = maxReaders - Math.max(1, Math.min(16, maxReaders / 4));
     this.waitNanos = wait.toNanos();
   }
 
-  /** Returns a begun reader, or {@code null} if all are taken. The caller is inside the gate. */
+  /** Returns an active reader, or null if all are in use. The caller must be inside the gate. */
   @Nullable Reader tryTake() {
-    Reader reader = idle.getAndSet(place(), null);
+    Reader reader = idle.getAndSet(stripe(), null);
     if (reader == null) {
       reader = spare.poll();
     }
-    if (reader == null && made.get() >= Math.min(most, PLACES)) {
-      reader = takeOfOthers();
+    if (reader == null && created.get() >= Math.min(maxReaders, STRIPES)) {
+      reader = stealIdle();
     }
     if (reader == null) {
-      return make();
+      return create();
     }
     boolean begun = false;
     try {
@@ -71,18 +70,18 @@ final class ReaderPool {
     }
   }
 
-  /** Ends a reader and puts it back. The caller is inside the gate. */
+  /** Resets a reader and returns it to the pool. The caller must be inside the gate. */
   void giveBack(Reader reader) {
     reader.end();
-    if (!idle.compareAndSet(place(), null, reader)) {
+    if (!idle.compareAndSet(stripe(), null, reader)) {
       spare.add(reader);
     }
   }
 
-  /** Returns a begun reader for a snapshot or cursor. The caller is inside the gate. */
-  @Nullable Reader tryKeep() {
-    if (kept.incrementAndGet() > mostKept) {
-      kept.decrementAndGet();
+  /** Like {@link #tryTake}, but for snapshots and cursors, which may not use reserved readers. */
+  @Nullable Reader tryPin() {
+    if (pinned.incrementAndGet() > maxPinned) {
+      pinned.decrementAndGet();
       return null;
     }
     Reader reader = null;
@@ -91,27 +90,27 @@ final class ReaderPool {
       return reader;
     } finally {
       if (reader == null) {
-        kept.decrementAndGet();
+        pinned.decrementAndGet();
       }
     }
   }
 
-  /** Takes back a reader that was kept. The caller is inside the gate. */
+  /** Returns a reader from {@link #tryPin} to the pool. The caller must be inside the gate. */
   void release(Reader reader) {
-    kept.decrementAndGet();
+    pinned.decrementAndGet();
     giveBack(reader);
   }
 
-  /** What to do inside the gate; {@code null} says that all readers were taken. */
+  /** An action that runs inside the gate and returns null if no reader was available. */
   interface Attempt<T> {
     @Nullable T run();
   }
 
   /**
-   * Repeats {@code attempt} inside the gate until it has a result, and outside of it in between, so
-   * that whoever waits for a reader keeps nobody from closing.
+   * Retries {@code attempt} until it returns a result. Leaves the gate between attempts, so that
+   * waiting for a reader does not block closing.
    *
-   * @throws KvException OVERLOADED after the configured wait, CLOSED
+   * @throws KvException OVERLOADED if the configured wait elapses, CLOSED if the engine is closed
    */
   <T> T await(Attempt<T> attempt) {
     long begin = 0;
@@ -130,13 +129,10 @@ final class ReaderPool {
       } else if (clock.nanos() - begin > waitNanos) {
         throw KvException.notApplied(
             ErrorCode.OVERLOADED,
-            "all readers are taken: %s of at most %s by open snapshots and cursors (expected: some"
-                    .formatted(kept.get(), mostKept)
-                + " to be closed, or a larger maxReaders than "
-                + most
-                + ")");
+            "timed out waiting for a free LMDB reader (open snapshots and cursors: %s of at most %s); close some of them or raise maxReaders above %s"
+                .formatted(pinned.get(), maxPinned, maxReaders));
       }
-      // An interrupt would have it return at once, over and over.
+      // Clear the interrupt flag, or parkNanos would return immediately and the loop would spin.
       boolean interrupted = Thread.interrupted();
       LockSupport.parkNanos(this, PAUSE_NANOS);
       if (interrupted) {
@@ -145,31 +141,31 @@ final class ReaderPool {
     }
   }
 
-  int made() {
-    return made.get();
+  int created() {
+    return created.get();
   }
 
-  int kept() {
-    return kept.get();
+  int pinned() {
+    return pinned.get();
   }
 
-  /** Ends all idle readers. Nobody is inside the gate any more. */
+  /** Frees all idle readers. The gate must be closed and drained. */
   void close() {
-    for (int place = 0; place < idle.length(); place += SPREAD) {
-      Reader reader = idle.getAndSet(place, null);
+    for (int stripe = 0; stripe < idle.length(); stripe += STRIDE) {
+      Reader reader = idle.getAndSet(stripe, null);
       if (reader != null) {
-        reader.closeEnded();
+        reader.closeReset();
       }
     }
     for (Reader reader = spare.poll(); reader != null; reader = spare.poll()) {
-      reader.closeEnded();
+      reader.closeReset();
     }
   }
 
-  private @Nullable Reader takeOfOthers() {
-    for (int place = 0; place < idle.length(); place += SPREAD) {
-      if (idle.get(place) != null) {
-        Reader reader = idle.getAndSet(place, null);
+  private @Nullable Reader stealIdle() {
+    for (int stripe = 0; stripe < idle.length(); stripe += STRIDE) {
+      if (idle.get(stripe) != null) {
+        Reader reader = idle.getAndSet(stripe, null);
         if (reader != null) {
           return reader;
         }
@@ -178,9 +174,9 @@ final class ReaderPool {
     return null;
   }
 
-  private @Nullable Reader make() {
-    if (made.incrementAndGet() > most) {
-      made.decrementAndGet();
+  private @Nullable Reader create() {
+    if (created.incrementAndGet() > maxReaders) {
+      created.decrementAndGet();
       return null;
     }
     Reader reader = null;
@@ -189,17 +185,17 @@ final class ReaderPool {
       return reader;
     } finally {
       if (reader == null) {
-        made.decrementAndGet();
+        created.decrementAndGet();
       }
     }
   }
 
   private void discard(Reader reader) {
-    made.decrementAndGet();
+    created.decrementAndGet();
     reader.close();
   }
 
-  private static int place() {
-    return ((int) Thread.currentThread().getId() & (PLACES - 1)) * SPREAD;
+  private static int stripe() {
+    return ((int) Thread.currentThread().getId() & (STRIPES - 1)) * STRIDE;
   }
 }

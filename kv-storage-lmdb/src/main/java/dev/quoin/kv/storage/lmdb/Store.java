@@ -22,18 +22,18 @@ import org.lmdbjava.EnvInfo;
 import org.lmdbjava.Stat;
 
 /**
- * The life of an engine: opens its parts in order, closes them in the opposite one, and does what
- * concerns the store as a whole.
+ * Opens the parts of an engine, closes them in reverse order, and implements the store-wide
+ * operations: checkpoint, verify and statistics.
  */
 final class Store {
-  /** Version 1: LMDB 0.9's file, a database per table, keys and values as they are. */
+  /** Format 1: an LMDB 0.9 file with one database per table and unmodified keys and values. */
   private static final int FORMAT = 1;
 
   private final LmdbOptions options;
   private final FileStore files;
   private final EngineDirectory directory;
-  private final BootMark bootMark;
-  private final OpenMark openMark;
+  private final BootMarker bootMarker;
+  private final OpenMarker openMarker;
   private final DataFile dataFile;
   private final Environment environment;
   private final Tables tables;
@@ -44,12 +44,12 @@ final class Store {
   private final AtomicBoolean closing = new AtomicBoolean();
 
   private Store(
-      LmdbOptions options, EngineDirectory directory, BootMark bootMark, Environment env) {
+      LmdbOptions options, EngineDirectory directory, BootMarker bootMarker, Environment env) {
     this.options = options;
     this.files = options.platform.files();
     this.directory = directory;
-    this.bootMark = bootMark;
-    this.openMark = new OpenMark(directory.path());
+    this.bootMarker = bootMarker;
+    this.openMarker = new OpenMarker(directory.path());
     this.environment = env;
     this.dataFile = new DataFile(files, directory.path());
     this.tables = new Tables(env, options.maxTables);
@@ -61,10 +61,10 @@ final class Store {
         new Committer(
             env,
             directory.path(),
-            new Space(files, directory.path(), options.writeMap),
+            new DiskSpaceGuard(files, directory.path(), options.writeMap),
             options.platform.clock(),
             options.listener);
-    this.queue = new WriteQueue(options.platform.scheduler(), committer::carryOut);
+    this.queue = new WriteQueue(options.platform.scheduler(), committer::execute);
   }
 
   static Store open(LmdbOptions options) {
@@ -74,22 +74,22 @@ final class Store {
     Environment environment = null;
     boolean opened = false;
     try {
-      BootMark bootMark = new BootMark(files, options.directory);
-      boolean leftUnsynced = bootMark.check();
+      BootMarker bootMarker = new BootMarker(files, options.directory);
+      boolean leftUnsynced = bootMarker.check();
       if (!directory.isFresh()) {
         new DataFile(files, options.directory).check();
-        new OpenMark(options.directory).check();
+        new OpenMarker(options.directory).check();
       }
       environment = openEnvironment(options);
-      Store store = new Store(options, directory, bootMark, environment);
-      store.begin(leftUnsynced);
+      Store store = new Store(options, directory, bootMarker, environment);
+      store.initialize(leftUnsynced);
       opened = true;
       return store;
     } catch (IOException e) {
       throw KvException.notApplied(
           DiskFullException.codeOf(e), "cannot open " + options.directory + ": " + e, e);
     } catch (RuntimeException e) {
-      throw damageTold(options.listener, Failures.read("open " + options.directory, e));
+      throw reportIfDamaged(options.listener, Failures.read("open " + options.directory, e));
     } finally {
       if (!opened) {
         if (environment != null) {
@@ -100,7 +100,7 @@ final class Store {
     }
   }
 
-  private static KvException damageTold(StorageListener listener, KvException failure) {
+  private static KvException reportIfDamaged(StorageListener listener, KvException failure) {
     if (failure.code() == ErrorCode.DAMAGED) {
       listener.damaged(String.valueOf(failure.getMessage()));
     }
@@ -129,8 +129,8 @@ final class Store {
     return new Environment(env, "engine at " + options.directory, env.info().mapSize);
   }
 
-  /** Brings the directory into the state in which an engine is open. */
-  private void begin(boolean leftUnsynced) throws IOException {
+  /** Opens the existing tables, syncs if necessary, and updates the marker files. */
+  private void initialize(boolean leftUnsynced) throws IOException {
     Env<NativeBytes> env = environment.env();
     env.readerCheck();
     tables.openAll();
@@ -141,11 +141,11 @@ final class Store {
     if (directory.isFresh()) {
       EngineDirectory.mark(files, directory.path(), LmdbEngine.NAME, FORMAT);
     }
-    openMark.set();
+    openMarker.set();
     if (syncs()) {
-      bootMark.clear();
+      bootMarker.clear();
     } else {
-      bootMark.set();
+      bootMarker.set();
     }
   }
 
@@ -173,12 +173,12 @@ final class Store {
     return queue;
   }
 
-  /** Returns whether commits are synced, so that SYNC can be promised. */
+  /** Returns whether commits are synced, which SYNC durability requires. */
   boolean syncs() {
     return options.crashSafety == CrashSafety.POWER_LOSS;
   }
 
-  /** Makes or drops a table, durably where that can be. The caller is the one writer. */
+  /** Creates or drops a table, and syncs if syncing is enabled. Only the writer may call this. */
   void changeTables(Runnable change) {
     change.run();
     if (syncs()) {
@@ -190,10 +190,10 @@ final class Store {
     environment.checkOpen();
     try {
       checkTarget(target);
-      State state = holdNewest();
+      PinnedCommit state = pinLatestCommit();
       try {
         files.createDirectories(target);
-        dataFile.copy(state.meta, state.heads, state.view, target);
+        dataFile.copy(state.meta, state.metaPages, state.view, target);
         files.syncDirectory(target);
         EngineDirectory.mark(files, target, LmdbEngine.NAME, FORMAT);
       } finally {
@@ -201,7 +201,7 @@ final class Store {
       }
     } catch (IOException e) {
       throw KvException.inDoubt(
-          DiskFullException.codeOf(e), "checkpoint to " + target + ": " + e, e);
+          DiskFullException.codeOf(e), "failed to create a checkpoint in " + target + ": " + e, e);
     }
   }
 
@@ -210,39 +210,37 @@ final class Store {
     if (files.exists(target) || parent == null || !files.exists(parent)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "checkpoint: "
-              + target
-              + " (expected: a directory that does not exist, in one that does)");
+          "checkpoint target " + target + " must be a new directory whose parent exists");
     }
   }
 
   void verify() {
     environment.checkOpen();
-    State state = holdNewest();
+    PinnedCommit state = pinLatestCommit();
     try {
       dataFile.verify(state.meta, state.view);
     } catch (IOException e) {
-      throw KvException.notApplied(ErrorCode.IO_ERROR, "verify: " + e, e);
+      throw KvException.notApplied(ErrorCode.IO_ERROR, "failed to verify the data file: " + e, e);
     } catch (KvException e) {
-      throw damageTold(options.listener, e);
+      throw reportIfDamaged(options.listener, e);
     } finally {
       state.view.close();
     }
   }
 
-  /** A state of the store with the view that keeps its pages from being used again. */
-  private record State(View view, MetaPage meta, ByteBuffer heads) {}
+  /** The meta pages of a commit, and a view that prevents the reuse of that commit's pages. */
+  private record PinnedCommit(View view, MetaPage meta, ByteBuffer metaPages) {}
 
-  private State holdNewest() {
-    AtomicReference<@Nullable State> held = new AtomicReference<>();
+  private PinnedCommit pinLatestCommit() {
+    AtomicReference<@Nullable PinnedCommit> held = new AtomicReference<>();
     queue.submit(
-        WriteRequest.alone(
+        WriteRequest.exclusive(
             () -> {
               View view = views.open();
               boolean done = false;
               try {
                 MetaPage meta = dataFile.meta(view.transaction());
-                held.set(new State(view, meta, dataFile.heads(meta)));
+                held.set(new PinnedCommit(view, meta, dataFile.metaPages(meta)));
                 done = true;
               } finally {
                 if (!done) {
@@ -250,9 +248,10 @@ final class Store {
                 }
               }
             }));
-    State state = held.get();
+    PinnedCommit state = held.get();
     if (state == null) {
-      throw new IllegalStateException("a request that did not fail held no state");
+      throw new IllegalStateException(
+          "the request to pin the latest commit succeeded without a result");
     }
     return state;
   }
@@ -267,7 +266,7 @@ final class Store {
           try {
             return statistics(reader);
           } catch (RuntimeException e) {
-            throw Failures.read("statistics", e);
+            throw Failures.read("read the statistics", e);
           } finally {
             readers.giveBack(reader);
           }
@@ -282,7 +281,7 @@ final class Store {
     long dataPages = main.leafPages + main.overflowPages;
     long entries = 0;
     for (LmdbTable table : tables.all()) {
-      if (table.isSeenBy(reader.transaction().getId())) {
+      if (table.isVisibleTo(reader.transaction().getId())) {
         Stat stat = table.dbi().stat(reader.transaction());
         entries += stat.entries;
         branchPages += stat.branchPages;
@@ -303,7 +302,7 @@ final class Store {
             "map_bytes",
             environment.mapBytes(),
             "map_growths",
-            (long) environment.maps(),
+            (long) environment.mapGrowths(),
             "branch_bytes",
             branchPages * pageBytes,
             "last_transaction",
@@ -313,39 +312,41 @@ final class Store {
             "committed_writes",
             committer.writes(),
             "readers",
-            (long) readers.made(),
+            (long) readers.created(),
             "open_snapshots_and_cursors",
-            (long) readers.kept(),
+            (long) readers.pinned(),
             "oldest_read_ms",
             views.oldestNanos() / 1_000_000));
   }
 
   void close() {
     if (!closing.compareAndSet(false, true)) {
-      environment.close(() -> {}); // Waits for the one who closes.
+      environment.close(() -> {}); // Waits until the first caller has finished closing.
       return;
     }
     try {
-      environment.close(this::end);
+      environment.close(this::shutDown);
     } finally {
       directory.close();
     }
   }
 
-  /** Ends what is native and makes what was written durable. Nobody is inside the gate any more. */
-  private void end() {
+  /** Frees the readers, syncs and removes the marker files. The gate must be closed and drained. */
+  private void shutDown() {
     views.abandon();
     readers.close();
     if (committer.isBroken()) {
       return;
     }
-    committer.syncInside(0);
+    committer.syncInGate(0);
     try {
-      bootMark.clear();
-      openMark.clear();
+      bootMarker.clear();
+      openMarker.clear();
     } catch (IOException e) {
       throw KvException.inDoubt(
-          ErrorCode.IO_ERROR, "cannot say that " + directory.path() + " was closed: " + e, e);
+          ErrorCode.IO_ERROR,
+          "cannot mark the store in " + directory.path() + " as closed: " + e,
+          e);
     }
   }
 }

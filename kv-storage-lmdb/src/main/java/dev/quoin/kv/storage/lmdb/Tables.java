@@ -18,23 +18,23 @@ import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
 /**
- * The tables of an engine, one LMDB database each, all opened with the engine. Reading is
- * thread-safe; making and dropping are for the one writer and have LMDB to themselves, as LMDB's
- * table of open databases is not guarded against concurrent readers.
+ * The tables of an engine, one LMDB database each, all opened with the engine. Lookups are
+ * thread-safe. Only the writer may create or drop a table, and it takes exclusive access to do so,
+ * because LMDB does not protect its list of open databases from concurrent readers.
  */
 final class Tables {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private final Environment environment;
-  private final int most;
+  private final int maxTables;
   private final ConcurrentMap<String, LmdbTable> byName = new ConcurrentHashMap<>();
 
-  Tables(Environment environment, int most) {
+  Tables(Environment environment, int maxTables) {
     this.environment = environment;
-    this.most = most;
+    this.maxTables = maxTables;
   }
 
-  /** Opens all there are. To be called once, before anybody else is inside. */
+  /** Opens all existing tables. Must be called once, before other threads use the environment. */
   void openAll() {
     Env<NativeBytes> env = environment.env();
     try {
@@ -43,7 +43,7 @@ final class Tables {
         byName.put(text, new LmdbTable(this, text, env.openDbi(name), 0));
       }
     } catch (Dbi.DbFullException e) {
-      throw tooMany();
+      throw tooManyTables();
     }
   }
 
@@ -63,20 +63,18 @@ final class Tables {
     return LmdbTable.of(table, this);
   }
 
-  /**
-   * Makes a table if there is none of this name. The caller is the one writer, outside the gate.
-   */
-  void make(String name) {
+  /** Creates a table unless it exists. The caller must be the writer and outside the gate. */
+  void create(String name) {
     if (byName.containsKey(name)) {
       return;
     }
-    if (byName.size() >= most) {
-      throw tooMany();
+    if (byName.size() >= maxTables) {
+      throw tooManyTables();
     }
     environment.exclusively(
         () ->
             inTransaction(
-                "make table " + name,
+                "create table " + name,
                 open -> {
                   Dbi<NativeBytes> dbi = openDbi(open, name);
                   long id = open.getId();
@@ -86,12 +84,11 @@ final class Tables {
   }
 
   /**
-   * Drops a table. LMDB closes the handle of a database when it is told to drop it, whether that
-   * ends well or not, so each attempt opens its own. The caller is the one writer, outside the
-   * gate.
+   * Drops a table. LMDB closes the database handle whether or not the drop succeeds, so each
+   * attempt opens a new handle. The caller must be the writer and outside the gate.
    */
   void drop(LmdbTable table) {
-    table.checkThere();
+    table.checkNotDropped();
     environment.exclusively(
         () -> {
           boolean dropped = false;
@@ -118,8 +115,8 @@ final class Tables {
     void in(Txn<NativeBytes> open);
   }
 
-  /** Repeats a step with a larger map while the map is full. */
-  private void inTransaction(String what, Step step) {
+  /** Runs a step in a write transaction, growing the map and retrying whenever it is full. */
+  private void inTransaction(String action, Step step) {
     while (true) {
       try (Txn<NativeBytes> open = environment.env().txnWrite()) {
         step.in(open);
@@ -127,9 +124,9 @@ final class Tables {
       } catch (Env.MapFullException e) {
         environment.growNow();
       } catch (Dbi.DbFullException e) {
-        throw tooMany();
+        throw tooManyTables();
       } catch (RuntimeException e) {
-        throw Failures.of(what, Outcome.IN_DOUBT, e);
+        throw Failures.of(action, Outcome.IN_DOUBT, e);
       }
     }
   }
@@ -147,17 +144,17 @@ final class Tables {
         .openDbi(open, name.getBytes(StandardCharsets.US_ASCII), null, false, DbiFlags.MDB_CREATE);
   }
 
-  private KvException tooMany() {
+  private KvException tooManyTables() {
     return KvException.notApplied(
         ErrorCode.TOO_LARGE,
-        "there are " + byName.size() + " tables (expected: at most maxTables: " + most + ")");
+        "too many tables: " + byName.size() + " are open and maxTables is " + maxTables);
   }
 
   private static String checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "table name: \"" + name + "\" (expected: 1 to 64 of A-Z a-z 0-9 . _ -)");
+          "table name: \"" + name + "\" (expected: 1 to 64 characters from A-Z a-z 0-9 . _ -)");
     }
     return name;
   }

@@ -4,11 +4,11 @@ import dev.quoin.kv.Bytes;
 import org.lmdbjava.Txn;
 
 /**
- * The write transaction that is open, as changes see it. Values are written straight into the page
- * that LMDB reserves for them. For the one writer, inside the gate.
+ * An open write transaction. Values are written directly into the page space that LMDB reserves for
+ * them. Only the writer may use it, inside the gate.
  *
- * @param open LMDB's transaction
- * @param key a scratch for keys, reused by all transactions
+ * @param open the LMDB transaction
+ * @param key the key buffer, reused by all write transactions
  */
 record Transaction(Txn<NativeBytes> open, NativeBytes key) {
   void put(LmdbTable table, Bytes at, Bytes head, Bytes body) {

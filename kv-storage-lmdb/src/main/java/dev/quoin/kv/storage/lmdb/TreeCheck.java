@@ -13,14 +13,15 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks all trees of one state of LMDB's file and checks what can be checked without checksums:
- * that every page is where the file has it, is the page it says it is, is reached once, has its
- * nodes within it, its keys in order and between those of its parent, and that a tree has as many
- * entries as it says.
+ * Checks the structure of all B+ trees of one commit, as far as possible without checksums. Each
+ * page must lie within the file, carry its own page number and be referenced only once. Its nodes
+ * must lie within the page, and its keys must be sorted and within the parent's bounds. Each tree
+ * must have the recorded number of entries.
  *
- * <p>Reads the file rather than the map, as a native call on a damaged page can end the process.
- * The pages of the state must not be reused meanwhile: a reader holds it, or nobody else has the
- * file. Layout: {@code MDB_page} and {@code MDB_node} of LMDB 0.9 ({@code mdb.c}).
+ * <p>The check reads the file instead of the map, because a native call on a damaged page can crash
+ * the process. The pages must not be reused during the check, so either a reader must pin the
+ * commit or the store must not be open. The layout is that of {@code MDB_page} and {@code MDB_node}
+ * in LMDB 0.9 ({@code mdb.c}).
  */
 final class TreeCheck {
   private static final int BRANCH = 0x01;
@@ -29,38 +30,38 @@ final class TreeCheck {
   private static final int PAGE_HEADER = 16;
   private static final int NODE_HEADER = 8;
 
-  /** A leaf's value stands on pages of its own. */
-  private static final int BIG = 0x01;
+  /** Node flag: the value is stored on overflow pages. */
+  private static final int OVERFLOW_VALUE = 0x01;
 
-  /** A leaf's value is a tree. */
+  /** Node flag: the value describes a tree. */
   private static final int SUBTREE = 0x02;
 
-  private static final int DEEPEST = 32;
-  private static final int PIECE = 256 << 10;
+  private static final int MAX_DEPTH = 32;
+  private static final int CHUNK_BYTES = 256 << 10;
 
   private final StorageFile file;
   private final MetaPage meta;
   private final long fileBytes;
-  private final Runnable between;
+  private final Runnable checkCancelled;
   private final BitSet seen = new BitSet();
-  private final ByteBuffer piece = ByteBuffer.allocate(PIECE);
+  private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
 
   /**
-   * Makes a check of one state.
+   * Creates a check of the commit that {@code meta} describes.
    *
-   * @param between called now and then; what it throws ends the check
+   * @param checkCancelled called periodically; it can abort the check by throwing
    */
-  TreeCheck(StorageFile file, MetaPage meta, Runnable between) throws IOException {
+  TreeCheck(StorageFile file, MetaPage meta, Runnable checkCancelled) throws IOException {
     this.file = file;
     this.meta = meta;
     this.fileBytes = file.size();
-    this.between = between;
+    this.checkCancelled = checkCancelled;
   }
 
   /**
    * Checks all trees.
    *
-   * @throws KvException DAMAGED with the first page that is wrong
+   * @throws KvException DAMAGED, naming the first invalid page
    */
   void run() throws IOException {
     walk(meta.freeList(), false, "free list");
@@ -72,19 +73,11 @@ final class TreeCheck {
     if (entries != tree.entries()) {
       throw damaged(
           tree.root(),
-          "the tree of "
-              + name
-              + " has "
-              + entries
-              + " entries (expected: "
-              + tree.entries()
-              + ")");
+          "the tree for %s has %s entries instead of %s".formatted(name, entries, tree.entries()));
     }
   }
 
-  /**
-   * What a walk is through: the free list has numbers as keys, whose order is not that of bytes.
-   */
+  /** The tree being walked. The free list has integer keys, which are not sorted bytewise. */
   private record Walk(boolean isMain, String name) {
     boolean hasByteKeys() {
       return !name.equals("free list");
@@ -93,9 +86,9 @@ final class TreeCheck {
 
   private long walk(long number, Walk walk, @Nullable Bytes from, @Nullable Bytes to, int depth)
       throws IOException {
-    between.run();
-    if (depth > DEEPEST) {
-      throw damaged(number, "is deeper than " + DEEPEST + " levels");
+    checkCancelled.run();
+    if (depth > MAX_DEPTH) {
+      throw damaged(number, "the tree is deeper than " + MAX_DEPTH + " levels");
     }
     ByteBuffer page = readPage(number);
     int flags = page.getShort(10);
@@ -106,11 +99,11 @@ final class TreeCheck {
         || lower < PAGE_HEADER
         || lower > upper
         || upper > meta.pageBytes()) {
-      throw damaged(number, "is no page of a tree, or its bounds make no sense");
+      throw damaged(number, "the page type or free-space bounds are invalid");
     }
     int nodes = (lower - PAGE_HEADER) / 2;
     if (nodes == 0) {
-      throw damaged(number, "is empty");
+      throw damaged(number, "the page has no nodes");
     }
     return isBranch
         ? walkBranch(number, page, nodes, walk, from, to, depth)
@@ -132,7 +125,7 @@ final class TreeCheck {
       int node = nodeAt(number, page, i);
       Bytes high = i + 1 < nodes ? keyAt(number, page, nodeAt(number, page, i + 1)) : to;
       if (low != null && high != null && walk.hasByteKeys() && low.compareTo(high) >= 0) {
-        throw damaged(number, "has its keys out of order");
+        throw damaged(number, "the keys of the branch page are out of order");
       }
       long child =
           Short.toUnsignedLong(page.getShort(node))
@@ -155,7 +148,7 @@ final class TreeCheck {
           && ((before != null && key.compareTo(before) <= 0)
               || (from != null && key.compareTo(from) < 0)
               || (to != null && key.compareTo(to) >= 0))) {
-        throw damaged(number, "has its keys out of order");
+        throw damaged(number, "the keys of the leaf page are out of order");
       }
       before = key;
       checkValue(number, page, node, key, walk);
@@ -170,15 +163,15 @@ final class TreeCheck {
             | Short.toUnsignedLong(page.getShort(node + 2)) << 16;
     int flags = page.getShort(node + 4);
     int data = node + NODE_HEADER + key.length();
-    boolean big = (flags & BIG) != 0;
-    if (data + (big ? Long.BYTES : size) > meta.pageBytes()) {
-      throw damaged(number, "has a value that goes beyond it");
+    boolean onOverflowPages = (flags & OVERFLOW_VALUE) != 0;
+    if (data + (onOverflowPages ? Long.BYTES : size) > meta.pageBytes()) {
+      throw damaged(number, "a value extends beyond the end of the page");
     }
-    if (big) {
+    if (onOverflowPages) {
       readOverflow(page.getLong(data), size);
     } else if (walk.isMain()) {
       if ((flags & SUBTREE) == 0 || size != Tree.BYTES) {
-        throw damaged(number, "has a table that is no tree");
+        throw damaged(number, "a table entry is not a valid tree descriptor");
       }
       walk(Tree.at(page, data), false, "table " + key.toUtf8());
     }
@@ -187,7 +180,7 @@ final class TreeCheck {
   private int nodeAt(long number, ByteBuffer page, int index) {
     int node = Short.toUnsignedInt(page.getShort(PAGE_HEADER + 2 * index));
     if (node < PAGE_HEADER || node + NODE_HEADER > meta.pageBytes()) {
-      throw damaged(number, "has a node that goes beyond it");
+      throw damaged(number, "a node lies outside the page");
     }
     return node;
   }
@@ -195,7 +188,7 @@ final class TreeCheck {
   private Bytes keyAt(long number, ByteBuffer page, int node) {
     int length = Short.toUnsignedInt(page.getShort(node + 6));
     if (node + NODE_HEADER + length > meta.pageBytes()) {
-      throw damaged(number, "has a key that goes beyond it");
+      throw damaged(number, "a key extends beyond the end of the page");
     }
     return UnsafeBytes.wrap(page.array(), page.arrayOffset() + node + NODE_HEADER, length);
   }
@@ -204,16 +197,16 @@ final class TreeCheck {
     long pages = (PAGE_HEADER + size + meta.pageBytes() - 1) / meta.pageBytes();
     ByteBuffer first = readPage(number);
     if ((first.getShort(10) & OVERFLOW) == 0 || Integer.toUnsignedLong(first.getInt(12)) < pages) {
-      throw damaged(number, "is not the " + pages + " pages of a value");
+      throw damaged(number, "the page does not start a run of " + pages + " overflow pages");
     }
     for (long i = 1; i < pages; i++) {
       claim(number + i);
     }
     long end = number * meta.pageBytes() + PAGE_HEADER + size;
-    for (long at = number * meta.pageBytes(); at < end; at += PIECE) {
-      between.run();
-      piece.clear().limit((int) Math.min(PIECE, end - at));
-      file.read(piece, at);
+    for (long at = number * meta.pageBytes(); at < end; at += CHUNK_BYTES) {
+      checkCancelled.run();
+      chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at));
+      file.read(chunk, at);
     }
   }
 
@@ -222,27 +215,29 @@ final class TreeCheck {
     ByteBuffer page = ByteBuffer.allocate(meta.pageBytes()).order(ByteOrder.LITTLE_ENDIAN);
     file.read(page, number * meta.pageBytes());
     if (page.getLong(0) != number) {
-      throw damaged(number, "says that it is page " + page.getLong(0));
+      throw damaged(number, "the page header has the wrong page number " + page.getLong(0));
     }
     return page;
   }
 
   private void claim(long number) {
     if (number < 2 || number > meta.lastPage() || number > Integer.MAX_VALUE) {
-      throw damaged(number, "is out of range (expected: 2 to " + meta.lastPage() + ")");
+      throw damaged(
+          number, "the page number is out of range (expected: 2 to " + meta.lastPage() + ")");
     }
     if ((number + 1) * meta.pageBytes() > fileBytes) {
-      throw damaged(number, "lies beyond the file's " + fileBytes + " bytes: it was cut");
+      throw damaged(number, "the file is truncated at " + fileBytes + " bytes");
     }
     if (seen.get((int) number)) {
-      throw damaged(number, "is used twice");
+      throw damaged(number, "the page is referenced twice");
     }
     seen.set((int) number);
   }
 
-  private KvException damaged(long number, String what) {
+  private KvException damaged(long number, String problem) {
     return KvException.notApplied(
         ErrorCode.DAMAGED,
-        "%s page %s at %s: %s".formatted(file.path(), number, number * meta.pageBytes(), what));
+        "%s is damaged at page %s (offset %s): %s"
+            .formatted(file.path(), number, number * meta.pageBytes(), problem));
   }
 }

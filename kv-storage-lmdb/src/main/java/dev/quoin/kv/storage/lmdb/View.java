@@ -9,11 +9,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One point in time, held by a read transaction of its own: what stands behind a snapshot and its
- * cursors, or behind one cursor of the engine.
+ * A point-in-time view of the store, pinned by a dedicated read transaction. It backs either a
+ * snapshot and that snapshot's cursors, or a single cursor opened directly on the engine.
  *
- * <p>Thread-safe: LMDB lets one thread at a time use a transaction, which the lock sees to. It is
- * taken inside the gate only.
+ * <p>Thread-safe. LMDB allows only one thread at a time to use a transaction, which the lock
+ * enforces. A thread that needs both must enter the gate before it takes the lock.
  */
 final class View {
   private final Views views;
@@ -23,7 +23,7 @@ final class View {
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<LmdbCursor> cursors = new HashSet<>();
   private volatile boolean closed;
-  private boolean told;
+  private boolean reported;
 
   View(Views views, Reader reader, long openedNanos) {
     this.views = views;
@@ -36,7 +36,7 @@ final class View {
     return views.environment();
   }
 
-  /** To be used with the lock held. */
+  /** Returns the reader, which may be used only while holding the lock. */
   Reader reader() {
     return reader;
   }
@@ -66,10 +66,10 @@ final class View {
       lock.lock();
       try {
         checkOpen();
-        table.checkThere();
-        return table.isSeenBy(transaction) ? reader.get(table, key) : null;
+        table.checkNotDropped();
+        return table.isVisibleTo(transaction) ? reader.get(table, key) : null;
       } catch (RuntimeException e) {
-        throw Failures.read("get from table " + table.name(), e);
+        throw Failures.read("read from table " + table.name(), e);
       } finally {
         lock.unlock();
       }
@@ -78,7 +78,7 @@ final class View {
     }
   }
 
-  /** Remembers a cursor, so that it is closed before the transaction is. */
+  /** Registers a cursor, so that it is closed before the transaction. */
   void add(LmdbCursor cursor) {
     lock.lock();
     try {
@@ -89,12 +89,12 @@ final class View {
     }
   }
 
-  /** Forgets a cursor. The lock is held. */
+  /** Unregisters a cursor. The caller must hold the lock. */
   void remove(LmdbCursor cursor) {
     cursors.remove(cursor);
   }
 
-  /** Lets go of the transaction; does nothing if that was done, or if the engine did it. */
+  /** Returns the reader to the pool. Does nothing if the view or the engine is already closed. */
   void close() {
     int ticket;
     try {
@@ -113,17 +113,17 @@ final class View {
     }
   }
 
-  /** Ends the transaction for good. Nobody is inside the gate any more. */
+  /** Frees the reader instead of pooling it. The gate must be closed and drained. */
   void abandon() {
     if (end()) {
       reader.close();
     }
   }
 
-  /** Returns true once, from when on the view has been told to have grown old. */
-  boolean tellAge() {
-    boolean first = !told;
-    told = true;
+  /** Marks the view as reported for being open too long; returns true only on the first call. */
+  boolean markReported() {
+    boolean first = !reported;
+    reported = true;
     return first;
   }
 

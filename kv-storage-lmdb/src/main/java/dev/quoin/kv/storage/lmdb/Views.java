@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The views that are open, and how long the oldest has been. Thread-safe. */
+/** Tracks the open views and reports those that stay open too long. Thread-safe. */
 final class Views {
   private final Environment environment;
   private final ReaderPool readers;
   private final Clock clock;
   private final StorageListener listener;
-  private final long longNanos;
+  private final long longReadNanos;
   private final Set<View> open = ConcurrentHashMap.newKeySet();
 
   Views(
@@ -25,7 +25,7 @@ final class Views {
     this.readers = readers;
     this.clock = clock;
     this.listener = listener;
-    this.longNanos = longRead.toNanos();
+    this.longReadNanos = longRead.toNanos();
   }
 
   Environment environment() {
@@ -40,7 +40,7 @@ final class Views {
     oldestNanos();
     return readers.await(
         () -> {
-          Reader reader = readers.tryKeep();
+          Reader reader = readers.tryPin();
           if (reader == null) {
             return null;
           }
@@ -54,11 +54,7 @@ final class Views {
     open.remove(view);
   }
 
-  int count() {
-    return open.size();
-  }
-
-  /** Returns the age of the oldest view, 0 if there is none, and tells of those that grew old. */
+  /** Returns the age of the oldest view, or 0 if none, and reports long reads to the listener. */
   long oldestNanos() {
     if (open.isEmpty()) {
       return 0;
@@ -68,23 +64,22 @@ final class Views {
     for (View view : open) {
       long age = now - view.openedNanos();
       oldest = Math.max(oldest, age);
-      if (age > longNanos) {
-        tell(view, age);
+      if (age > longReadNanos) {
+        reportLongRead(view, age);
       }
     }
     return oldest;
   }
 
-  private synchronized void tell(View view, long age) {
-    if (view.tellAge()) {
+  private synchronized void reportLongRead(View view, long age) {
+    if (view.markReported()) {
       listener.hint(
-          "a snapshot or cursor has been open for %s ms: until it is closed, no page freed since is"
-                  .formatted(age / 1_000_000)
-              + " used again and the file grows");
+          "a snapshot or cursor has been open for %s ms; until it is closed, freed pages cannot be reused and the data file grows"
+              .formatted(age / 1_000_000));
     }
   }
 
-  /** Ends all views. Nobody is inside the gate any more. */
+  /** Frees all views. The gate must be closed and drained. */
   void abandon() {
     open.forEach(View::abandon);
     open.clear();

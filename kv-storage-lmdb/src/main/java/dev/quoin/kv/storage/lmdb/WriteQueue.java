@@ -13,52 +13,52 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Combines writers (flat combining: Hendler, Incze, Shavit, Tzafrir, SPAA 2010): whoever finds
- * nobody writing writes for everybody who waits, in one transaction, and then wakes them; a lone
- * writer pays for one compare-and-set and touches no queue. Nothing is handed to another thread,
- * except from virtual threads, because an LMDB write transaction belongs to the thread of the
- * operating system that began it.
+ * Combines concurrent writes into one transaction (flat combining: Hendler, Incze, Shavit, Tzafrir,
+ * SPAA 2010). A thread that finds no write in progress becomes the leader, and thus the only
+ * writer: it commits the queued requests and wakes their callers. An uncontended writer performs
+ * one compare-and-set and bypasses the queue. Virtual threads hand their requests to the scheduler
+ * instead, because an LMDB write transaction is bound to the OS thread that began it.
  *
- * <p>A turn takes what is queued when it begins. Whoever is left over is woken by the one who ends
- * his turn, and takes the next. No wake-up is lost: a waiter queues first and tries for the turn
- * after, the one in turn gives it up first and looks into the queue after.
+ * <p>A leader takes the requests queued at the start of its turn, and afterwards wakes the next
+ * waiter to lead. No wake-up is lost, because a waiter enqueues before it tries to lead, and the
+ * leader steps down before it checks the queue.
  */
 final class WriteQueue {
-  /** A transaction's worth; LMDB would begin to spill pages of larger ones. */
-  private static final long MAX_BYTES_TOGETHER = 16L << 20;
+  /** The size limit of a group. LMDB would start to spill dirty pages in a larger transaction. */
+  private static final long MAX_GROUP_BYTES = 16L << 20;
 
   private final Scheduler scheduler;
   private final Consumer<List<WriteRequest>> committer;
   private final Queue<WriteRequest> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean busy = new AtomicBoolean();
-  private final AtomicBoolean helperAsked = new AtomicBoolean();
+  private final AtomicBoolean turnScheduled = new AtomicBoolean();
 
-  /** How many wait, and how many have ever waited. */
+  /** The number of requests queued now, and the number ever queued. */
   private final AtomicInteger queued = new AtomicInteger();
 
   private final AtomicLong arrivals = new AtomicLong();
 
-  /** Used by the one in turn. */
+  /** The requests of the current turn. Accessed only by the leader. */
   private final List<WriteRequest> group = new ArrayList<>();
 
   private final Gathering gathering = new Gathering();
 
   /**
-   * Makes a queue.
+   * Creates a queue.
    *
-   * @param committer is given one request to be run alone, or several to be committed together, by
-   *     one thread at a time; leaves a failure in those that failed, and throws nothing
+   * @param committer receives either one exclusive request or a group to commit together, on one
+   *     thread at a time; it must store failures in the requests instead of throwing
    */
   WriteQueue(Scheduler scheduler, Consumer<List<WriteRequest>> committer) {
     this.scheduler = scheduler;
     this.committer = committer;
   }
 
-  /** Has a request carried out, and throws what it failed with. Interrupts do not end the wait. */
+  /** Executes a request, waiting uninterruptibly, and throws its failure, if any. */
   void submit(WriteRequest request) {
     if (request.isVirtual()) {
       enqueue(request);
-      askHelper();
+      scheduleTurn();
       park(request);
     } else if (waiting.isEmpty() && busy.compareAndSet(false, true)) {
       group.add(request);
@@ -102,7 +102,7 @@ final class WriteQueue {
     }
   }
 
-  /** Carries out what was put into the group and what waits. The caller has the turn. */
+  /** Executes the current group and the queued requests. The caller must be the leader. */
   private void takeTurn() {
     try {
       gather();
@@ -111,7 +111,7 @@ final class WriteQueue {
         committer.accept(group);
       }
     } finally {
-      // Copied out before the turn is given up, as the next one fills the list.
+      // Copy the group before stepping down, because the next leader reuses the list.
       WriteRequest[] finished = group.toArray(WriteRequest[]::new);
       gathering.served(finished.length);
       group.clear();
@@ -123,7 +123,7 @@ final class WriteQueue {
     }
   }
 
-  /** A sync is worth waiting for those who will want one too; a write without is not. */
+  /** If the first request needs a sync, waits briefly for more writers to share it. */
   private void gather() {
     WriteRequest first = group.isEmpty() ? waiting.peek() : group.get(0);
     if (first != null && first.wantsSync()) {
@@ -133,18 +133,18 @@ final class WriteQueue {
 
   private void collect() {
     long bytes = group.isEmpty() ? 0 : group.get(0).bytes();
-    if (!group.isEmpty() && group.get(0).alone() != null) {
+    if (!group.isEmpty() && group.get(0).exclusive() != null) {
       return;
     }
     for (WriteRequest next = waiting.peek(); next != null; next = waiting.peek()) {
       bytes += next.bytes();
-      if (!group.isEmpty() && (next.alone() != null || bytes > MAX_BYTES_TOGETHER)) {
+      if (!group.isEmpty() && (next.exclusive() != null || bytes > MAX_GROUP_BYTES)) {
         return;
       }
       group.add(next);
       waiting.remove();
       queued.decrementAndGet();
-      if (next.alone() != null) {
+      if (next.exclusive() != null) {
         return;
       }
     }
@@ -156,21 +156,21 @@ final class WriteQueue {
       return;
     }
     if (next.isVirtual()) {
-      askHelper();
+      scheduleTurn();
     } else {
       next.wake();
     }
   }
 
-  private void askHelper() {
-    if (helperAsked.compareAndSet(false, true)) {
-      scheduler.execute(this::help);
+  private void scheduleTurn() {
+    if (turnScheduled.compareAndSet(false, true)) {
+      scheduler.execute(this::takeScheduledTurn);
     }
   }
 
-  /** Takes one turn for virtual threads, unless somebody else is taking one and will look here. */
-  private void help() {
-    helperAsked.set(false);
+  /** Leads one turn on behalf of virtual threads, unless a current leader will check the queue. */
+  private void takeScheduledTurn() {
+    turnScheduled.set(false);
     if (!waiting.isEmpty() && busy.compareAndSet(false, true)) {
       takeTurn();
     }

@@ -5,11 +5,11 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** What one caller wants written, and how it ended. */
+/** One caller's write and its outcome. */
 final class WriteRequest {
-  /** Writes into the open transaction. May be run again, in another transaction. */
+  /** A change to apply in a write transaction. It may be retried in another transaction. */
   interface Change {
-    /** Throws a KvException, before it writes anything, if this change alone cannot be made. */
+    /** Validates the change before anything is written; throws a KvException if it is invalid. */
     void check();
 
     void apply(Transaction transaction);
@@ -18,28 +18,28 @@ final class WriteRequest {
   private final Thread caller = Thread.currentThread();
   private final boolean virtual;
   private final @Nullable Change change;
-  private final @Nullable Runnable alone;
+  private final @Nullable Runnable exclusive;
   private final long bytes;
   private final Durability durability;
   private volatile boolean done;
   private @Nullable KvException failure;
 
   private WriteRequest(
-      @Nullable Change change, @Nullable Runnable alone, long bytes, Durability durability) {
+      @Nullable Change change, @Nullable Runnable exclusive, long bytes, Durability durability) {
     this.change = change;
-    this.alone = alone;
+    this.exclusive = exclusive;
     this.bytes = bytes;
     this.durability = durability;
     this.virtual = VirtualThreads.isCurrent();
   }
 
-  /** Returns a request that is committed together with others. */
+  /** Returns a request that may be committed together with others. */
   static WriteRequest of(Change change, long bytes, Durability durability) {
     return new WriteRequest(change, null, bytes, durability);
   }
 
-  /** Returns a request that is run while no other writer is, outside the gate. */
-  static WriteRequest alone(Runnable work) {
+  /** Returns a request that runs {@code work} outside the gate, with no concurrent writer. */
+  static WriteRequest exclusive(Runnable work) {
     return new WriteRequest(null, work, 0, Durability.BUFFERED);
   }
 
@@ -47,13 +47,13 @@ final class WriteRequest {
     return virtual;
   }
 
-  @Nullable Runnable alone() {
-    return alone;
+  @Nullable Runnable exclusive() {
+    return exclusive;
   }
 
   Change change() {
     if (change == null) {
-      throw new IllegalStateException("request without a change");
+      throw new IllegalStateException("an exclusive request has no change to apply");
     }
     return change;
   }
@@ -82,7 +82,7 @@ final class WriteRequest {
     return done;
   }
 
-  /** Tells the caller, who then finds what happened. */
+  /** Marks the request as done and wakes its caller. */
   void finish() {
     done = true;
     if (caller != Thread.currentThread()) {

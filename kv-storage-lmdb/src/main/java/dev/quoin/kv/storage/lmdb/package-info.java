@@ -1,14 +1,14 @@
 /**
- * The storage engine on LMDB, through lmdbjava.
+ * The LMDB storage engine, built on lmdbjava.
  *
- * <p>Start at {@link dev.quoin.kv.storage.lmdb.LmdbEngine}; {@code Store} opens and closes the
- * parts, {@code Environment} is the gate in front of everything native, {@code WriteQueue} and
- * {@code Committer} are the way of a write, {@code ReaderPool}, {@code View} and {@code LmdbCursor}
- * that of a read, {@code NativeBytes} the bytes outside the heap, {@code DataFile}, {@code
- * MetaPage} and {@code TreeCheck} what is read of LMDB's file beside LMDB.
+ * <p>Start at {@link dev.quoin.kv.storage.lmdb.LmdbEngine}. {@code Store} opens and closes the
+ * parts, and {@code Environment} guards all native calls. Writes go through {@code WriteQueue} and
+ * {@code Committer}; reads use {@code ReaderPool}, {@code View} and {@code LmdbCursor}. {@code
+ * NativeBytes} refers to off-heap memory. {@code DataFile}, {@code MetaPage} and {@code TreeCheck}
+ * read the data file without going through LMDB.
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api} and on lmdbjava, whose types stay inside this
- * module; never on another engine, on a transport or on the layers above.
+ * <p>May depend on {@code kv-spi}, {@code kv-api} and lmdbjava, whose types must not leave this
+ * module. Must not depend on another engine, a transport or a higher layer.
  */
 @NullMarked
 package dev.quoin.kv.storage.lmdb;

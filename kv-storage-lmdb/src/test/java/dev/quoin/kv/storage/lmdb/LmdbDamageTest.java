@@ -85,8 +85,8 @@ class LmdbDamageTest {
 
   @Test
   void withoutABootToTellNothingUnsyncedIsPromised() {
-    BootMark mark =
-        new BootMark(Platform.system().files(), directory, directory.resolve("no-boot-id"));
+    BootMarker mark =
+        new BootMarker(Platform.system().files(), directory, directory.resolve("no-boot-id"));
     assertThatThrownBy(mark::set)
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));

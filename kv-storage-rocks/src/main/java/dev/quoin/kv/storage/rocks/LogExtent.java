@@ -7,18 +7,18 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * What a log of RocksDB's holds, up to the first byte that is not as it was written.
+ * The intact prefix of a RocksDB write-ahead log.
  *
- * <p>The log is a sequence of blocks of 32 KiB. A record is one fragment, or several where it
- * crosses blocks; a fragment is a masked CRC-32C, a length, a type, and the bytes. What a record
- * holds is a write batch, which begins with its sequence number and how many numbers it takes.
+ * <p>A log is a sequence of 32 KiB blocks. A record is one fragment, or several if it spans blocks.
+ * A fragment consists of a masked CRC-32C, a length, a type and the payload. A record's payload is
+ * a write batch, which starts with its first sequence number and its number of writes.
  *
  * @param first the sequence number of the first record, or {@link #NONE}
- * @param next the number that the record after the last one has, or {@link #NONE}
- * @param end where the last whole record ends
+ * @param next the sequence number that follows the last intact record, or {@link #NONE}
+ * @param end the file offset at which the last intact record ends
  */
 record LogExtent(long first, long next, long end) {
-  /** No record, so no number. */
+  /** The sequence number reported for a log without records. */
   static final long NONE = -1;
 
   static final int BLOCK_BYTES = 32 << 10;
@@ -37,32 +37,32 @@ record LogExtent(long first, long next, long end) {
     ByteBuffer batch = ByteBuffer.allocate(BATCH_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     LogExtent found = new LogExtent(NONE, NONE, 0);
     boolean unfinished = false;
-    for (long at = 0; fill(block, log, at); at += BLOCK_BYTES) {
-      int place = 0;
-      while (block.limit() - place >= HEADER_BYTES) {
-        int length = wholeFragment(block, place);
-        int type = block.get(place + 6);
+    for (long blockStart = 0; fill(block, log, blockStart); blockStart += BLOCK_BYTES) {
+      int offset = 0;
+      while (block.limit() - offset >= HEADER_BYTES) {
+        int length = fragmentLength(block, offset);
+        int type = block.get(offset + 6);
         boolean begins = type == FULL || type == FIRST;
-        boolean goesOn = type == MIDDLE || type == LAST;
-        if (length < 0 || (begins && unfinished) || (goesOn && !unfinished)) {
+        boolean continues = type == MIDDLE || type == LAST;
+        if (length < 0 || (begins && unfinished) || (continues && !unfinished)) {
           return found;
         }
         if (begins) {
           batch.clear();
         }
         for (int i = 0; i < length && batch.hasRemaining(); i++) {
-          batch.put(block.get(place + HEADER_BYTES + i));
+          batch.put(block.get(offset + HEADER_BYTES + i));
         }
-        place += HEADER_BYTES + length;
+        offset += HEADER_BYTES + length;
         unfinished = type == FIRST || type == MIDDLE;
         if (type == FULL || type == LAST) {
           if (batch.hasRemaining()) {
             return found;
           }
-          found = found.with(batch, at + place);
+          found = found.with(batch, blockStart + offset);
         } else if (!unfinished) {
-          // Of a kind that holds no batch.
-          found = new LogExtent(found.first, found.next, at + place);
+          // Other record types contain no write batch.
+          found = new LogExtent(found.first, found.next, blockStart + offset);
         }
       }
     }
@@ -70,24 +70,26 @@ record LogExtent(long first, long next, long end) {
   }
 
   /**
-   * Returns whether a record that begins behind {@code from} has a number up to {@code sequence}.
-   * Past damage, where a record begins is not known, so every place is tried.
+   * Returns whether a record that starts after offset {@code from} has a sequence number of at most
+   * {@code sequence}. Record boundaries are unknown after corruption, so every offset is tried.
    */
-  static boolean holdsBehind(StorageFile log, long from, long sequence) throws IOException {
+  static boolean hasRecordAfter(StorageFile log, long from, long sequence) throws IOException {
     ByteBuffer block = newBlock();
-    int place = (int) (from % BLOCK_BYTES) + 1;
-    for (long at = from - from % BLOCK_BYTES; fill(block, log, at); at += BLOCK_BYTES) {
-      while (block.limit() - place >= HEADER_BYTES) {
-        int length = wholeFragment(block, place);
-        int type = block.get(place + 6);
+    int offset = (int) (from % BLOCK_BYTES) + 1;
+    for (long blockStart = from - from % BLOCK_BYTES;
+        fill(block, log, blockStart);
+        blockStart += BLOCK_BYTES) {
+      while (block.limit() - offset >= HEADER_BYTES) {
+        int length = fragmentLength(block, offset);
+        int type = block.get(offset + 6);
         if (length >= BATCH_HEADER_BYTES
             && (type == FULL || type == FIRST)
-            && block.getLong(place + HEADER_BYTES) <= sequence) {
+            && block.getLong(offset + HEADER_BYTES) <= sequence) {
           return true;
         }
-        place += length < 0 ? 1 : HEADER_BYTES + length;
+        offset += length < 0 ? 1 : HEADER_BYTES + length;
       }
-      place = 0;
+      offset = 0;
     }
     return false;
   }
@@ -101,23 +103,24 @@ record LogExtent(long first, long next, long end) {
     return ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  private static boolean fill(ByteBuffer block, StorageFile log, long at) throws IOException {
+  private static boolean fill(ByteBuffer block, StorageFile log, long blockStart)
+      throws IOException {
     block.clear();
-    log.read(block, at);
+    log.read(block, blockStart);
     block.flip();
     return block.hasRemaining();
   }
 
-  /** Returns how many bytes the fragment at a place holds, or -1 if there is no whole one. */
-  private static int wholeFragment(ByteBuffer block, int place) {
-    int length = block.getShort(place + 4) & 0xffff;
-    int type = block.get(place + 6);
-    if (type == 0 || place + HEADER_BYTES + length > block.limit()) {
+  /** Returns the payload length of the fragment at {@code offset}, or -1 if it is not intact. */
+  private static int fragmentLength(ByteBuffer block, int offset) {
+    int length = block.getShort(offset + 4) & 0xffff;
+    int type = block.get(offset + 6);
+    if (type == 0 || offset + HEADER_BYTES + length > block.limit()) {
       return -1;
     }
     CRC32C crc = new CRC32C();
-    crc.update(block.slice(place + 6, 1 + length));
+    crc.update(block.slice(offset + 6, 1 + length));
     int masked = Integer.rotateRight((int) crc.getValue(), 15) + CRC_MASK;
-    return masked == block.getInt(place) ? length : -1;
+    return masked == block.getInt(offset) ? length : -1;
   }
 }

@@ -15,64 +15,65 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares what a crash left of the logs, before RocksDB reads them.
+ * Repairs the write-ahead logs after a crash, before RocksDB replays them.
  *
- * <p>After a loss of power any page that was not synced may be missing while later ones are there,
- * and a missing page reads as zeros. RocksDB passes over zeros in every recovery mode, and would go
- * on with later writes behind a gap. So a log is cut where it ceases to be whole, and where a later
- * log does not go on with the very next sequence number, bytes that are no record follow the cut:
- * there RocksDB ends in its point-in-time mode. Which logs still count only RocksDB knows; it skips
- * the others, so that it does no harm if they are cut as well.
+ * <p>After a power loss, any unsynced page may be missing while later pages survive, and a missing
+ * page reads as zeros. RocksDB skips zeros in every recovery mode, so it would replay the writes
+ * that follow a gap. This class therefore truncates each log at its first invalid byte. If a later
+ * log has records although the previous one was truncated, or does not continue with the next
+ * sequence number, invalid bytes are appended to the previous log, which makes RocksDB's
+ * point-in-time recovery stop there. Only RocksDB knows which logs are obsolete; it ignores those,
+ * so truncating them is harmless.
  *
- * <p>What is missing is damage if it was synced ({@link SyncedMark}); nothing is changed then.
+ * <p>If a missing write had been synced according to the {@link SyncMarker}, the store is reported
+ * as damaged instead of being repaired.
  */
 final class LogRepair {
   private static final Pattern LOG = Pattern.compile("\\d+\\.log");
 
-  /** No record begins so, wherever in a block it stands. */
-  private static final int NO_RECORD_BYTES = 16;
+  /** Enough 0xff bytes to form an invalid record header at any position in a block. */
+  private static final int INVALID_RECORD_BYTES = 16;
 
   private final FileStore files;
-  private final SyncedMark.Content mark;
+  private final SyncMarker.Content mark;
 
-  /** The log before the one that is looked at, where it ends, and whether something was cut. */
+  /** The previously repaired log, its end offset, and whether it was truncated. */
   private @Nullable Path previous;
 
   private long end;
-  private boolean cut;
+  private boolean truncated;
 
-  /** The sequence number that comes next, if known. */
+  /** The next expected sequence number, or {@link LogExtent#NONE} if unknown. */
   private long next = LogExtent.NONE;
 
-  private LogRepair(FileStore files, SyncedMark.Content mark) {
+  private LogRepair(FileStore files, SyncMarker.Content mark) {
     this.files = files;
     this.mark = mark;
   }
 
   /**
-   * Repairs the logs in a directory and makes them durable.
+   * Repairs and syncs the logs in a directory.
    *
-   * @return the last of the synced sequence numbers that has to be there once RocksDB has read the
-   *     logs, or 0 if that cannot be said
-   * @throws KvException DAMAGED if something is missing that was synced
+   * @return the sequence number that RocksDB must reach when it replays the logs, or 0 if unknown
+   * @throws KvException DAMAGED if a synced write is missing
    */
-  static long run(FileStore files, Path directory, SyncedMark.Content mark) throws IOException {
+  static long run(FileStore files, Path directory, SyncMarker.Content mark) throws IOException {
     LogRepair repair = new LogRepair(files, mark);
-    boolean ends = false;
+    boolean endKnown = false;
     Path newest = directory;
     for (Path log : logs(files, directory)) {
       if (number(log) >= mark.log()) {
-        ends = repair.add(log);
+        endKnown = repair.add(log);
         newest = log;
       }
     }
-    if (ends && repair.next <= mark.synced()) {
+    if (endKnown && repair.next <= mark.synced()) {
       throw damaged(newest, repair.end, mark);
     }
-    return ends ? mark.synced() : 0;
+    return endKnown ? mark.synced() : 0;
   }
 
-  /** Returns the logs in a directory, the oldest first. */
+  /** Returns the logs in a directory, oldest first. */
   static List<Path> logs(FileStore files, Path directory) throws IOException {
     return files.list(directory).stream()
         .filter(file -> LOG.matcher(String.valueOf(file.getFileName())).matches())
@@ -85,7 +86,7 @@ final class LogRepair {
     return Long.parseLong(name.substring(0, name.indexOf('.')));
   }
 
-  /** Returns whether it is known with which sequence number the log ends. */
+  /** Repairs one log and returns whether its last sequence number is known. */
   private boolean add(Path log) throws IOException {
     if (number(log) == mark.log()) {
       next = mark.start();
@@ -93,51 +94,55 @@ final class LogRepair {
     try (StorageFile file = files.open(log, OpenMode.WRITE)) {
       LogExtent found = LogExtent.of(file);
       boolean hasRecords = found.first() != LogExtent.NONE;
-      boolean whole = found.end() == file.size();
-      if (!whole && isSyncedBehind(log, file, found)) {
+      boolean intact = found.end() == file.size();
+      if (!intact && hasSyncedWriteAfter(log, file, found)) {
         throw damaged(log, found.end(), mark);
       }
-      if (hasRecords && previous != null && (cut || found.first() != next)) {
-        endForGood(previous, end);
+      if (hasRecords && previous != null && (truncated || found.first() != next)) {
+        stopReplayAt(previous, end);
       }
-      if (!whole) {
+      if (!intact) {
         file.resize(found.end());
       }
-      if (file.size() > 0 || !whole) {
+      if (file.size() > 0 || !intact) {
         file.sync();
       }
       previous = log;
       end = found.end();
-      cut = !whole;
+      truncated = !intact;
       next = hasRecords ? found.next() : next;
       return hasRecords || (number(log) == mark.log() && next != LogExtent.NONE);
     }
   }
 
-  /** Where the log has no record left that says what is missing, records further on may. */
-  private boolean isSyncedBehind(Path log, StorageFile file, LogExtent found) throws IOException {
+  /**
+   * Returns whether a synced write lies beyond the intact prefix of the log. If the prefix gives no
+   * sequence number, searches the records after the corruption.
+   */
+  private boolean hasSyncedWriteAfter(Path log, StorageFile file, LogExtent found)
+      throws IOException {
     long missing = found.next();
     if (missing == LogExtent.NONE && number(log) == mark.log()) {
       missing = mark.start();
     }
     return missing != LogExtent.NONE
         ? missing <= mark.synced()
-        : LogExtent.holdsBehind(file, found.end(), mark.synced());
+        : LogExtent.hasRecordAfter(file, found.end(), mark.synced());
   }
 
-  private void endForGood(Path log, long position) throws IOException {
-    byte[] noRecord = new byte[NO_RECORD_BYTES];
-    Arrays.fill(noRecord, (byte) 0xff);
+  private void stopReplayAt(Path log, long position) throws IOException {
+    byte[] invalidRecord = new byte[INVALID_RECORD_BYTES];
+    Arrays.fill(invalidRecord, (byte) 0xff);
     try (StorageFile file = files.open(log, OpenMode.WRITE)) {
-      file.write(ByteBuffer.wrap(noRecord), position);
+      file.write(ByteBuffer.wrap(invalidRecord), position);
       file.sync();
     }
   }
 
-  private static KvException damaged(Path log, long position, SyncedMark.Content mark) {
+  private static KvException damaged(Path log, long position, SyncMarker.Content mark) {
     return KvException.notApplied(
         ErrorCode.DAMAGED,
-        "%s is not whole behind %s, though everything up to write %s was synced; restore the store from a checkpoint"
+        "write-ahead log %s is damaged or truncated at offset %s, although it was synced up to sequence number %s; restore the store from a checkpoint"
             .formatted(log, position, mark.synced()));
   }
 }

@@ -5,17 +5,18 @@ import dev.quoin.kv.spi.runtime.NativeLibraries;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
-/** RocksDB's native library, which has to be there before the first of its objects is made. */
+/** Loads RocksDB's native library, which must happen before any RocksDB object is created. */
 final class NativeLibrary {
   private static boolean loaded;
 
   private NativeLibrary() {}
 
   /**
-   * Loads the library if that was not done yet. RocksDB's own variable for the directory to unpack
-   * it in is honoured.
+   * Loads the library unless it is already loaded. If {@code ROCKSDB_SHAREDLIB_DIR} is set, RocksDB
+   * unpacks the library into that directory.
    *
-   * @throws KvException UNSUPPORTED if there is none for this machine, or it cannot be unpacked
+   * @throws KvException UNSUPPORTED if there is no library for this platform or it cannot be
+   *     unpacked
    */
   static synchronized void load() {
     if (loaded) {
@@ -27,7 +28,7 @@ final class NativeLibrary {
           directory -> NativeLibraryLoader.getInstance().loadLibrary(directory.toString()));
     }
     try {
-      // Finds it loaded, and has to be told so.
+      // Needed even if the library was loaded above, so that RocksDB records it as loaded.
       RocksDB.loadLibrary();
     } catch (LinkageError | RuntimeException e) {
       throw NativeLibraries.failure("RocksDB", e);

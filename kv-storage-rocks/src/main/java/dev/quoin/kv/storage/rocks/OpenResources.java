@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The snapshots and batches users have open. Each is freed once, by its own closing inside the
- * engine's gate, or with the engine when nobody is inside any more: whoever takes it out of the set
- * does it.
+ * The snapshots and batches that callers have not yet closed. Each is freed exactly once, by the
+ * thread that removes it from the set: either its own {@code close} method inside the engine's
+ * gate, or the engine after the gate has drained.
  */
 final class OpenResources {
   private final CloseGate gate;
@@ -18,23 +18,23 @@ final class OpenResources {
     this.gate = gate;
   }
 
-  /** What holds native memory. */
+  /** An object that holds native memory. */
   interface Releasable {
-    /** Its user is done with it. */
+    /** Drops the owner's reference; the memory is freed once no call is using it. */
     void release();
 
-    /** Nobody can use it any more. */
+    /** Frees the memory immediately. No other thread may be using it. */
     void free();
   }
 
-  /** Adds one. The caller is inside the gate. */
-  <T extends Releasable> T add(T made) {
-    open.add(made);
-    return made;
+  /** Registers a resource. The caller must be inside the gate. */
+  <T extends Releasable> T add(T resource) {
+    open.add(resource);
+    return resource;
   }
 
-  /** Lets one go, unless the engine did or is about to. */
-  void release(Releasable one) {
+  /** Releases a resource, unless the engine is closing and frees the resource itself. */
+  void release(Releasable resource) {
     int ticket;
     try {
       ticket = gate.enter();
@@ -42,15 +42,15 @@ final class OpenResources {
       return;
     }
     try {
-      if (open.remove(one)) {
-        one.release();
+      if (open.remove(resource)) {
+        resource.release();
       }
     } finally {
       gate.leave(ticket);
     }
   }
 
-  /** Frees all that are left. The gate is closed and nobody is inside. */
+  /** Frees all remaining resources. The gate must be closed and drained. */
   void freeAll() {
     open.forEach(Releasable::free);
     open.clear();

@@ -15,50 +15,48 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Walks a native iterator in chunks. A chunk is one array on the heap into which the native side
- * copies keys and values one behind the other; the entries handed out are views of it. So an entry
- * costs one copy and no allocation of its own, and the gate is entered once per chunk. Chunks grow,
- * so that a short scan is not made to read far ahead.
+ * A cursor that reads a native iterator in chunks. Native code copies consecutive keys and values
+ * into one heap array, and the returned entries are views of that array. An entry therefore costs
+ * one copy and no separate array, and the gate is entered once per chunk. Chunks start small and
+ * grow, so that a short scan does not read far ahead.
  *
- * <p>The native objects belong to whoever takes the cursor out of its table's set: {@link #close}
- * inside the table's gate, or the table once nobody is inside.
+ * <p>The thread that removes the cursor from its table's set frees the native objects: either in
+ * {@link #close} inside the table's gate, or when closing the table after the gate has drained.
  */
 final class RocksCursor implements Cursor {
   private static final int FIRST_CHUNK_BYTES = 4 << 10;
-  private static final int LAST_CHUNK_BYTES = 64 << 10;
+  private static final int MAX_CHUNK_BYTES = 64 << 10;
   private static final int CHUNK_ENTRIES = 512;
 
-  /** A chunk that takes longer has passed many deleted entries, or waited for the disk. */
+  /** A chunk that takes longer than this has skipped many tombstones or waited for the disk. */
   private static final long SLOW_NANOS = 2_000_000;
 
   private final RocksTable table;
   private final @Nullable RocksSnapshot snapshot;
   private final boolean reverse;
   private final boolean keysOnly;
-  private final Natives natives = new Natives();
+  private final NativeObjects natives = new NativeObjects();
   private final RocksIterator iterator;
   private volatile boolean closed;
 
   private int chunkBytes = FIRST_CHUNK_BYTES;
   private byte[] chunk = new byte[0];
 
-  /**
-   * Of each entry in the chunk: where its key and its value begin; then where the last one ends.
-   */
-  private int[] places = new int[33];
+  /** The key offset and value offset of each entry in the chunk, then the end of the last value. */
+  private int[] offsets = new int[33];
 
   private int entries;
   private int current = -1;
   private boolean exhausted;
   private boolean slow;
 
-  /** The caller is inside the table's gate, and a user of the snapshot. */
+  /** The caller must be inside the table's gate and hold a reference to the snapshot, if any. */
   RocksCursor(RocksTable table, RocksDB db, ScanRange range, @Nullable RocksSnapshot snapshot) {
     this.table = table;
     this.snapshot = snapshot;
     this.reverse = range.reverse();
     this.keysOnly = range.keysOnly();
-    // RocksDB keeps pointers to the slices: the options are closed before them.
+    // The options point to the slices, so create the slices first and close them last.
     Slice from = slice(range.keys().from());
     Slice to = slice(range.keys().to());
     ReadOptions options = natives.own(new ReadOptions());
@@ -72,13 +70,13 @@ final class RocksCursor implements Cursor {
       options.setSnapshot(snapshot.point());
     }
     iterator = natives.own(db.newIterator(table.handle, options));
-    long began = table.engine.clock().nanos();
+    long start = table.engine.clock().nanos();
     if (reverse) {
       iterator.seekToLast();
     } else {
       iterator.seekToFirst();
     }
-    slow = table.engine.clock().nanos() - began > SLOW_NANOS;
+    slow = table.engine.clock().nanos() - start > SLOW_NANOS;
     table.register(this);
   }
 
@@ -100,14 +98,14 @@ final class RocksCursor implements Cursor {
 
   @Override
   public Bytes key() {
-    int place = checkPlace();
-    return UnsafeBytes.wrap(chunk, places[place], places[place + 1] - places[place]);
+    int index = currentIndex();
+    return UnsafeBytes.wrap(chunk, offsets[index], offsets[index + 1] - offsets[index]);
   }
 
   @Override
   public Bytes value() {
-    int place = checkPlace();
-    return UnsafeBytes.wrap(chunk, places[place + 1], places[place + 2] - places[place + 1]);
+    int index = currentIndex();
+    return UnsafeBytes.wrap(chunk, offsets[index + 1], offsets[index + 2] - offsets[index + 1]);
   }
 
   @Override
@@ -117,7 +115,7 @@ final class RocksCursor implements Cursor {
     try {
       ticket = table.enter();
     } catch (KvException e) {
-      // Whoever closes the table or the engine frees the cursor too.
+      // The table or the engine is closing, which also frees this cursor.
       return;
     }
     try {
@@ -129,22 +127,22 @@ final class RocksCursor implements Cursor {
     }
   }
 
-  /** Frees what is native: only for the one who took the cursor out of the table's set. */
+  /** Frees the native objects. Only the thread that unregistered the cursor may call this. */
   void free() {
     natives.close();
   }
 
   private boolean fill() {
-    long began = table.engine.clock().nanos();
-    boolean more = fillInside();
-    if (slow || table.engine.clock().nanos() - began > SLOW_NANOS) {
+    long start = table.engine.clock().nanos();
+    boolean more = fillInGate();
+    if (slow || table.engine.clock().nanos() - start > SLOW_NANOS) {
       slow = false;
-      table.engine.scannedSlowly(table);
+      table.engine.onSlowScan(table);
     }
     return more;
   }
 
-  private synchronized boolean fillInside() {
+  private synchronized boolean fillInGate() {
     checkUsable();
     int ticket = table.enter();
     try {
@@ -157,14 +155,14 @@ final class RocksCursor implements Cursor {
       }
     } catch (RocksDBException e) {
       entries = 0;
-      throw table.engine.health().readFailed("scan of " + table, e);
+      throw table.engine.health().readFailed("scan table " + table.name(), e);
     } finally {
       table.leave(ticket);
     }
     return entries > 0;
   }
 
-  /** Copies entries until the chunk is full; one entry always fits. */
+  /** Copies entries until the chunk is full, enlarging it if the first entry does not fit. */
   private void copyChunk() {
     chunk = new byte[chunkBytes];
     int used = 0;
@@ -183,22 +181,22 @@ final class RocksCursor implements Cursor {
         chunk = new byte[end];
         continue;
       }
-      place(used, keyEnd, end);
+      addEntry(used, keyEnd, end);
       used = end;
       advance();
       exhausted = !iterator.isValid();
     }
-    chunkBytes = Math.min(chunkBytes * 2, LAST_CHUNK_BYTES);
+    chunkBytes = Math.min(chunkBytes * 2, MAX_CHUNK_BYTES);
   }
 
-  private void place(int key, int value, int end) {
+  private void addEntry(int key, int value, int end) {
     int at = 2 * entries;
-    if (at + 2 >= places.length) {
-      places = Arrays.copyOf(places, 2 * places.length);
+    if (at + 2 >= offsets.length) {
+      offsets = Arrays.copyOf(offsets, 2 * offsets.length);
     }
-    places[at] = key;
-    places[at + 1] = value;
-    places[at + 2] = end;
+    offsets[at] = key;
+    offsets[at + 1] = value;
+    offsets[at + 2] = end;
     entries++;
   }
 
@@ -210,10 +208,11 @@ final class RocksCursor implements Cursor {
     }
   }
 
-  private int checkPlace() {
+  private int currentIndex() {
     checkUsable();
     if (current < 0) {
-      throw new IllegalStateException("no current entry (expected: next() returned true)");
+      throw new IllegalStateException(
+          "the cursor has no current entry; call next() and check that it returns true");
     }
     return 2 * current;
   }

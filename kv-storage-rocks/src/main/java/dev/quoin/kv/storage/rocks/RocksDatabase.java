@@ -19,43 +19,39 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * An open database with the options it was opened with: every setting of RocksDB that is not its
- * default stands here, and why.
+ * An open RocksDB database and its options. Every RocksDB option that differs from the default is
+ * set in this class.
  *
- * <p>No listener, logger or comparator of ours is among them: a thread of RocksDB that calls into a
- * JVM that is about to end waits for ever, and the JVM, on its way out, for that thread.
+ * <p>No Java listener, logger or comparator is registered, because a RocksDB thread that calls into
+ * an exiting JVM blocks forever, while the JVM waits for that thread.
  *
  * @param db the database
- * @param handles the column families there were when it was opened, the unused default one included
- * @param tableOptions the options for column families yet to be made
- * @param natives owns all of it
+ * @param handles the column families that existed at opening, including the unused default one
+ * @param tableOptions the options for new column families
+ * @param natives the owner of the database and its options
  */
 record RocksDatabase(
     RocksDB db,
     List<ColumnFamilyHandle> handles,
     ColumnFamilyOptions tableOptions,
-    Natives natives) {
-  /** Newer than what RocksDB 8.6 reads is not needed; an older one costs memory and checks less. */
+    NativeObjects natives) {
+  /** The table format of RocksDB 8.6 and later. Older formats use more memory and check less. */
   private static final int TABLE_FORMAT = 6;
 
-  /** Bounds the time a reopening takes, also where a table that is seldom written pins the log. */
+  /** Limits recovery time, even if a rarely written table would otherwise pin old logs. */
   private static final long MAX_LOG_BYTES = 256L << 20;
 
-  private static final int TABLE_PIECE_BYTES = 128 << 10;
+  private static final int ARENA_BLOCK_BYTES = 128 << 10;
 
-  /**
-   * Opens a database.
-   *
-   * @param room what there is on the disk
-   */
+  /** Opens the database, or creates it if {@code fresh}. */
   static RocksDatabase open(
-      RocksOptions options, boolean fresh, RocksResources resources, DiskRoom room)
+      RocksOptions options, boolean fresh, RocksResources resources, InitialDiskState disk)
       throws RocksDBException {
-    Natives natives = new Natives();
+    NativeObjects natives = new NativeObjects();
     boolean opened = false;
     try {
-      ColumnFamilyOptions tables = tableOptions(options, resources, room, natives);
-      DBOptions database = databaseOptions(options, fresh, resources, room, natives);
+      ColumnFamilyOptions tables = tableOptions(options, resources, disk, natives);
+      DBOptions database = databaseOptions(options, fresh, resources, disk, natives);
       String path = options.directory().toString();
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       for (byte[] name : fresh ? List.of(RocksDB.DEFAULT_COLUMN_FAMILY) : families(path)) {
@@ -73,8 +69,8 @@ record RocksDatabase(
   }
 
   /**
-   * Returns the names of the column families. Where RocksDB cannot read them it returns none and
-   * does not say why; opening will.
+   * Returns the column family names. If RocksDB cannot read them, it returns an empty list without
+   * an error; opening the database then reports the cause.
    */
   private static List<byte[]> families(String path) throws RocksDBException {
     try (Options options = new Options()) {
@@ -87,31 +83,32 @@ record RocksDatabase(
       RocksOptions options,
       boolean fresh,
       RocksResources resources,
-      DiskRoom room,
-      Natives natives) {
+      InitialDiskState disk,
+      NativeObjects natives) {
     DBOptions database = natives.own(new DBOptions());
-    if (!room.isTight()) {
-      // Its budget would have what is read from logs flushed.
+    if (!disk.isTooFullToFlushLogs()) {
+      // Not on a nearly full disk: the shared memtable budget would force a flush of the replayed
+      // logs.
       resources.applyTo(database);
     }
     return database
-        // A database that was here and is not any more is damage, not a reason to make a new one.
+        // A database that has disappeared is damaged; do not replace it with an empty one.
         .setCreateIfMissing(fresh)
         .setErrorIfExists(fresh)
         .setParanoidChecks(true)
-        // Ends where LogRepair says so; what is damaged it has refused before.
+        // Stop replay where LogRepair ended the log. LogRepair has already rejected damage.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-        .setAvoidFlushDuringRecovery(room.isTight())
-        // What is set aside for a log would be missing for what is in need of it.
-        .setAllowFAllocate(room.isAmple())
-        // Never goes on by itself after an error, a full disk excepted: see WriteHealth.
+        .setAvoidFlushDuringRecovery(disk.isTooFullToFlushLogs())
+        // On a nearly full disk, preallocating logs would take space that other files need.
+        .setAllowFAllocate(disk.hasAmpleSpace())
+        // Never resume automatically after an error, except a full disk; see WriteHealth.
         .setMaxBgErrorResumeCount(0)
-        // Without a log, tables are only consistent with each other if they are flushed together.
+        // Without a write-ahead log, tables stay consistent only if flushed together.
         .setAtomicFlush(options.externalLog())
         .setMaxTotalWalSize(MAX_LOG_BYTES)
         .setMaxBackgroundJobs(options.backgroundJobs())
         .setMaxOpenFiles(options.maxOpenFiles())
-        // Deleting a file is not left to the reader that was the last to use it.
+        // Delete obsolete files in the background, not on the thread of their last reader.
         .setAvoidUnnecessaryBlockingIO(true)
         .setBytesPerSync(1 << 20)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -122,14 +119,17 @@ record RocksDatabase(
   }
 
   private static ColumnFamilyOptions tableOptions(
-      RocksOptions options, RocksResources resources, DiskRoom room, Natives natives) {
+      RocksOptions options,
+      RocksResources resources,
+      InitialDiskState disk,
+      NativeObjects natives) {
     BlockBasedTableConfig format =
         new BlockBasedTableConfig()
             .setFormatVersion(TABLE_FORMAT)
             .setChecksumType(ChecksumType.kXXH3)
             .setBlockSize(options.blockBytes())
             .setBlockCache(resources.cache())
-            // In the cache, so that memory is bounded however much data there is.
+            // Keep indexes and filters in the cache, so that memory use is bounded.
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true)
@@ -148,11 +148,11 @@ record RocksDatabase(
         .setTableFormatConfig(format)
         .setCompressionType(compression)
         .setBottommostCompressionType(compression)
-        .setWriteBufferSize(room.bufferBytes(options.tableBufferBytes()))
+        .setWriteBufferSize(disk.bufferBytes(options.tableBufferBytes()))
         .setMaxWriteBufferNumber(4)
-        // What a table takes of the budget with its first write. With the default of 1 MiB some
-        // hundred tables use it up, and each further write flushes one of them.
-        .setArenaBlockSize(TABLE_PIECE_BYTES)
+        // A table's first write takes one arena block from the memtable budget. With the default of
+        // 1 MiB, a few hundred tables exhaust the budget and every write causes a flush.
+        .setArenaBlockSize(ARENA_BLOCK_BYTES)
         .setLevelCompactionDynamicLevelBytes(true);
   }
 }

@@ -27,21 +27,24 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * A {@link StorageEngine} on RocksDB.
+ * A {@link StorageEngine} backed by RocksDB. Each table is a column family. Thread-safe.
  *
- * <p><b>Durability.</b> NONE is as good as BUFFERED here, the write-ahead log is written either
- * way: a write that passed it by could be lost from one table of a batch and not from the other.
- * BUFFERED has left the process; SYNC waits for the device, many writers for one sync. With {@link
- * RocksOptions.Builder#externalLog} there is no log: NONE is all that is taken, the rest is refused
- * with UNSUPPORTED, and {@link #sync} flushes all tables together.
+ * <p><b>Durability.</b> BUFFERED writes reach the write-ahead log and survive a process crash. NONE
+ * behaves like BUFFERED, because a batch that bypassed the log could survive in one table and be
+ * lost in another. SYNC also waits for a sync of the log, which concurrent writers share. With
+ * {@link RocksOptions.Builder#externalLog} there is no write-ahead log: writes must use NONE, other
+ * levels fail with UNSUPPORTED, and {@link #sync} flushes all tables atomically.
  *
- * <p><b>Native memory.</b> A call on a table is inside that table's gate, any other inside the
- * engine's. {@link #close} shuts all of them and waits, frees what users left open, and closes the
- * database last; so nothing native is freed under a call, and every later call is refused.
+ * <p><b>Native memory.</b> {@link #close} waits for calls in progress, frees the cursors, snapshots
+ * and batches that are still open, and closes the database last. Native memory is therefore never
+ * freed during a call, and later calls fail with CLOSED.
  */
 public final class RocksEngine implements StorageEngine {
   static final String NAME = "rocks";
   private static final int FORMAT = 1;
+
+  /** Far below the 4 GiB that RocksDB accepts, because each write is copied several times. */
+  static final EngineLimits LIMITS = new EngineLimits(8 << 10, 24 << 20, 48L << 20);
 
   private final RocksOptions options;
   private final EngineDirectory directory;
@@ -51,23 +54,23 @@ public final class RocksEngine implements StorageEngine {
   private final RocksTables tables;
   private final WriteHealth health;
   private final Clock clock;
-  private final DiskSpace space;
-  private final RocksUpkeep upkeep;
-  private final DeletesSweeper sweeper;
+  private final DiskSpaceGuard space;
+  private final RocksMaintenance maintenance;
+  private final TombstoneSweeper sweeper;
   private final RocksWriter writer;
-  private final ReadOptions newest;
+  private final ReadOptions readLatest;
   private final CloseGate gate;
-  private final OpenResources handedOut;
+  private final OpenResources openResources;
 
-  /** Held while closing, so that a second call returns when the first is done. */
-  private final Object closing = new Object();
+  /** Held while closing, so that a concurrent {@code close} waits for the first to finish. */
+  private final Object closeLock = new Object();
 
-  private RocksEngine(
+  RocksEngine(
       RocksOptions options,
       EngineDirectory directory,
       RocksResources resources,
       RocksDatabase database,
-      SyncedMark mark,
+      SyncMarker mark,
       WriteHealth health)
       throws RocksDBException {
     this.options = options;
@@ -77,37 +80,40 @@ public final class RocksEngine implements StorageEngine {
     this.health = health;
     this.db = database.db();
     this.gate = new CloseGate(toString());
-    this.handedOut = new OpenResources(gate);
+    this.openResources = new OpenResources(gate);
     RocksSync syncs =
         new RocksSync(db, mark, health, options.platform().clock(), options.listener());
-    WriteModes modes = new WriteModes(options.externalLog(), database.natives());
     this.clock = options.platform().clock();
     this.space =
-        new DiskSpace(options.platform().files(), options.directory(), clock, this::unflushedBytes);
-    this.writer = new RocksWriter(db, modes, health, syncs, space);
-    this.newest = database.natives().own(new ReadOptions());
+        new DiskSpaceGuard(
+            options.platform().files(), options.directory(), clock, this::unflushedBytes);
+    this.writer = new RocksWriter(database, options.externalLog(), health, syncs, space);
+    this.readLatest = database.natives().own(new ReadOptions());
     this.tables = new RocksTables(this, database, health, space);
-    this.upkeep = new RocksUpkeep(this, options, db, tables, health, syncs, space);
-    this.sweeper = new DeletesSweeper(this, options, db, tables, upkeep);
+    this.maintenance = new RocksMaintenance(this, options, db, tables, health, syncs, space);
+    this.sweeper = new TombstoneSweeper(this, options, db, tables, maintenance);
   }
 
   private long unflushedBytes() {
     try {
       return db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
     } catch (RocksDBException e) {
-      throw health.readFailed("size of what is in memory", e);
+      throw health.readFailed("read the memtable size", e);
     }
   }
 
   /**
-   * Opens or makes an engine.
+   * Opens the store in the directory given by {@code options}, creating it if necessary. The caller
+   * must close the engine.
    *
-   * @throws KvException WRONG_ENGINE, FORMAT_TOO_NEW, IN_USE, DAMAGED, IO_ERROR, NO_SPACE; CLOSED
-   *     if the resources are
+   * @throws KvException WRONG_ENGINE if another engine type created the directory; FORMAT_TOO_NEW
+   *     if a newer version did; IN_USE if the store is already open; CLOSED if the configured
+   *     {@link RocksResources} are closed; UNSUPPORTED if the native library cannot be loaded;
+   *     DAMAGED, IO_ERROR or NO_SPACE if the files cannot be read or written
    */
   public static RocksEngine open(RocksOptions options) {
     NativeLibrary.load();
-    return RocksOpening.open(options, NAME, FORMAT, RocksEngine::new);
+    return RocksOpener.open(options, NAME, FORMAT);
   }
 
   @Override
@@ -133,13 +139,13 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void dropTable(Table table) {
-    RocksTable dropped = own(table);
-    inside(() -> tables.drop(dropped));
+    RocksTable dropped = checkOwned(table);
+    runInGate(() -> tables.drop(dropped));
   }
 
   @Override
   public void keepRoomFor(Table table) {
-    own(table).keepRoom();
+    checkOwned(table).allowReservedSpace();
   }
 
   @Override
@@ -148,12 +154,12 @@ public final class RocksEngine implements StorageEngine {
   }
 
   @Nullable Bytes get(Table table, Bytes key, @Nullable RocksSnapshot snapshot) {
-    RocksTable from = own(table);
-    RocksLimits.ALL.checkKey(key);
+    RocksTable from = checkOwned(table);
+    LIMITS.checkKey(key);
     int ticket = from.enter();
     try {
       if (snapshot == null) {
-        return get(from, key, newest);
+        return get(from, key, readLatest);
       }
       snapshot.acquire();
       try {
@@ -162,21 +168,21 @@ public final class RocksEngine implements StorageEngine {
         snapshot.release();
       }
     } catch (RocksDBException e) {
-      throw health.readFailed("get from " + from, e);
+      throw health.readFailed("read from table " + from.name(), e);
     } finally {
       from.leave(ticket);
     }
   }
 
   /**
-   * Reads into an array at hand and copies what was found: the JIT allocates an array of the right
-   * length faster than the native side does. A value that does not fit is read once more.
+   * Reads into a pooled array and copies the value out, because allocating an array in Java is
+   * faster than through JNI. A value too large for the pooled array is read a second time.
    */
   private @Nullable Bytes get(RocksTable from, Bytes key, ReadOptions read)
       throws RocksDBException {
     byte[] source = UnsafeBytes.array(key);
     int offset = UnsafeBytes.offset(key);
-    byte[] scratch = Scratch.takeArray(Scratch.BYTES);
+    byte[] scratch = Scratch.acquireArray(Scratch.BYTES);
     int length = db.get(from.handle, read, source, offset, key.length(), scratch, 0, Scratch.BYTES);
     byte[] value = null;
     if (length > Scratch.BYTES) {
@@ -184,7 +190,7 @@ public final class RocksEngine implements StorageEngine {
     } else if (length != RocksDB.NOT_FOUND) {
       value = Arrays.copyOf(scratch, length);
     }
-    Scratch.giveArray(scratch);
+    Scratch.releaseArray(scratch);
     return value == null ? null : UnsafeBytes.wrap(value);
   }
 
@@ -194,7 +200,7 @@ public final class RocksEngine implements StorageEngine {
   }
 
   Cursor scan(Table table, ScanRange range, @Nullable RocksSnapshot snapshot) {
-    RocksTable from = own(table);
+    RocksTable from = checkOwned(table);
     int ticket = from.enter();
     try {
       if (snapshot == null) {
@@ -215,7 +221,7 @@ public final class RocksEngine implements StorageEngine {
   public WriteBatch newBatch() {
     int ticket = gate.enter();
     try {
-      return handedOut.add(new RocksWriteBatch(this, handedOut));
+      return openResources.add(new RocksWriteBatch(this, openResources));
     } finally {
       gate.leave(ticket);
     }
@@ -223,24 +229,24 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    if (!(batch instanceof RocksWriteBatch own)) {
+    if (!(batch instanceof RocksWriteBatch rocksBatch)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "batch of " + batch.getClass().getName() + " (expected: of " + this + ")");
+          "batch " + batch.getClass().getName() + " was not created by " + this);
     }
-    own.applyTo(this, durability);
+    rocksBatch.applyTo(this, durability);
   }
 
-  /** Writes what a batch holds; its tables were checked, one dropped since is passed over. */
+  /** Writes a validated batch, skipping writes to tables dropped since the validation. */
   void apply(org.rocksdb.WriteBatch writes, long added, Durability durability) {
-    inside(() -> writer.write(writes, added, durability));
+    runInGate(() -> writer.write(writes, added, durability));
   }
 
   @Override
   public void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability) {
-    RocksTable to = own(table);
-    RocksLimits.ALL.checkKey(key);
-    int length = RocksLimits.ALL.checkValue(head, body);
+    RocksTable to = checkOwned(table);
+    LIMITS.checkKey(key);
+    int length = LIMITS.checkValue(head, body);
     int ticket = to.enter();
     try {
       writer.put(to, key, head, body, length, durability);
@@ -251,8 +257,8 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void delete(Table table, Bytes key, Durability durability) {
-    RocksTable from = own(table);
-    RocksLimits.ALL.checkKey(key);
+    RocksTable from = checkOwned(table);
+    LIMITS.checkKey(key);
     int ticket = from.enter();
     try {
       writer.delete(from, key, durability);
@@ -263,7 +269,7 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void sync() {
-    inside(upkeep::sync);
+    runInGate(maintenance::sync);
   }
 
   @Override
@@ -271,8 +277,8 @@ public final class RocksEngine implements StorageEngine {
     int ticket = gate.enter();
     try {
       org.rocksdb.Snapshot point = db.getSnapshot();
-      return handedOut.add(
-          new RocksSnapshot(this, handedOut, point, () -> db.releaseSnapshot(point)));
+      return openResources.add(
+          new RocksSnapshot(this, openResources, point, () -> db.releaseSnapshot(point)));
     } finally {
       gate.leave(ticket);
     }
@@ -280,22 +286,22 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void checkpoint(Path target) {
-    inside(() -> upkeep.checkpoint(target, NAME, FORMAT));
+    runInGate(() -> maintenance.checkpoint(target, NAME, FORMAT));
   }
 
   @Override
   public void compact() {
-    inside(upkeep::compact);
+    runInGate(maintenance::compact);
   }
 
   @Override
   public void verify() {
-    inside(upkeep::verify);
+    runInGate(maintenance::verify);
   }
 
   @Override
   public EngineLimits limits() {
-    return RocksLimits.ALL;
+    return LIMITS;
   }
 
   @Override
@@ -314,10 +320,10 @@ public final class RocksEngine implements StorageEngine {
   public EngineStatistics statistics() {
     int ticket = gate.enter();
     try {
-      return RocksFigures.read(
+      return RocksStatistics.read(
           db, options.platform().files(), options.directory(), tables.names().size());
     } catch (RocksDBException e) {
-      throw health.readFailed("statistics", e);
+      throw health.readFailed("read the statistics", e);
     } finally {
       gate.leave(ticket);
     }
@@ -325,8 +331,8 @@ public final class RocksEngine implements StorageEngine {
 
   @Override
   public void close() {
-    upkeep.cancelCompaction();
-    synchronized (closing) {
+    maintenance.cancelCompaction();
+    synchronized (closeLock) {
       if (gate.close()) {
         free();
       }
@@ -335,9 +341,9 @@ public final class RocksEngine implements StorageEngine {
 
   private void free() {
     tables.closeAll();
-    handedOut.freeAll();
+    openResources.freeAll();
     try {
-      upkeep.flushLast();
+      maintenance.flushOnClose();
     } finally {
       db.cancelAllBackgroundWork(true);
       database.natives().close();
@@ -351,8 +357,7 @@ public final class RocksEngine implements StorageEngine {
     return "engine rocks at " + options.directory();
   }
 
-  /** Runs a call inside the engine's gate. */
-  void inside(Runnable call) {
+  void runInGate(Runnable call) {
     int ticket = gate.enter();
     try {
       call.run();
@@ -369,7 +374,7 @@ public final class RocksEngine implements StorageEngine {
     return clock;
   }
 
-  void scannedSlowly(RocksTable table) {
+  void onSlowScan(RocksTable table) {
     sweeper.sweepSoon(table);
   }
 
@@ -381,12 +386,12 @@ public final class RocksEngine implements StorageEngine {
     return health;
   }
 
-  /** Returns the table as ours; whether it is still there shows when it is entered. */
-  RocksTable own(Table table) {
-    if (table instanceof RocksTable ours && ours.engine == this) {
-      return ours;
+  /** Checks that the table belongs to this engine. Does not check whether it was dropped. */
+  RocksTable checkOwned(Table table) {
+    if (table instanceof RocksTable rocksTable && rocksTable.engine == this) {
+      return rocksTable;
     }
     throw KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT, "table " + table + " (expected: of " + this + ")");
+        ErrorCode.INVALID_ARGUMENT, "table " + table.name() + " does not belong to " + this);
   }
 }

@@ -10,16 +10,16 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Opens RocksDB engines by settings: {@code compression} (none, lz4), {@code external-log} (true,
- * false), {@code table-buffer-bytes}, {@code block-bytes}, {@code bloom-bits-per-key}, {@code
- * max-open-files}, {@code background-jobs}; each means what the method of that name of {@link
- * RocksOptions.Builder} says.
+ * Opens a {@link RocksEngine} from named settings: {@code compression} (none, lz4), {@code
+ * external-log} (true, false), {@code table-buffer-bytes}, {@code block-bytes}, {@code
+ * bloom-bits-per-key}, {@code max-open-files} and {@code background-jobs}. Each setting corresponds
+ * to the {@link RocksOptions.Builder} method of the same name.
  */
 public final class RocksEngineFactory implements StorageEngineFactory {
   private static final Map<String, Compression> COMPRESSION =
       Map.of("none", Compression.NONE, "lz4", Compression.LZ4);
 
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory. Called by {@link java.util.ServiceLoader}. */
   public RocksEngineFactory() {}
 
   @Override

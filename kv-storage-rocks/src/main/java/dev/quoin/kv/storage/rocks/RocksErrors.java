@@ -10,28 +10,28 @@ import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** What a status of RocksDB means in the words of this project. */
+/** Translates RocksDB exceptions into {@link KvException}s. */
 final class RocksErrors {
   private static final Path LOCKS = Path.of("/proc/locks");
 
   private RocksErrors() {}
 
-  /** Returns the failure of a call that changes nothing. */
+  /** Returns the exception for a failed call that had no effect. */
   static KvException notApplied(String what, RocksDBException e) {
     return new KvException(codeOf(e), Outcome.NOT_APPLIED, message(what, e), e);
   }
 
-  /** Returns the failure of a call whose effect may be there. */
+  /** Returns the exception for a failed call that may have taken effect. */
   static KvException inDoubt(String what, RocksDBException e) {
     return new KvException(codeOf(e), Outcome.IN_DOUBT, message(what, e), e);
   }
 
   /**
-   * Returns the failure to open a database. What is missing from a database that was whole once is
-   * damage: RocksDB calls it an argument that makes no sense, or gives it a sub-code that its Java
-   * binding does not know.
+   * Returns the exception for a failure to open a database. Files missing from an existing database
+   * are reported as DAMAGED; RocksDB reports them as an invalid argument, or as an I/O error with a
+   * sub-code that its Java binding does not know.
    */
-  static KvException notOpened(Path directory, RocksDBException e, boolean fresh) {
+  static KvException openFailed(Path directory, RocksDBException e, boolean fresh) {
     ErrorCode code = codeOf(e);
     Status status = e.getStatus();
     if (code == ErrorCode.IO_ERROR && isLocked(directory.resolve("LOCK"))) {
@@ -46,8 +46,9 @@ final class RocksErrors {
   }
 
   /**
-   * Returns whether another program has locked a file, as RocksDB's own tools do: its status does
-   * not say. The system is asked, as opening the file here could end a lock of this process.
+   * Returns whether a process, such as a RocksDB tool, holds a lock on the file; RocksDB's status
+   * does not reveal this. Reads {@code /proc/locks}, because opening and closing the file could
+   * release a lock held by this process.
    */
   private static boolean isLocked(Path file) {
     try {

@@ -8,15 +8,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link RocksEngine} is opened: {@link #at} with the defaults, or a {@link #builder}. All
- * settings may differ from one opening of a directory to the next. Immutable.
+ * Options for opening a {@link RocksEngine}. Use {@link #at} for the defaults or {@link #builder}
+ * to change them. Any option may change between openings of the same directory. Immutable.
  */
 public final class RocksOptions {
-  /** How blocks of table files are compressed. */
+  /** The compression algorithm for the blocks of table files. */
   public enum Compression {
-    /** Not at all: for values that are compressed or random anyway. */
+    /** No compression. Suits values that are already compressed or random. */
     NONE,
-    /** With LZ4: cheap enough to be the default. */
+    /** LZ4 compression, the default. */
     LZ4
   }
 
@@ -46,12 +46,12 @@ public final class RocksOptions {
     backgroundJobs = from.backgroundJobs;
   }
 
-  /** Returns the defaults for an engine in {@code directory}, which is made if need be. */
+  /** Returns default options for an engine in {@code directory}, which is created if missing. */
   public static RocksOptions at(Path directory) {
     return builder(directory).build();
   }
 
-  /** Returns a builder that holds the defaults. */
+  /** Returns a builder with the default options for an engine in {@code directory}. */
   public static Builder builder(Path directory) {
     return new Builder(directory);
   }
@@ -100,7 +100,7 @@ public final class RocksOptions {
     return backgroundJobs;
   }
 
-  /** Collects options; for one thread. A value out of its range is refused at once. */
+  /** Builds options. Not thread-safe. Setters reject invalid values with INVALID_ARGUMENT. */
   public static final class Builder {
     private final Path directory;
     private Platform platform = Platform.system();
@@ -118,73 +118,85 @@ public final class RocksOptions {
       this.directory = Objects.requireNonNull(directory, "directory");
     }
 
-    /** Sets the world the engine lives in; RocksDB itself does its own file I/O and threads. */
+    /**
+     * Sets the clock, scheduler and file access that the engine uses. RocksDB itself always uses
+     * the real file system and its own threads. Default: {@link Platform#system()}.
+     */
     public Builder platform(Platform value) {
       platform = Objects.requireNonNull(value, "platform");
       return this;
     }
 
-    /** Sets who is told of compaction, stalls, damage and failures. */
+    /**
+     * Sets the listener for syncs, manual compactions, damage and failures. Background compactions
+     * and write stalls appear only in the statistics. Default: none.
+     */
     public Builder listener(StorageListener value) {
       listener = StorageListener.guarded(Objects.requireNonNull(value, "listener"));
       return this;
     }
 
-    /** Sets the memory to share, instead of the one common to the process. */
+    /** Sets the block cache and memtable budget. Default: a process-wide shared instance. */
     public Builder resources(RocksResources value) {
       resources = Objects.requireNonNull(value, "resources");
       return this;
     }
 
-    /** Sets how new table files are compressed. */
+    /** Sets the compression of new table files. Default: {@link Compression#LZ4}. */
     public Builder compression(Compression value) {
       compression = Objects.requireNonNull(value, "compression");
       return this;
     }
 
     /**
-     * Sets whether somebody else keeps a log from which lost writes are repeated, so that the
-     * engine keeps none. Writes then take {@code Durability.NONE} only; {@link RocksEngine#sync}
-     * makes them durable by a flush of all tables at one point in time, and after a crash the
-     * engine opens as it was at such a point.
+     * Sets whether the caller keeps a log from which it replays lost writes, so that the engine
+     * needs no write-ahead log. If true, writes accept only {@code Durability.NONE}, {@link
+     * RocksEngine#sync} makes them durable by flushing all tables atomically, and after a crash the
+     * engine reopens in the state of the last flush. Default: false.
      */
     public Builder externalLog(boolean value) {
       externalLog = value;
       return this;
     }
 
-    /** Sets how many bytes of unflushed writes one table holds before it is flushed. */
+    /**
+     * Sets the size at which a table's memtable is flushed, from 64 KiB to 4 GiB. The engine uses a
+     * smaller size if the disk is nearly full at opening. Default: 64 MiB.
+     */
     public Builder tableBufferBytes(long value) {
       tableBufferBytes = SettingsReader.inRange("tableBufferBytes", value, 64 << 10, 4L << 30);
       return this;
     }
 
-    /** Sets how large the blocks of table files are before compression. */
+    /** Sets the uncompressed block size of table files, from 1 KiB to 1 MiB. Default: 4 KiB. */
     public Builder blockBytes(int value) {
       blockBytes = (int) SettingsReader.inRange("blockBytes", value, 1 << 10, 1 << 20);
       return this;
     }
 
-    /** Sets how many bits of a Bloom filter a key gets; 0 for no filter. */
+    /** Sets the Bloom filter bits per key, up to 64, or 0 for no filter. Default: 10. */
     public Builder bloomBitsPerKey(int value) {
       bloomBitsPerKey = (int) SettingsReader.inRange("bloomBitsPerKey", value, 0, 64);
       return this;
     }
 
-    /** Sets how many table files are kept open; -1 for all. */
+    /** Sets the limit on open table files, at least 16, or -1 for no limit. Default: -1. */
     public Builder maxOpenFiles(int value) {
       maxOpenFiles =
           value == -1 ? -1 : (int) SettingsReader.inRange("maxOpenFiles", value, 16, 1 << 20);
       return this;
     }
 
-    /** Sets how many flushes and compactions of this engine may run at once. */
+    /**
+     * Sets the maximum number of concurrent flushes and compactions of this engine, from 2 to 256.
+     * Default: the number of processors, but at least 2.
+     */
     public Builder backgroundJobs(int value) {
       backgroundJobs = (int) SettingsReader.inRange("backgroundJobs", value, 2, 256);
       return this;
     }
 
-    /** Returns the options. */
+    /** Returns options with this builder's current values. */
     public RocksOptions build() {
       return new RocksOptions(this);
     }

@@ -8,48 +8,48 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The native memory that any number of engines of one process share: one block cache, and within
- * the same bound one budget for what was written and not yet flushed. Background threads are shared
- * by all engines of a process anyway.
+ * Native memory shared by any number of engines in one process: a block cache and a budget for
+ * memtables (unflushed writes), bounded together by the sum of their sizes. RocksDB's background
+ * threads are always shared by the whole process. Thread-safe.
  *
- * <p>Owned by whoever makes it, who closes it when he opens no more engines with it; engines that
- * are open then go on using it, and the last one to close frees the memory. Engines that are given
- * none share one of {@value #DEFAULT_CACHE_BYTES} + {@value #DEFAULT_WRITE_BUFFER_BYTES} bytes that
- * lives as long as one of them is open. Thread-safe.
+ * <p>The creator must close this object when it will open no more engines with it. Engines that are
+ * still open keep using the memory, which is freed when the last of them closes. Engines opened
+ * without explicit resources share a default instance of {@value #DEFAULT_CACHE_BYTES} + {@value
+ * #DEFAULT_WRITE_BUFFER_BYTES} bytes, which exists while any of them is open.
  */
 public final class RocksResources implements AutoCloseable {
-  /** Bytes of blocks kept for reading by engines that are given no resources of their own. */
+  /** The block cache size, in bytes, shared by engines opened without explicit resources. */
   public static final long DEFAULT_CACHE_BYTES = 256L << 20;
 
-  /** Bytes of unflushed writes kept by engines that are given no resources of their own. */
+  /** The memtable budget, in bytes, shared by engines opened without explicit resources. */
   public static final long DEFAULT_WRITE_BUFFER_BYTES = 256L << 20;
 
-  private static @Nullable RocksResources common;
+  private static @Nullable RocksResources defaultInstance;
 
   private final LRUCache cache;
   private final WriteBufferManager writeBuffers;
-  private final Natives natives = new Natives();
-  private int users = 1;
+  private final NativeObjects natives = new NativeObjects();
+  private int references = 1;
   private boolean closed;
 
   /**
-   * Makes resources.
+   * Creates a block cache and a memtable budget.
    *
-   * @param cacheBytes how many bytes of blocks are kept for reading, indexes and filters included
-   * @param writeBufferBytes how many bytes of unflushed writes all engines may hold before the
-   *     largest of them is flushed
-   * @throws KvException INVALID_ARGUMENT if one of them is below 1 MiB
+   * @param cacheBytes the size of the block cache, including indexes and filters
+   * @param writeBufferBytes the total size of unflushed writes in all engines at which RocksDB
+   *     starts to flush memtables
+   * @throws KvException INVALID_ARGUMENT if either size is below 1 MiB
    */
   public RocksResources(long cacheBytes, long writeBufferBytes) {
     checkSize("cacheBytes", cacheBytes);
     checkSize("writeBufferBytes", writeBufferBytes);
     NativeLibrary.load();
-    // Memtables are charged to the cache, so both together are bounded by its capacity.
+    // Memtables are charged to the cache, so its capacity bounds both.
     cache = natives.own(new LRUCache(cacheBytes + writeBufferBytes, -1, false, 0.5));
     writeBuffers = natives.own(new WriteBufferManager(writeBufferBytes, cache));
   }
 
-  /** Opens no more engines with these resources. May be called twice. */
+  /** Stops new engines from using these resources; open engines are unaffected. Idempotent. */
   @Override
   public synchronized void close() {
     if (!closed) {
@@ -58,28 +58,31 @@ public final class RocksResources implements AutoCloseable {
     }
   }
 
-  /** Returns {@code chosen}, or the common resources, with one more user, who will release them. */
+  /**
+   * Adds a reference to {@code chosen}, or to the default resources if it is null, and returns
+   * them. The caller must call {@link #release}.
+   */
   static RocksResources acquire(@Nullable RocksResources chosen) {
     if (chosen != null) {
-      chosen.use();
+      chosen.retain();
       return chosen;
     }
     synchronized (RocksResources.class) {
-      RocksResources found = common;
-      if (found == null || !found.tryUse()) {
+      RocksResources found = defaultInstance;
+      if (found == null || !found.tryRetain()) {
         found = new RocksResources(DEFAULT_CACHE_BYTES, DEFAULT_WRITE_BUFFER_BYTES);
-        found.use();
-        // Nobody owns the common ones: the engines are their only users.
+        found.retain();
+        // Drop the creator's reference, so that only engines keep the default instance alive.
         found.release();
-        common = found;
+        defaultInstance = found;
       }
       return found;
     }
   }
 
-  /** Ceases to use the resources. */
+  /** Drops a reference, and frees the memory if it was the last. */
   synchronized void release() {
-    if (--users == 0) {
+    if (--references == 0) {
       natives.close();
     }
   }
@@ -92,17 +95,18 @@ public final class RocksResources implements AutoCloseable {
     options.setWriteBufferManager(writeBuffers);
   }
 
-  private synchronized void use() {
-    if (closed || !tryUse()) {
-      throw KvException.notApplied(ErrorCode.CLOSED, "the resources are closed");
+  private synchronized void retain() {
+    if (closed || !tryRetain()) {
+      throw KvException.notApplied(
+          ErrorCode.CLOSED, "cannot open an engine with RocksResources that are closed");
     }
   }
 
-  private synchronized boolean tryUse() {
-    if (users == 0) {
+  private synchronized boolean tryRetain() {
+    if (references == 0) {
       return false;
     }
-    users++;
+    references++;
     return true;
   }
 

@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
 /**
- * A point in time, counted by its users: its maker is the first of them, a call that reads from it
- * is another for as long as it takes, and the last one to go lets go of the native snapshot. So
- * closing waits for nobody.
+ * A reference-counted snapshot. The creator holds one reference and each read holds another while
+ * it runs. Dropping the last reference frees the native snapshot, so {@link #close} never waits for
+ * reads.
  */
 final class RocksSnapshot implements Snapshot, OpenResources.Releasable {
   private final RocksEngine engine;
-  private final OpenResources handedOut;
+  private final OpenResources openResources;
   private final org.rocksdb.Snapshot point;
   private final ReadOptions options = new ReadOptions();
-  private final Natives natives = new Natives();
-  private final AtomicInteger users = new AtomicInteger(1);
+  private final NativeObjects natives = new NativeObjects();
+  private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean closed;
 
-  /** Takes over {@code point}. The caller is inside the engine's gate. */
+  /** Takes ownership of {@code point}. The caller must be inside the engine's gate. */
   RocksSnapshot(
       RocksEngine engine,
-      OpenResources handedOut,
+      OpenResources openResources,
       org.rocksdb.Snapshot point,
       AutoCloseable release) {
     this.engine = engine;
-    this.handedOut = handedOut;
+    this.openResources = openResources;
     this.point = point;
     natives.own(release);
     natives.own(options).setSnapshot(point);
@@ -56,21 +56,21 @@ final class RocksSnapshot implements Snapshot, OpenResources.Releasable {
       }
       closed = true;
     }
-    handedOut.release(this);
+    openResources.release(this);
   }
 
-  /** Becomes a user. The caller is inside a gate. */
+  /** Adds a reference. The caller must be inside the engine's or a table's gate. */
   void acquire() {
     checkOpen();
-    if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+    if (references.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
       throw closedException();
     }
   }
 
-  /** Ceases to be a user. The caller is inside a gate. */
+  /** Drops a reference. The caller must be inside the engine's or a table's gate. */
   @Override
   public void release() {
-    if (users.decrementAndGet() == 0) {
+    if (references.decrementAndGet() == 0) {
       free();
     }
   }
@@ -89,7 +89,7 @@ final class RocksSnapshot implements Snapshot, OpenResources.Releasable {
     }
   }
 
-  /** Frees what is native; the engine itself does so when it is closed and nobody is inside. */
+  /** Frees the native snapshot. Also called by the closing engine, after its gates drain. */
   @Override
   public void free() {
     natives.close();

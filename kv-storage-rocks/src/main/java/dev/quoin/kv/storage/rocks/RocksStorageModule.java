@@ -9,19 +9,20 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds {@link RocksEngineFactory} to the set of engines a Guice application may choose from. With
- * options it binds {@link StorageEngine} as well, to one {@link RocksEngine}, opened when it is
- * first asked for, in every {@link com.google.inject.Stage}. Whoever asks for it closes it.
+ * A Guice module that adds {@link RocksEngineFactory} to the set of available {@link
+ * StorageEngineFactory} instances. If created with options, it also binds {@link StorageEngine} to
+ * a single {@link RocksEngine}, which is opened on first injection in every {@link
+ * com.google.inject.Stage}. The application must close the engine.
  */
 public final class RocksStorageModule extends AbstractModule {
   private final @Nullable RocksOptions options;
 
-  /** Makes a module that opens nothing. */
+  /** Creates a module that binds only the factory. */
   public RocksStorageModule() {
     this.options = null;
   }
 
-  /** Makes a module that opens the engine by these options. */
+  /** Creates a module that also binds an engine opened with {@code options}. */
   public RocksStorageModule(RocksOptions options) {
     this.options = options;
   }
@@ -33,7 +34,7 @@ public final class RocksStorageModule extends AbstractModule {
         .toInstance(new RocksEngineFactory());
     if (options != null) {
       RocksOptions chosen = options;
-      // A singleton of Guice would be opened with an injector of Stage.PRODUCTION.
+      // Not a Guice singleton, which Stage.PRODUCTION would open when the injector is created.
       Provider<StorageEngine> engine = new Once<StorageEngine>(() -> RocksEngine.open(chosen))::get;
       bind(StorageEngine.class).toProvider(engine);
     }

@@ -11,23 +11,23 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Makes writes durable, for all who ask for it at the same time. Writes go to RocksDB's log without
- * a sync, and the log is synced once for all of them: RocksDB's own groups of synced writers are
- * smaller, and hand the turn from thread to thread.
+ * Group commit for the write-ahead log. Writes go to RocksDB unsynced, and one sync of the log then
+ * covers all waiting writers. RocksDB's built-in group commit forms smaller groups and needs more
+ * hand-offs between threads.
  */
 final class RocksSync {
   private final RocksDB db;
-  private final SyncedMark mark;
+  private final SyncMarker mark;
   private final WriteHealth health;
   private final Clock clock;
   private final StorageListener listener;
   private final AtomicLong written = new AtomicLong();
 
-  /** Anew after a full disk: a group takes no other try after a failure. */
+  /** Replaced after a disk-full error, because a {@link GroupSync} never retries a failure. */
   private volatile GroupSync group = new GroupSync(written::get, this::syncNow, 0);
 
   RocksSync(
-      RocksDB db, SyncedMark mark, WriteHealth health, Clock clock, StorageListener listener) {
+      RocksDB db, SyncMarker mark, WriteHealth health, Clock clock, StorageListener listener) {
     this.db = db;
     this.mark = mark;
     this.health = health;
@@ -35,7 +35,7 @@ final class RocksSync {
     this.listener = listener;
   }
 
-  /** Returns when every write that has returned before is durable. */
+  /** Blocks until every write that completed before this call is durable. */
   void sync() {
     group.syncTo(written.incrementAndGet());
   }
@@ -44,7 +44,7 @@ final class RocksSync {
     health.check();
     long reached = written.get();
     long sequence = db.getLatestSequenceNumber();
-    long began = clock.nanos();
+    long start = clock.nanos();
     try {
       db.syncWal();
     } catch (RocksDBException e) {
@@ -54,17 +54,20 @@ final class RocksSync {
       }
       throw failure;
     }
-    note(sequence);
-    listener.synced(clock.nanos() - began, waiting);
+    updateMarker(sequence);
+    listener.synced(clock.nanos() - start, waiting);
     return reached;
   }
 
-  /** The writes are durable by then; without the note less damage could be told from a crash. */
-  private void note(long sequence) {
+  /**
+   * Updates the sync marker. A failure is not fatal: the writes are already durable, and only
+   * damage detection after a crash becomes less precise.
+   */
+  private void updateMarker(long sequence) {
     try {
       mark.advance(sequence);
     } catch (IOException e) {
-      listener.hint("cannot note up to where the log is synced: " + e);
+      listener.hint("cannot record the synced position of the write-ahead log: " + e);
     }
   }
 }

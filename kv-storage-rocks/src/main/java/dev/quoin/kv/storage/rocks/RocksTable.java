@@ -9,22 +9,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.ColumnFamilyHandle;
 
 /**
- * A table: a column family. Has a gate of its own, so that a call pays for one gate only and the
- * table can be dropped while the engine goes on: whoever is inside may use {@link #handle} and the
- * database, and neither is freed before he left.
+ * A table, stored as a column family. Each table has its own {@link CloseGate}, so that a call
+ * enters only one gate and the table can be dropped while the engine stays open. A thread inside
+ * the gate may use {@link #handle} and the database; neither is freed until it leaves.
  */
 final class RocksTable implements Table {
-  /** What {@link #tryEnter} returns instead of a ticket. */
+  /** Returned by {@link #tryEnter} instead of a ticket if the table was dropped. */
   static final int DROPPED = -1;
 
   final RocksEngine engine;
   final ColumnFamilyHandle handle;
 
   private final String name;
-  private volatile boolean roomKept;
+  private volatile boolean mayUseReservedSpace;
   private final CloseGate gate;
 
-  /** Open cursors; whoever takes one out of the set frees it. */
+  /** The open cursors. The thread that removes a cursor from this set must free it. */
   private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
 
   RocksTable(RocksEngine engine, String name, ColumnFamilyHandle handle) {
@@ -40,7 +40,7 @@ final class RocksTable implements Table {
   }
 
   /**
-   * Lets a call in, to be let out by {@link #leave}.
+   * Enters the table's gate and returns the ticket to pass to {@link #leave}.
    *
    * @throws KvException CLOSED if the engine is closed, NOT_FOUND if the table was dropped
    */
@@ -52,7 +52,7 @@ final class RocksTable implements Table {
     }
   }
 
-  /** Lets a call in as {@link #enter} does, or returns {@link #DROPPED}. */
+  /** Like {@link #enter}, but returns {@link #DROPPED} if the table was dropped. */
   int tryEnter() {
     try {
       return enter();
@@ -68,16 +68,16 @@ final class RocksTable implements Table {
     gate.leave(ticket);
   }
 
-  /** Lets writes to this table have the room that is kept for deletes. */
-  void keepRoom() {
-    roomKept = true;
+  /** Allows writes to this table to use the disk space reserved for deletes. */
+  void allowReservedSpace() {
+    mayUseReservedSpace = true;
   }
 
-  boolean hasRoomKept() {
-    return roomKept;
+  boolean mayUseReservedSpace() {
+    return mayUseReservedSpace;
   }
 
-  /** Throws as {@link #enter} does. */
+  /** Throws CLOSED if the engine is closed, or NOT_FOUND if the table was dropped. */
   void checkUsable() {
     try {
       gate.checkOpen();
@@ -86,17 +86,17 @@ final class RocksTable implements Table {
     }
   }
 
-  /** Keeps a cursor, to be freed with the table. The caller is inside. */
+  /** Registers a cursor to be freed with the table. The caller must be inside the gate. */
   void register(RocksCursor cursor) {
     cursors.add(cursor);
   }
 
-  /** Returns whether it is up to the caller to free the cursor. */
+  /** Unregisters a cursor and returns whether the caller must free it. */
   boolean unregister(RocksCursor cursor) {
     return cursors.remove(cursor);
   }
 
-  /** Lets nobody in any more, waits for those inside, and frees the cursors they left. */
+  /** Closes the gate, waits for calls in progress, and frees the cursors that are still open. */
   void close() {
     gate.close();
     for (RocksCursor cursor : cursors) {

@@ -16,27 +16,27 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * The tables of one engine. A table {@code x} is the column family {@code t:x}, so that none meets
- * the one every database has, {@code default}, which stays empty. Callers are inside the engine's
- * gate, but for {@link #closeAll}.
+ * The tables of one engine. Table {@code x} is stored as column family {@code t:x}, so that no name
+ * collides with RocksDB's {@code default} column family, which stays empty. Callers must be inside
+ * the engine's gate, except for {@link #closeAll}.
  */
 final class RocksTables {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final String PREFIX = "t:";
 
-  /** What RocksDB writes down of a table. */
+  /** Estimated disk space for the metadata of a new table. */
   private static final int TABLE_BYTES = 16 << 10;
 
-  /** What a scan passes in about a millisecond. */
-  static final int MANY_DELETES = 10_000;
+  /** The number of tombstones that a scan skips in about a millisecond. */
+  static final int MANY_TOMBSTONES = 10_000;
 
   private final RocksEngine engine;
   private final RocksDatabase database;
   private final WriteHealth health;
-  private final DiskSpace space;
+  private final DiskSpaceGuard space;
   private final Map<String, RocksTable> byName = new ConcurrentHashMap<>();
 
-  RocksTables(RocksEngine engine, RocksDatabase database, WriteHealth health, DiskSpace space)
+  RocksTables(RocksEngine engine, RocksDatabase database, WriteHealth health, DiskSpaceGuard space)
       throws RocksDBException {
     this.space = space;
     this.engine = engine;
@@ -67,19 +67,19 @@ final class RocksTables {
   synchronized void drop(RocksTable table) {
     health.check();
     table.checkUsable();
-    space.checkRoomToDelete();
-    // Nobody is inside after this, so the handle can go.
+    space.awaitSpaceToDelete();
+    // Wait for calls in progress, so that the handle can be destroyed safely.
     table.close();
     try {
       database.db().dropColumnFamily(table.handle);
     } catch (RocksDBException e) {
-      throw health.writeFailed("drop of " + table, e);
+      throw health.writeFailed("drop table " + table.name(), e);
     }
     byName.remove(table.name(), table);
     database.db().destroyColumnFamilyHandle(table.handle);
   }
 
-  /** Writes what is in memory to table files, at one point in time if there is no log. */
+  /** Flushes all memtables to table files, atomically if there is no write-ahead log. */
   synchronized void flush() throws RocksDBException {
     List<ColumnFamilyHandle> handles = handles();
     if (handles.isEmpty()) {
@@ -91,20 +91,20 @@ final class RocksTables {
   }
 
   /**
-   * Flushes everything if there are many deletes of a table in memory, where no compaction gets at
-   * them. The caller is not inside the table's gate: who drops it holds this monitor and waits for
-   * those inside.
+   * Flushes all tables if this table's memtable has many tombstones, which compaction cannot reach
+   * there. The caller must not be inside the table's gate, because {@link #drop} holds this monitor
+   * while it waits for the gate to drain.
    */
   synchronized void flushDeletes(RocksTable table) throws RocksDBException {
     if (byName.containsValue(table)
-        && space.hasRoomToFlush()
+        && space.hasSpaceToFlush()
         && database.db().getLongProperty(table.handle, "rocksdb.num-deletes-active-mem-table")
-            > MANY_DELETES) {
+            > MANY_TOMBSTONES) {
       flush();
     }
   }
 
-  /** Lets nobody use any table any more. */
+  /** Closes all tables, waiting for calls in progress. */
   void closeAll() {
     byName.values().forEach(RocksTable::close);
   }
@@ -117,25 +117,25 @@ final class RocksTables {
     if (!NAME.matcher(name).matches()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "table name: " + name + " (expected: 1 to 64 of A-Z a-z 0-9 . _ -)");
+          "table name: " + name + " (expected: 1 to 64 characters from A-Z a-z 0-9 . _ -)");
     }
     RocksTable found = byName.get(name);
     if (found != null) {
       return found;
     }
     health.check();
-    space.checkRoomFor(TABLE_BYTES);
+    space.checkSpaceFor(TABLE_BYTES);
     byte[] family = (PREFIX + name).getBytes(StandardCharsets.US_ASCII);
     try {
       ColumnFamilyHandle handle =
           database
               .db()
               .createColumnFamily(new ColumnFamilyDescriptor(family, database.tableOptions()));
-      RocksTable made = new RocksTable(engine, name, handle);
-      byName.put(name, made);
-      return made;
+      RocksTable created = new RocksTable(engine, name, handle);
+      byName.put(name, created);
+      return created;
     } catch (RocksDBException e) {
-      throw health.writeFailed("create of table " + name, e);
+      throw health.writeFailed("create table " + name, e);
     }
   }
 }

@@ -13,46 +13,46 @@ import java.util.List;
 import org.rocksdb.RocksDBException;
 
 /**
- * A native batch, filled as it is used: keys and values go through a direct scratch buffer, which
- * the native side reads in place, so that a write costs one copy and leaves no garbage on the heap.
+ * A write batch that adds each write to a native batch immediately. Keys and values pass through a
+ * pooled direct buffer that native code reads in place, which avoids garbage on the heap.
  *
- * <p>Every method holds the batch's monitor, so that a misuse by two threads is no worse than a
- * wrong batch, and is inside a gate while it touches native memory.
+ * <p>Methods are synchronized, so that accidental use by two threads can produce a wrong batch but
+ * not a native crash. Native memory is accessed only inside a gate.
  */
 final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
-  /** What RocksDB adds to a write: its kind, the column family and two lengths. */
+  /** RocksDB's overhead per write: the type, the column family and two lengths. */
   private static final int OVERHEAD_BYTES = 8;
 
   private final RocksEngine engine;
-  private final OpenResources handedOut;
-  private final Natives natives = new Natives();
+  private final OpenResources openResources;
+  private final NativeObjects natives = new NativeObjects();
   private final org.rocksdb.WriteBatch writes;
 
-  /** The tables written to, each once. */
+  /** The distinct tables that this batch writes to. */
   private final List<RocksTable> tables = new ArrayList<>(4);
 
   private int count;
 
-  /** Bytes of keys and values that are put, but for tables that have room kept. */
-  private long put;
+  /** Key and value bytes of all puts, except puts to tables that may use the reserved space. */
+  private long addedBytes;
 
   private long payload;
   private boolean closed;
 
-  /** The caller is inside the engine's gate. */
-  RocksWriteBatch(RocksEngine engine, OpenResources handedOut) {
+  /** The caller must be inside the engine's gate. */
+  RocksWriteBatch(RocksEngine engine, OpenResources openResources) {
     this.engine = engine;
-    this.handedOut = handedOut;
+    this.openResources = openResources;
     this.writes = natives.own(new org.rocksdb.WriteBatch());
   }
 
   @Override
   public synchronized void put(Table table, Bytes key, Bytes head, Bytes body) {
     checkOpen();
-    RocksTable target = engine.own(table);
-    RocksLimits.ALL.checkKey(key);
-    long length = RocksLimits.ALL.checkValue(head, body);
-    RocksLimits.ALL.checkBatch(payload + key.length() + length);
+    RocksTable target = engine.checkOwned(table);
+    RocksEngine.LIMITS.checkKey(key);
+    long length = RocksEngine.LIMITS.checkValue(head, body);
+    RocksEngine.LIMITS.checkBatch(payload + key.length() + length);
     int ticket = target.enter();
     try {
       if (key.length() + length <= Scratch.BYTES) {
@@ -64,25 +64,25 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
             UnsafeBytes.exactArray(head.isEmpty() ? body : head.concat(body)));
       }
     } catch (RocksDBException e) {
-      throw RocksErrors.notApplied("put into a batch of " + target, e);
+      throw RocksErrors.notApplied("cannot add a put for " + target + " to the batch", e);
     } finally {
       target.leave(ticket);
     }
     added(target, key.length() + length);
-    put += target.hasRoomKept() ? 0 : key.length() + length;
+    addedBytes += target.mayUseReservedSpace() ? 0 : key.length() + length;
   }
 
   @Override
   public synchronized void delete(Table table, Bytes key) {
     checkOpen();
-    RocksTable target = engine.own(table);
-    RocksLimits.ALL.checkKey(key);
-    RocksLimits.ALL.checkBatch(payload + key.length());
+    RocksTable target = engine.checkOwned(table);
+    RocksEngine.LIMITS.checkKey(key);
+    RocksEngine.LIMITS.checkBatch(payload + key.length());
     int ticket = target.enter();
     try {
       writes.delete(target.handle, UnsafeBytes.exactArray(key));
     } catch (RocksDBException e) {
-      throw RocksErrors.notApplied("delete in a batch of " + target, e);
+      throw RocksErrors.notApplied("cannot add a delete for " + target + " to the batch", e);
     } finally {
       target.leave(ticket);
     }
@@ -104,32 +104,32 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
   @Override
   public synchronized void clear() {
     checkOpen();
-    engine.inside(writes::clear);
+    engine.runInGate(writes::clear);
     tables.clear();
     count = 0;
     payload = 0;
-    put = 0;
+    addedBytes = 0;
   }
 
   @Override
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      handedOut.release(this);
+      openResources.release(this);
     }
   }
 
-  /** Applies the batch. */
   synchronized void applyTo(RocksEngine target, Durability durability) {
     checkOpen();
     if (target != engine) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "batch of " + engine + " (expected: of " + target + ")");
+          ErrorCode.INVALID_ARGUMENT,
+          "batch was created by " + engine + " and cannot be written to " + target);
     }
     for (RocksTable table : tables) {
       table.checkUsable();
     }
-    target.apply(writes, put, durability);
+    target.apply(writes, addedBytes, durability);
   }
 
   @Override
@@ -144,7 +144,7 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
 
   private void putThroughScratch(RocksTable target, Bytes key, Bytes head, Bytes body)
       throws RocksDBException {
-    Scratch.Direct scratch = Scratch.takeDirect();
+    Scratch.Direct scratch = Scratch.acquireDirect();
     ByteBuffer buffer = scratch.key;
     ByteBuffer value = scratch.value;
     buffer.clear();
@@ -155,7 +155,7 @@ final class RocksWriteBatch implements WriteBatch, OpenResources.Releasable {
     buffer.limit(key.length()).position(0);
     value.limit(end).position(key.length());
     writes.put(target.handle, buffer, value);
-    Scratch.giveDirect(scratch);
+    Scratch.releaseDirect(scratch);
   }
 
   private static void append(ByteBuffer buffer, Bytes bytes) {

@@ -1,6 +1,8 @@
 package dev.quoin.kv.storage.rocks;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.storage.Durability;
 import org.rocksdb.RocksDB;
@@ -8,60 +10,72 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** Writes to the database. Callers have checked the arguments and are inside a gate. */
+/** Performs writes. Callers must have validated the arguments and be inside a gate. */
 final class RocksWriter {
   private final RocksDB db;
-  private final WriteModes modes;
+  private final boolean externalLog;
   private final WriteHealth health;
   private final RocksSync syncs;
-  private final DiskSpace space;
+  private final DiskSpaceGuard space;
 
-  RocksWriter(RocksDB db, WriteModes modes, WriteHealth health, RocksSync syncs, DiskSpace space) {
-    this.db = db;
+  /** Shared by all writes. Never requests a sync; {@link RocksSync} syncs for many writers. */
+  private final WriteOptions writeOptions;
+
+  RocksWriter(
+      RocksDatabase database,
+      boolean externalLog,
+      WriteHealth health,
+      RocksSync syncs,
+      DiskSpaceGuard space) {
+    this.db = database.db();
     this.space = space;
-    this.modes = modes;
+    this.externalLog = externalLog;
     this.health = health;
     this.syncs = syncs;
+    this.writeOptions = database.natives().own(new WriteOptions());
+    // If a table is dropped during a batch, still write to the other tables, as if the drop had
+    // happened just after the batch.
+    writeOptions.setIgnoreMissingColumnFamilies(true).setDisableWAL(externalLog);
   }
 
-  /** Writes a batch that adds so many bytes; none if it only removes. */
-  void write(WriteBatch writes, long added, Durability durability) {
+  /** Writes a batch that adds {@code addedBytes} bytes; with 0, it may use the reserved space. */
+  void write(WriteBatch writes, long addedBytes, Durability durability) {
     WriteOptions mode = mode(durability);
     try {
-      if (added > 0) {
-        space.checkRoomFor(added);
+      if (addedBytes > 0) {
+        space.checkSpaceFor(addedBytes);
         db.write(mode, writes);
       } else {
         space.remove(() -> db.write(mode, writes));
       }
     } catch (RocksDBException e) {
-      throw health.writeFailed("write of a batch", e);
+      throw health.writeFailed("write a batch", e);
     }
-    syncIfAsked(durability);
+    syncIfRequested(durability);
   }
 
-  /** Writes a value of {@code length} bytes: {@code head}, then {@code body}. */
+  /** Writes {@code head} followed by {@code body} as one value of {@code length} bytes. */
   void put(RocksTable to, Bytes key, Bytes head, Bytes body, int length, Durability durability) {
     WriteOptions mode = mode(durability);
-    if (to.hasRoomKept()) {
-      space.checkRoomToDelete();
+    if (to.mayUseReservedSpace()) {
+      space.awaitSpaceToDelete();
     } else {
-      space.checkRoomFor(key.length() + length);
+      space.checkSpaceFor(key.length() + length);
     }
     try {
       if (head.isEmpty()) {
         put(to, mode, key, UnsafeBytes.array(body), UnsafeBytes.offset(body), length);
       } else {
-        byte[] joined = Scratch.takeArray(length);
+        byte[] joined = Scratch.acquireArray(length);
         head.copyTo(joined, 0);
         body.copyTo(joined, head.length());
         put(to, mode, key, joined, 0, length);
-        Scratch.giveArray(joined);
+        Scratch.releaseArray(joined);
       }
     } catch (RocksDBException e) {
-      throw health.writeFailed("put into " + to, e);
+      throw health.writeFailed("write to table " + to.name(), e);
     }
-    syncIfAsked(durability);
+    syncIfRequested(durability);
   }
 
   void delete(RocksTable from, Bytes key, Durability durability) {
@@ -71,9 +85,9 @@ final class RocksWriter {
       space.remove(
           () -> db.delete(from.handle, mode, array, UnsafeBytes.offset(key), key.length()));
     } catch (RocksDBException e) {
-      throw health.writeFailed("delete from " + from, e);
+      throw health.writeFailed("delete from table " + from.name(), e);
     }
-    syncIfAsked(durability);
+    syncIfRequested(durability);
   }
 
   private void put(
@@ -84,8 +98,8 @@ final class RocksWriter {
     db.put(to.handle, mode, array, at, key.length(), value, offset, length);
   }
 
-  private void syncIfAsked(Durability durability) {
-    health.wrote();
+  private void syncIfRequested(Durability durability) {
+    health.writeSucceeded();
     if (durability == Durability.SYNC) {
       syncs.sync();
     }
@@ -93,6 +107,11 @@ final class RocksWriter {
 
   private WriteOptions mode(Durability durability) {
     health.check();
-    return modes.of(durability);
+    if (externalLog && durability != Durability.NONE) {
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED,
+          "durability " + durability + " is not supported when external-log is enabled; use NONE");
+    }
+    return writeOptions;
   }
 }

@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers in which keys and values are put together for a native call, kept for the next one. A
- * small pool for the whole process, striped by thread, and no thread-local: with a virtual thread
- * per request those would be as many as requests. Holds at most 1 MiB on the heap and 1 MiB off it.
+ * A process-wide pool of buffers for assembling keys and values for native calls. The pool is
+ * striped by thread ID instead of thread-local, because a virtual thread per request would mean a
+ * buffer per request. It retains at most 1 MiB on the heap and 1 MiB off the heap.
  */
 final class Scratch {
-  /** The size of a buffer; what is larger is made for one use. */
+  /** The size of a pooled buffer. Larger arrays are allocated for a single use. */
   static final int BYTES = 64 << 10;
 
   private static final int STRIPES = 16;
@@ -21,14 +21,14 @@ final class Scratch {
 
   private Scratch() {}
 
-  /** A direct buffer with a second view of it, as a native call wants the key and the value. */
+  /** Two views of one direct buffer, because native calls take the key and value separately. */
   static final class Direct {
     final ByteBuffer key = ByteBuffer.allocateDirect(BYTES);
     final ByteBuffer value = key.duplicate();
   }
 
-  /** Returns an array of at least {@code length} bytes, to be handed to {@link #giveArray}. */
-  static byte[] takeArray(int length) {
+  /** Returns an array of at least {@code length} bytes; give it back with {@link #releaseArray}. */
+  static byte[] acquireArray(int length) {
     if (length > BYTES) {
       return new byte[length];
     }
@@ -36,18 +36,18 @@ final class Scratch {
     return kept == null ? new byte[BYTES] : kept;
   }
 
-  static void giveArray(byte[] array) {
+  static void releaseArray(byte[] array) {
     if (array.length == BYTES) {
       ARRAYS.set(stripe(), array);
     }
   }
 
-  static Direct takeDirect() {
+  static Direct acquireDirect() {
     Direct kept = DIRECT.getAndSet(stripe(), null);
     return kept == null ? new Direct() : kept;
   }
 
-  static void giveDirect(Direct direct) {
+  static void releaseDirect(Direct direct) {
     DIRECT.set(stripe(), direct);
   }
 

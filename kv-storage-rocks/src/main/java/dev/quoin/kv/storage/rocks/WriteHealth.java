@@ -9,56 +9,55 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 
 /**
- * Whether an engine may still write. After the first failure of a write, a sync or background work
- * it may not, until it is opened anew: what the operating system still holds of what was written
- * before is unknown then ("fsyncgate"), and a later success would promise too much. What fails in
- * the background RocksDB tells to the next write.
+ * Tracks whether an engine may still write. After a write, sync or background job fails, all writes
+ * are rejected until the engine is reopened: the operating system may have dropped dirty pages
+ * ("fsyncgate"), so a later successful sync would not prove durability. RocksDB reports a
+ * background failure through the next write.
  *
- * <p>A full disk is no such failure. RocksDB then stops by itself, and when there is room again it
- * writes all that it has in memory to new files, so that nothing rests on what may be lost, and
- * goes on.
+ * <p>A full disk is not treated as such a failure. RocksDB then stops writing, and once space is
+ * available it flushes all memtables to new files, so that nothing depends on lost pages, and
+ * resumes.
  */
 final class WriteHealth {
   private final Path directory;
-  private final String what;
+  private final String description;
   private final StorageListener listener;
   private final FailureLatch latch;
 
-  /** Since RocksDB met a full disk; until then its logs fail for that reason, whatever they say. */
-  private volatile boolean full;
+  /**
+   * Set from a disk-full error until the next successful write. Meanwhile, any failure to sync the
+   * log is attributed to the full disk, whatever status RocksDB reports.
+   */
+  private volatile boolean diskFull;
 
   WriteHealth(Path directory, StorageListener listener) {
     this.directory = directory;
-    this.what = "engine rocks at " + directory;
+    this.description = "engine rocks at " + directory;
     this.listener = listener;
-    this.latch = new FailureLatch(what);
-    latch.onFailure(this::tell);
+    this.latch = new FailureLatch(description);
+    latch.onFailure(this::notifyListener);
   }
 
-  /**
-   * Throws if an earlier write failed.
-   *
-   * @throws KvException with the code of that failure, NOT_APPLIED
-   */
+  /** If an earlier write failed, throws a NOT_APPLIED exception with that failure's code. */
   void check() {
     latch.check(Outcome.NOT_APPLIED);
   }
 
-  boolean isSound() {
+  boolean isHealthy() {
     return latch.failure() == null;
   }
 
-  /** Notes that a write failed, and returns the exception that says so. */
-  KvException writeFailed(String call, RocksDBException e) {
-    KvException failure = RocksErrors.inDoubt(call + " at " + what, e);
+  /** Records a failed write and returns the exception to throw. */
+  KvException writeFailed(String action, RocksDBException e) {
+    KvException failure = RocksErrors.inDoubt(describe(action), e);
     return switch (failure.code()) {
       case NO_SPACE -> {
-        full = true;
+        diskFull = true;
         yield failure;
       }
-      // Refused before anything was written.
+      // RocksDB rejected the call before writing anything.
       case INVALID_ARGUMENT, UNSUPPORTED, OVERLOADED, DEADLINE_EXCEEDED, CLOSED ->
-          RocksErrors.notApplied(call + " at " + what, e);
+          RocksErrors.notApplied(describe(action), e);
       default -> {
         latch.set(failure);
         yield failure;
@@ -66,36 +65,40 @@ final class WriteHealth {
     };
   }
 
-  /** Notes that a write went well. */
-  void wrote() {
-    if (full) {
-      full = false;
+  void writeSucceeded() {
+    if (diskFull) {
+      diskFull = false;
     }
   }
 
-  /** As {@link #writeFailed}, of a sync: what was written may be lost. */
+  /** Records a failed sync, after which earlier writes may be lost, and returns the exception. */
   KvException syncFailed(RocksDBException e) {
-    if (full || RocksErrors.codeOf(e) == ErrorCode.NO_SPACE) {
-      full = true;
+    if (diskFull || RocksErrors.codeOf(e) == ErrorCode.NO_SPACE) {
+      diskFull = true;
       return KvException.inDoubt(
-          ErrorCode.NO_SPACE, "sync at " + what + ": the disk is full: " + e.getMessage(), e);
+          ErrorCode.NO_SPACE, "cannot sync " + description + ": disk full: " + e.getMessage(), e);
     }
     KvException failure =
-        KvException.inDoubt(ErrorCode.IO_ERROR, "sync at " + what + ": " + e.getMessage(), e);
+        KvException.inDoubt(
+            ErrorCode.IO_ERROR, "cannot sync " + description + ": " + e.getMessage(), e);
     latch.set(failure);
     return failure;
   }
 
-  /** Returns the exception of a read that failed, having told of damage. */
-  KvException readFailed(String call, RocksDBException e) {
-    KvException failure = RocksErrors.notApplied(call + " at " + what, e);
+  /** Returns the exception for a failed read, and reports any damage to the listener. */
+  KvException readFailed(String action, RocksDBException e) {
+    KvException failure = RocksErrors.notApplied(describe(action), e);
     if (failure.code() == ErrorCode.DAMAGED) {
       listener.damaged(String.valueOf(e.getMessage()));
     }
     return failure;
   }
 
-  private void tell(KvException failure) {
+  private String describe(String action) {
+    return "failed to " + action + " (" + description + ")";
+  }
+
+  private void notifyListener(KvException failure) {
     listener.backgroundFailed(failure);
     if (failure.code() == ErrorCode.DAMAGED) {
       listener.damaged(String.valueOf(failure.getMessage()));

@@ -1,9 +1,9 @@
 /**
- * The storage engine on RocksDB, and the resources (cache, memtable budget, background threads)
- * that several engines of one node share.
+ * The RocksDB storage engine, and the resources (block cache, memtable budget) that the engines of
+ * one process share. Start at {@link dev.quoin.kv.storage.rocks.RocksEngine}.
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api} and on RocksDB, whose types stay inside this
- * module; never on another engine, on a transport or on the layers above.
+ * <p>May depend on {@code kv-spi}, {@code kv-api} and RocksDB, whose types must not leave this
+ * module. Must not depend on another engine, a transport or a higher layer.
  */
 @NullMarked
 package dev.quoin.kv.storage.rocks;

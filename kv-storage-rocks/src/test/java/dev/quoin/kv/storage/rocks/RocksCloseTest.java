@@ -54,7 +54,7 @@ class RocksCloseTest {
       }
       shared.close();
       assertThat(unexpected).isEmpty();
-      assertThat(Natives.live()).isZero();
+      assertThat(NativeObjects.live()).isZero();
     }
   }
 
@@ -75,7 +75,7 @@ class RocksCloseTest {
         assertThat(unexpected).isEmpty();
       }
     }
-    assertThat(Natives.live()).isZero();
+    assertThat(NativeObjects.live()).isZero();
   }
 
   private List<Thread> start(

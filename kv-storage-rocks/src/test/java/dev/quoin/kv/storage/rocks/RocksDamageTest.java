@@ -36,7 +36,7 @@ class RocksDamageTest {
 
   @AfterEach
   void nothingNativeIsLeft() {
-    assertThat(Natives.live()).isZero();
+    assertThat(NativeObjects.live()).isZero();
   }
 
   @Test

@@ -39,7 +39,7 @@ class RocksEngineTest {
 
   @AfterEach
   void nothingNativeIsLeft() {
-    assertThat(Natives.live()).isZero();
+    assertThat(NativeObjects.live()).isZero();
   }
 
   @Test
@@ -56,7 +56,7 @@ class RocksEngineTest {
 
     engine.close();
 
-    assertThat(Natives.live()).isZero();
+    assertThat(NativeObjects.live()).isZero();
     assertCode(() -> ofEngine.next(), ErrorCode.CLOSED);
     assertCode(() -> ofSnapshot.next(), ErrorCode.CLOSED);
     assertCode(() -> snapshot.get(table, utf8("k")), ErrorCode.CLOSED);

@@ -54,7 +54,7 @@ class RocksTornLogTest {
   @AfterEach
   void close() {
     running.close();
-    assertThat(Natives.live()).isZero();
+    assertThat(NativeObjects.live()).isZero();
   }
 
   @Test

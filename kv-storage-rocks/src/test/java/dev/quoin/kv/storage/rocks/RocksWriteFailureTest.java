@@ -94,7 +94,7 @@ class RocksWriteFailureTest {
       refused(() -> engine.table("another"));
       expect(VALUE.equals(engine.get(table, utf8("0"))), () -> "reads go on");
       engine.close();
-      expect(Natives.live() == 0, () -> "nothing native left");
+      expect(NativeObjects.live() == 0, () -> "nothing native left");
     }
 
     private static void refused(Runnable call) {

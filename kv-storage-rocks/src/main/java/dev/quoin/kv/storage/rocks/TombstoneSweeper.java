@@ -10,56 +10,60 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Removes what deletes leave behind. To RocksDB a delete is an entry that hides older ones, and a
- * scan passes each of them, 125 ms for a million, until they are compacted, for which RocksDB sees
- * no reason where nothing is written any more. So a scan that was slow has the files compacted that
- * hold mostly deletes, in the background.
+ * Compacts away tombstones that slow down scans.
+ *
+ * <p>RocksDB records a delete as a tombstone, and a scan has to skip every tombstone (about 125 ms
+ * per million) until compaction drops it. RocksDB does not compact a table that receives no more
+ * writes, so a slow scan triggers a background compaction of the files that consist mostly of
+ * tombstones.
  */
-final class DeletesSweeper {
-  /** Not more often, as an old snapshot may keep deletes from being dropped. */
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+final class TombstoneSweeper {
+  /** Minimum time between sweeps, which are futile while an old snapshot pins tombstones. */
+  private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RocksEngine engine;
   private final RocksOptions options;
   private final RocksDB db;
   private final RocksTables tables;
-  private final RocksUpkeep upkeep;
-  private final AtomicLong nextAt;
+  private final RocksMaintenance maintenance;
+  private final AtomicLong nextSweepNanos;
 
-  DeletesSweeper(
+  TombstoneSweeper(
       RocksEngine engine,
       RocksOptions options,
       RocksDB db,
       RocksTables tables,
-      RocksUpkeep upkeep) {
+      RocksMaintenance maintenance) {
     this.engine = engine;
     this.options = options;
     this.db = db;
     this.tables = tables;
-    this.upkeep = upkeep;
-    this.nextAt = new AtomicLong(engine.clock().nanos());
+    this.maintenance = maintenance;
+    this.nextSweepNanos = new AtomicLong(engine.clock().nanos());
   }
 
-  /** Sweeps a table in the background, unless one was swept just now. */
+  /** Schedules a background sweep of the table, unless the minimum interval has not yet elapsed. */
   void sweepSoon(RocksTable table) {
     long now = engine.clock().nanos();
-    long due = nextAt.get();
-    if (now - due >= 0 && nextAt.compareAndSet(due, now + PAUSE_NANOS)) {
+    long due = nextSweepNanos.get();
+    if (now - due >= 0 && nextSweepNanos.compareAndSet(due, now + MIN_INTERVAL_NANOS)) {
       options.platform().scheduler().execute(() -> sweep(table));
     }
   }
 
   private void sweep(RocksTable table) {
     try {
-      engine.inside(() -> sweepInside(table));
+      engine.runInGate(() -> sweepInGate(table));
     } catch (KvException e) {
       if (e.code() != ErrorCode.CLOSED) {
-        options.listener().hint("deletes of " + table + " are still there: " + e.getMessage());
+        options
+            .listener()
+            .hint("failed to compact away the deleted entries of " + table + ": " + e.getMessage());
       }
     }
   }
 
-  private void sweepInside(RocksTable table) {
+  private void sweepInGate(RocksTable table) {
     try {
       tables.flushDeletes(table);
       int ticket = table.tryEnter();
@@ -70,19 +74,19 @@ final class DeletesSweeper {
         byte[] family = table.handle.getName();
         for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
           if (Arrays.equals(file.columnFamilyName(), family) && isMostlyDeletes(file)) {
-            upkeep.compact(table, file.smallestKey(), file.largestKey());
+            maintenance.compact(table, file.smallestKey(), file.largestKey());
           }
         }
       } finally {
         table.leave(ticket);
       }
     } catch (RocksDBException e) {
-      throw RocksErrors.notApplied("sweep of " + table, e);
+      throw RocksErrors.notApplied("flush or compaction failed", e);
     }
   }
 
   private static boolean isMostlyDeletes(LiveFileMetaData file) {
-    return file.numDeletions() >= RocksTables.MANY_DELETES
+    return file.numDeletions() >= RocksTables.MANY_TOMBSTONES
         && 2 * file.numDeletions() >= file.numEntries();
   }
 }

@@ -11,63 +11,65 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The file that says: opened without syncing, since this boot of the machine, and not closed since.
- * In the same boot the page cache still has everything, so {@code kill -9} did no harm; in a later
- * one LMDB cannot tell what is missing, and reading it could return anything or end the process.
+ * A marker file that exists while the store is open without syncing, and holds the machine's boot
+ * ID. If the marker is found within the same boot, only the process crashed and the page cache
+ * still has all data. After a reboot, pages may be missing, which LMDB cannot detect; reading the
+ * store could then return wrong data or crash the process.
  */
-final class BootMark {
+final class BootMarker {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
   private static final String NAME = "quoin.unsynced";
-  private static final int LONGEST = 64;
+  private static final int MAX_BOOT_ID_BYTES = 64;
 
   private final FileStore files;
   private final Path file;
   private final Path bootId;
 
-  BootMark(FileStore files, Path directory) {
+  BootMarker(FileStore files, Path directory) {
     this(files, directory, BOOT_ID);
   }
 
-  /** For tests, which cannot boot the machine. */
-  BootMark(FileStore files, Path directory, Path bootId) {
+  /** Lets tests simulate a reboot by supplying their own boot ID file. */
+  BootMarker(FileStore files, Path directory, Path bootId) {
     this.files = files;
     this.file = directory.resolve(NAME);
     this.bootId = bootId;
   }
 
   /**
-   * Refuses a store that the machine went down under.
+   * Rejects a store that was open when the machine went down.
    *
-   * @return whether the store was left open in this boot, so that it has to be synced
+   * @return whether the store was left open earlier in this boot and therefore needs a sync
    */
   boolean check() throws IOException {
     if (!files.exists(file)) {
       return false;
     }
-    String left = new String(files.readAll(file), StandardCharsets.US_ASCII);
-    if (!files.exists(bootId) || !left.equals(readBootId())) {
+    String recorded = new String(files.readAll(file), StandardCharsets.US_ASCII);
+    if (!files.exists(bootId) || !recorded.equals(readBootId())) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          file.getParent()
-              + " was open with crashSafety PROCESS_END when the machine went down: what it holds is"
-              + " unknown; restore it from a checkpoint");
+          "the store in "
+              + file.getParent()
+              + " may be corrupt, because the machine went down while it was open with crashSafety"
+              + " PROCESS_END; restore it from a checkpoint");
     }
     return true;
   }
 
-  /** Says that the store is open and not synced. */
+  /** Marks the store as open and unsynced. */
   void set() throws IOException {
     if (!files.exists(bootId)) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "crashSafety: PROCESS_END (expected: POWER_LOSS, as there is no "
+          "crashSafety PROCESS_END needs "
               + bootId
-              + " to tell one boot of the machine from another)");
+              + " to detect reboots, but that file does not exist; use POWER_LOSS");
     }
     files.replace(file, readBootId().getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Says that everything was synced. */
+  /** Removes the marker. All data must have been synced. */
   void clear() throws IOException {
     if (files.exists(file)) {
       files.delete(file);
@@ -78,9 +80,9 @@ final class BootMark {
     }
   }
 
-  /** Reads a file that says it has no length. */
+  /** Reads into a fixed buffer, because files in {@code /proc} report a size of 0. */
   private String readBootId() throws IOException {
-    ByteBuffer text = ByteBuffer.allocate(LONGEST);
+    ByteBuffer text = ByteBuffer.allocate(MAX_BOOT_ID_BYTES);
     try (StorageFile opened = files.open(bootId, OpenMode.READ)) {
       opened.read(text, 0);
     }

@@ -16,16 +16,16 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * What an engine does for all its tables at once: sync, flush, compact, verify, checkpoint. Callers
- * are inside the engine's gate.
+ * Operations that span all tables: sync, flush, compact, verify and checkpoint. Callers must be
+ * inside the engine's gate, except while closing the engine.
  */
-final class RocksUpkeep {
+final class RocksMaintenance {
   private static final String LIVE_BYTES = "rocksdb.live-sst-files-size";
 
-  /** As many files as RocksDB would compact in level 0. */
-  private static final int SCATTERED_FILES = 4;
+  /** The file count at which a small table is merged on close; RocksDB's level-0 trigger. */
+  private static final int MERGE_FILE_COUNT = 4;
 
-  /** What is rewritten in well under a second. */
+  /** A table up to this size can be rewritten in well under a second. */
   private static final long SMALL_BYTES = 8L << 20;
 
   private final RocksEngine engine;
@@ -34,21 +34,21 @@ final class RocksUpkeep {
   private final RocksTables tables;
   private final WriteHealth health;
   private final RocksSync syncs;
-  private final DiskSpace space;
+  private final DiskSpaceGuard space;
 
-  /** Compactions under way, so that closing need not wait until they are done. */
+  /** Compactions in progress, tracked so that closing the engine can cancel them. */
   private final Set<CompactRangeOptions> compactions = new HashSet<>();
 
   private boolean cancelled;
 
-  RocksUpkeep(
+  RocksMaintenance(
       RocksEngine engine,
       RocksOptions options,
       RocksDB db,
       RocksTables tables,
       WriteHealth health,
       RocksSync syncs,
-      DiskSpace space) {
+      DiskSpaceGuard space) {
     this.space = space;
     this.engine = engine;
     this.options = options;
@@ -64,27 +64,28 @@ final class RocksUpkeep {
       syncs.sync();
       return;
     }
-    space.checkRoomFor(0);
-    long begun = options.platform().clock().nanos();
+    space.checkSpaceFor(0);
+    long start = options.platform().clock().nanos();
     try {
       tables.flush();
     } catch (RocksDBException e) {
       throw health.syncFailed(e);
     }
-    options.listener().synced(options.platform().clock().nanos() - begun, 1);
+    options.listener().synced(options.platform().clock().nanos() - start, 1);
   }
 
   /**
-   * Makes all durable in table files: nothing is left to be read from a log at the next opening. A
-   * store that is opened often and shortly would gather a small file per opening, as none lasts
-   * until a compaction in the background is done: where that is cheap, it is done here. On a full
-   * disk the log keeps what it holds.
+   * Flushes all tables, so that the next opening has no log to replay. If the disk is full, the
+   * data stays in the write-ahead log instead.
+   *
+   * <p>Also merges the files of small tables. A store that is opened often but briefly would
+   * otherwise gain a small file each time, because background compaction never gets to finish.
    */
-  void flushLast() {
-    if (!health.isSound()) {
+  void flushOnClose() {
+    if (!health.isHealthy()) {
       return;
     }
-    if (!space.hasRoomToFlush()) {
+    if (!space.hasSpaceToFlush()) {
       if (!options.externalLog()) {
         syncs.sync();
       }
@@ -93,50 +94,55 @@ final class RocksUpkeep {
     try {
       tables.flush();
       for (RocksTable table : tables.all()) {
-        if (isSmallAndScattered(table) && space.hasRoomToFlushAnd(SMALL_BYTES)) {
-          gather(table);
+        if (isSmallAndFragmented(table) && space.hasSpaceToFlushAnd(SMALL_BYTES)) {
+          mergeFiles(table);
         }
       }
     } catch (RocksDBException e) {
-      KvException failure = health.writeFailed("flush on close", e);
+      KvException failure = health.writeFailed("flush the tables on close", e);
       if (failure.code() != ErrorCode.NO_SPACE || options.externalLog()) {
         throw failure;
       }
-      options.listener().hint("the log keeps what could not be flushed: " + failure.getMessage());
+      options
+          .listener()
+          .hint(
+              "unflushed data remains in the write-ahead log and will be replayed at the next"
+                  + " opening: "
+                  + failure.getMessage());
     }
   }
 
   /**
-   * Writes all memtables to table files first, so that nothing is left that only the log holds, and
-   * then reads every block of every table file.
+   * Flushes the memtables, so that no data exists only in the write-ahead log, and then verifies
+   * the checksum of every block in every table file.
    */
   void verify() {
     try {
-      if (health.isSound() && space.hasRoomToFlush()) {
+      if (health.isHealthy() && space.hasSpaceToFlush()) {
         tables.flush();
       }
       db.verifyChecksum();
     } catch (RocksDBException e) {
-      throw health.readFailed("verify", e);
+      throw health.readFailed("verify the table files", e);
     }
   }
 
   void compact() {
     health.check();
-    space.checkRoomToDelete();
+    space.awaitSpaceToDelete();
     try {
       tables.flush();
-      long begun = options.platform().clock().nanos();
+      long start = options.platform().clock().nanos();
       long before = db.getAggregatedLongProperty(LIVE_BYTES);
       options.listener().compactionStarted(before);
       compactTables();
       long after = db.getAggregatedLongProperty(LIVE_BYTES);
-      options.listener().compactionEnded(options.platform().clock().nanos() - begun, before, after);
+      options.listener().compactionEnded(options.platform().clock().nanos() - start, before, after);
     } catch (RocksDBException e) {
       if (engine.isClosed()) {
-        throw KvException.notApplied(ErrorCode.CLOSED, engine + " was closed", e);
+        throw KvException.notApplied(ErrorCode.CLOSED, engine + " was closed during compaction", e);
       }
-      throw health.writeFailed("compact", e);
+      throw health.writeFailed("compact the tables", e);
     }
   }
 
@@ -164,10 +170,10 @@ final class RocksUpkeep {
     FileStore files = options.platform().files();
     if (files.exists(target)) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "checkpoint: " + target + " exists (expected: it does not)");
+          ErrorCode.INVALID_ARGUMENT, "checkpoint target " + target + " already exists");
     }
     health.check();
-    space.checkRoomFor(0);
+    space.checkSpaceFor(0);
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(target.toString());
       EngineDirectory.mark(files, target, name, format);
@@ -176,15 +182,15 @@ final class RocksUpkeep {
         files.syncDirectory(parent);
       }
     } catch (RocksDBException e) {
-      throw health.readFailed("checkpoint to " + target, e);
+      throw health.readFailed("create a checkpoint in " + target, e);
     } catch (IOException e) {
       throw KvException.notApplied(
-          ErrorCode.IO_ERROR, "checkpoint: cannot mark " + target + ": " + e, e);
+          ErrorCode.IO_ERROR, "cannot finish checkpoint " + target + ": " + e, e);
     }
   }
 
-  /** Small files that do not overlap are only moved down by RocksDB, so all levels count. */
-  private boolean isSmallAndScattered(RocksTable table) throws RocksDBException {
+  /** Counts files on all levels, because RocksDB moves non-overlapping files down unmerged. */
+  private boolean isSmallAndFragmented(RocksTable table) throws RocksDBException {
     if (db.getLongProperty(table.handle, "rocksdb.total-sst-files-size") > SMALL_BYTES) {
       return false;
     }
@@ -192,17 +198,17 @@ final class RocksUpkeep {
     for (int level = 0; level < db.numberLevels(table.handle); level++) {
       files += Integer.parseInt(db.getProperty(table.handle, "rocksdb.num-files-at-level" + level));
     }
-    return files >= SCATTERED_FILES;
+    return files >= MERGE_FILE_COUNT;
   }
 
-  private void gather(RocksTable table) throws RocksDBException {
+  private void mergeFiles(RocksTable table) throws RocksDBException {
     try (CompactRangeOptions all =
         new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
       db.compactRange(table.handle, null, null, all);
     }
   }
 
-  /** Compacts what a table has between two keys. The caller is inside the table's gate. */
+  /** Compacts a key range of a table. The caller must be inside the table's gate. */
   void compact(RocksTable table, byte @Nullable [] from, byte @Nullable [] to)
       throws RocksDBException {
     try (CompactRangeOptions all =

@@ -12,31 +12,23 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The steps of opening: directory, resources, database, engine, mark; and back in reverse where one
- * of them fails.
+ * Opens the parts of an engine in order (directory, shared resources, database, engine) and marks a
+ * new directory as a RocksDB store. If a step fails, closes the parts in reverse order.
  */
-final class RocksOpening {
-  private RocksOpening() {}
+final class RocksOpener {
+  private RocksOpener() {}
 
-  /** Makes an engine of what was opened. */
-  interface Maker {
-    RocksEngine make(
-        RocksOptions options,
-        EngineDirectory directory,
-        RocksResources resources,
-        RocksDatabase database,
-        SyncedMark mark,
-        WriteHealth health)
-        throws RocksDBException;
-  }
-
-  static RocksEngine open(RocksOptions options, String name, int format, Maker maker) {
+  static RocksEngine open(RocksOptions options, String name, int format) {
     FileStore files = options.platform().files();
-    makeRoom(files, options);
+    try {
+      DiskSpaceGuard.beforeOpening(files, options.directory());
+    } catch (IOException e) {
+      throw openFailed(options, e);
+    }
     EngineDirectory directory = EngineDirectory.open(files, options.directory(), name, format);
     boolean opened = false;
     try {
-      RocksEngine engine = open(options, directory, maker);
+      RocksEngine engine = open(options, directory);
       if (directory.isFresh()) {
         mark(engine, files, options, name, format);
       }
@@ -49,15 +41,7 @@ final class RocksOpening {
     }
   }
 
-  private static void makeRoom(FileStore files, RocksOptions options) {
-    try {
-      DiskSpace.beforeOpening(files, options.directory());
-    } catch (IOException e) {
-      throw notOpened(options, e);
-    }
-  }
-
-  private static KvException notOpened(RocksOptions options, IOException e) {
+  private static KvException openFailed(RocksOptions options, IOException e) {
     return KvException.notApplied(
         DiskFullException.codeOf(e), "cannot open " + options.directory() + ": " + e, e);
   }
@@ -69,31 +53,34 @@ final class RocksOpening {
     } catch (IOException e) {
       engine.close();
       throw KvException.notApplied(
-          DiskFullException.codeOf(e), "cannot mark " + options.directory() + ": " + e, e);
+          DiskFullException.codeOf(e), "cannot initialize " + options.directory() + ": " + e, e);
     }
   }
 
-  private static RocksEngine open(RocksOptions options, EngineDirectory directory, Maker maker) {
+  private static RocksEngine open(RocksOptions options, EngineDirectory directory) {
     WriteHealth health = new WriteHealth(options.directory(), options.listener());
     RocksResources resources = RocksResources.acquire(options.resources());
     RocksDatabase database = null;
     boolean opened = false;
     try {
       FileStore files = options.platform().files();
-      SyncedMark.Content left = SyncedMark.read(files, options.directory());
-      long expected = LogRepair.run(files, options.directory(), left);
-      DiskRoom room = DiskRoom.of(files, options.directory());
-      database = RocksDatabase.open(options, directory.isFresh(), resources, room);
-      SyncedMark mark = markLogs(options, database, expected, room.isTight() ? left : null);
-      RocksEngine engine = maker.make(options, directory, resources, database, mark, health);
+      SyncMarker.Content previous = SyncMarker.read(files, options.directory());
+      long expected = LogRepair.run(files, options.directory(), previous);
+      InitialDiskState disk = InitialDiskState.of(files, options.directory());
+      database = RocksDatabase.open(options, directory.isFresh(), resources, disk);
+      SyncMarker mark =
+          openSyncMarker(
+              options, database, expected, disk.isTooFullToFlushLogs() ? previous : null);
+      RocksEngine engine = new RocksEngine(options, directory, resources, database, mark, health);
       opened = true;
       return engine;
     } catch (RocksDBException e) {
-      throw told(options, RocksErrors.notOpened(options.directory(), e, directory.isFresh()));
+      throw reportIfDamaged(
+          options, RocksErrors.openFailed(options.directory(), e, directory.isFresh()));
     } catch (IOException e) {
-      throw notOpened(options, e);
+      throw openFailed(options, e);
     } catch (KvException e) {
-      throw told(options, e);
+      throw reportIfDamaged(options, e);
     } finally {
       if (!opened) {
         if (database != null) {
@@ -105,36 +92,38 @@ final class RocksOpening {
   }
 
   /**
-   * Notes that everything there is is durable.
+   * Checks that recovery reached sequence number {@code expected}, and records that all recovered
+   * writes are durable.
    *
-   * @param kept what was noted before, if the logs still count; else all they held is in tables
+   * @param kept the marker's previous content if recovery kept the old logs, or null if it flushed
+   *     them to table files
    */
-  private static SyncedMark markLogs(
+  private static SyncMarker openSyncMarker(
       RocksOptions options,
       RocksDatabase database,
       long expected,
-      SyncedMark.@Nullable Content kept)
+      SyncMarker.@Nullable Content kept)
       throws IOException {
     FileStore files = options.platform().files();
     long latest = database.db().getLatestSequenceNumber();
     if (latest < expected) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "%s ends with write %s (expected: %s, as it was synced); restore the store from a checkpoint"
+          "the store in %s was recovered only up to sequence number %s, although it was synced up to %s; restore it from a checkpoint"
               .formatted(options.directory(), latest, expected));
     }
     List<Path> logs = LogRepair.logs(files, options.directory());
-    SyncedMark.Content content =
+    SyncMarker.Content content =
         kept == null
-            ? new SyncedMark.Content(
+            ? new SyncMarker.Content(
                 LogRepair.number(logs.get(logs.size() - 1)), latest + 1, latest)
-            : new SyncedMark.Content(kept.log(), kept.start(), latest);
+            : new SyncMarker.Content(kept.log(), kept.start(), latest);
     return database
         .natives()
-        .own(SyncedMark.open(files, options.directory(), options.platform().clock(), content));
+        .own(SyncMarker.open(files, options.directory(), options.platform().clock(), content));
   }
 
-  private static KvException told(RocksOptions options, KvException failure) {
+  private static KvException reportIfDamaged(RocksOptions options, KvException failure) {
     if (failure.code() == ErrorCode.DAMAGED) {
       options.listener().damaged(String.valueOf(failure.getMessage()));
     }

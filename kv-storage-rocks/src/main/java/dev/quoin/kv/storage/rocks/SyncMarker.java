@@ -11,28 +11,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
- * The file that says up to where the log was synced, so that after a crash damage can be told from
- * what was never written: both look the same in the log.
+ * A file that records how far the write-ahead log has been synced. Recovery uses it to distinguish
+ * damage from writes that never reached the disk, which look the same in the log.
  *
- * <p>It is written after each sync of the log, and so never says too much. It is synced itself at
- * most once a second, as each time costs as much as a sync of the log: a loss of power may set it
- * back by that. Overwritten in place, within one sector.
+ * <p>The file is written after each sync of the log, so it never overstates the synced position.
+ * The file itself is synced at most once a second, because that costs as much as syncing the log;
+ * after a power loss it may therefore be a second behind. It fits in one sector and is overwritten
+ * in place.
  */
-final class SyncedMark implements AutoCloseable {
+final class SyncMarker implements AutoCloseable {
   private static final String NAME = "quoin.synced";
   private static final int BYTES = 28;
   private static final long SYNC_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * What the file says. Sequence numbers are RocksDB's.
+   * The content of the file. Sequence numbers are RocksDB's.
    *
-   * @param log the first log that counts; what older ones hold is in tables
-   * @param start the sequence number with which it begins
-   * @param synced the last sequence number that is known to be durable
+   * @param log the number of the oldest live log; the data of older logs is in table files
+   * @param start the first sequence number of that log
+   * @param synced the last sequence number known to be durable
    */
   record Content(long log, long start, long synced) {
-    /** Nothing is known, as of a store that never had the file. */
-    static final Content NOTHING = new Content(0, LogExtent.NONE, 0);
+    /** The content assumed if the file is missing or invalid. */
+    static final Content UNKNOWN = new Content(0, LogExtent.NONE, 0);
   }
 
   private final StorageFile file;
@@ -41,38 +42,39 @@ final class SyncedMark implements AutoCloseable {
   private Content content;
   private long syncedAt;
 
-  private SyncedMark(StorageFile file, Clock clock, Content content) {
+  private SyncMarker(StorageFile file, Clock clock, Content content) {
     this.file = file;
     this.clock = clock;
     this.content = content;
     this.syncedAt = clock.nanos();
   }
 
-  /** Reads what the file in a directory says. */
+  /** Reads the marker file in a directory. */
   static Content read(FileStore files, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
     if (!files.exists(path)) {
-      return Content.NOTHING;
+      return Content.UNKNOWN;
     }
     ByteBuffer found = ByteBuffer.wrap(files.readAll(path));
     if (found.limit() != BYTES || found.getInt(24) != checksum(found)) {
-      return Content.NOTHING;
+      return Content.UNKNOWN;
     }
     return new Content(found.getLong(0), found.getLong(8), found.getLong(16));
   }
 
-  /** Opens the file, which is made if need be, and has it say {@code content}, durably. */
-  static SyncedMark open(FileStore files, Path directory, Clock clock, Content content)
+  /** Opens or creates the marker file and durably writes {@code content} to it. */
+  static SyncMarker open(FileStore files, Path directory, Clock clock, Content content)
       throws IOException {
     Path path = directory.resolve(NAME);
-    boolean made = !files.exists(path);
-    SyncedMark mark =
-        new SyncedMark(files.open(path, made ? OpenMode.CREATE : OpenMode.WRITE), clock, content);
+    boolean created = !files.exists(path);
+    SyncMarker mark =
+        new SyncMarker(
+            files.open(path, created ? OpenMode.CREATE : OpenMode.WRITE), clock, content);
     boolean done = false;
     try {
       mark.write(content);
       mark.file.sync();
-      if (made) {
+      if (created) {
         files.syncDirectory(directory);
       }
       done = true;
@@ -84,7 +86,7 @@ final class SyncedMark implements AutoCloseable {
     }
   }
 
-  /** Notes that everything up to a sequence number is durable. For one thread at a time. */
+  /** Records that all writes up to sequence number {@code synced} are durable. Not thread-safe. */
   void advance(long synced) throws IOException {
     write(new Content(content.log, content.start, synced));
     if (clock.nanos() - syncedAt >= SYNC_EVERY_NANOS) {

@@ -11,27 +11,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells a copy of the files that was made while the store was open. Such a copy has pages of
- * different commits, which LMDB cannot notice. So while the store is open there is an empty file
- * whose name holds the inode number of the data file: copied along, it does not fit the copy, while
- * after a crash it still fits the original.
+ * A marker file that detects a copy of the store made while it was open. Such a copy can mix pages
+ * from different commits, which LMDB cannot detect. While the store is open, the name of an empty
+ * file records the inode number of the data file. In a copy the number does not match; after a
+ * crash it still does.
  *
- * <p>The file needs no space, as the disk may be full, and is not synced: whether a loss of power
- * takes it or not, it does no harm.
+ * <p>The marker is empty so that it can be created on a full disk. It is not synced, because losing
+ * it in a power loss is harmless.
  */
-final class OpenMark {
+final class OpenMarker {
   private static final String PREFIX = "quoin.open-";
 
   private final Path directory;
 
-  OpenMark(Path directory) {
+  OpenMarker(Path directory) {
     this.directory = directory;
   }
 
   /**
-   * Refuses a copy.
+   * Rejects a store that was copied while it was open.
    *
-   * @throws KvException DAMAGED
+   * @throws KvException DAMAGED if the marker does not match the data file
    */
   void check() throws IOException {
     for (Path mark : marks()) {
@@ -39,24 +39,24 @@ final class OpenMark {
         throw KvException.notApplied(
             ErrorCode.DAMAGED,
             directory
-                + " is a copy of a store that was open, so its pages may not fit together; make copies by"
-                + " a checkpoint, or, if nothing was written while this one was made, delete "
+                + " was copied from an open store and may be inconsistent; copy stores with a"
+                + " checkpoint, or, if there were no writes during the copy, delete "
                 + mark
                 + " and open it again");
       }
     }
   }
 
-  /** Says that the store is open. */
+  /** Marks the store as open. */
   void set() throws IOException {
     try {
       Files.createFile(mark());
     } catch (FileAlreadyExistsException e) {
-      // Left by a crash.
+      // The marker is left over from a crash.
     }
   }
 
-  /** Says that the store was closed. */
+  /** Marks the store as closed. */
   void clear() throws IOException {
     for (Path mark : marks()) {
       Files.delete(mark);

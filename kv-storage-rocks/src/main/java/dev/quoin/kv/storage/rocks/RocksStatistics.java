@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Reads the statistics of a database: sums of its properties, and the lengths of its files. */
-final class RocksFigures {
-  private RocksFigures() {}
+/** Computes engine statistics from RocksDB's properties and the sizes of its files. */
+final class RocksStatistics {
+  private RocksStatistics() {}
 
   static EngineStatistics read(RocksDB db, FileStore files, Path directory, int tables)
       throws RocksDBException {
@@ -46,7 +46,7 @@ final class RocksFigures {
     details.put("wal_bytes", logBytes);
     details.put("memtable_bytes", memtables);
     details.put("table_reader_bytes", readers);
-    // One cache for all tables: any of them answers for it.
+    // All tables share one cache, so this property is not summed over tables.
     details.put("block_cache_bytes", db.getLongProperty("rocksdb.block-cache-usage"));
     details.put("snapshots", db.getLongProperty("rocksdb.num-snapshots"));
     details.put("running_compactions", db.getLongProperty("rocksdb.num-running-compactions"));
@@ -72,7 +72,7 @@ final class RocksFigures {
     }
   }
 
-  /** Files come and go under the listing; one that is gone has no length. */
+  /** Returns the size of a file, or 0 if it was deleted after the directory was listed. */
   private static long size(FileStore files, Path file) {
     try {
       return files.size(file);

@@ -1,0 +1,192 @@
+package dev.quoin.kv.storage.rocks;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.DiskFullException;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.SpaceReserve;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Keeps RocksDB from running into a full disk, after which it would reject all writes, including
+ * deletes, for several seconds.
+ *
+ * <p>A write that adds data is rejected unless the disk has space for the write, for all unflushed
+ * data and for a margin. Deletes may use the margin. If another process fills the disk completely,
+ * a {@link SpaceReserve} frees enough space to open the store and delete from it.
+ */
+final class DiskSpaceGuard {
+  private static final int RESERVE_BYTES = 1 << 20;
+
+  /** Space left for new logs, manifests and options files, for deletes, and for other processes. */
+  private static final long MARGIN_BYTES = 4 << 20;
+
+  /** With less free space than this, even a small write may fail. */
+  private static final long MIN_FREE_BYTES = 256 << 10;
+
+  /** With more free space than this, the disk is checked only once a second. */
+  private static final long PLENTY_BYTES = 4L << 30;
+
+  private static final long LONG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SHORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** Longer than the 5 seconds after which RocksDB rechecks a full disk. */
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+
+  /** A write that only deletes data. */
+  interface Removal {
+    void run() throws RocksDBException;
+  }
+
+  private final FileStore files;
+  private final Path directory;
+  private final Clock clock;
+  private final SpaceReserve reserve;
+
+  /** Supplies the number of memtable bytes that are not yet flushed. */
+  private final LongSupplier unflushed;
+
+  /** Bytes writable before the next disk check. Unsynchronized: the margin covers races. */
+  private long credit;
+
+  private volatile long nextCheckNanos;
+
+  DiskSpaceGuard(FileStore files, Path directory, Clock clock, LongSupplier unflushed) {
+    this.files = files;
+    this.directory = directory;
+    this.clock = clock;
+    this.unflushed = unflushed;
+    this.nextCheckNanos = clock.nanos();
+    try {
+      this.reserve = new SpaceReserve(files, directory, RESERVE_BYTES);
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /** Deletes the reserve file if the disk is otherwise too full to open the store. */
+  static void beforeOpening(FileStore files, Path directory) throws IOException {
+    if (files.exists(directory) && files.usableBytes(directory) < MIN_FREE_BYTES) {
+      files.delete(directory.resolve(SpaceReserve.NAME));
+    }
+  }
+
+  /** Throws NO_SPACE (NOT_APPLIED) unless the disk has space to add {@code bytes} bytes. */
+  void checkSpaceFor(long bytes) {
+    long left = credit - bytes;
+    if (left < 0 || clock.nanos() - nextCheckNanos >= 0) {
+      checkDisk(bytes);
+    } else {
+      credit = left;
+    }
+  }
+
+  /**
+   * Runs a removal, using the reserve if necessary. Retries while the disk is full, since a
+   * compaction may be using the space temporarily and deletes are idempotent.
+   *
+   * @throws KvException NO_SPACE (NOT_APPLIED) if no space becomes available in time
+   */
+  void remove(Removal removal) throws RocksDBException {
+    long start = clock.nanos();
+    while (true) {
+      awaitSpaceToDelete();
+      try {
+        removal.run();
+        return;
+      } catch (RocksDBException e) {
+        if (RocksErrors.codeOf(e) != ErrorCode.NO_SPACE || clock.nanos() - start > TIMEOUT_NANOS) {
+          throw e;
+        }
+        credit = 0;
+        pause();
+      }
+    }
+  }
+
+  /** Waits for enough space for a small, essential write, using the reserve if necessary. */
+  void awaitSpaceToDelete() {
+    if (credit > 0 && clock.nanos() - nextCheckNanos < 0) {
+      return;
+    }
+    long start = clock.nanos();
+    try {
+      while (usableBytes() < MIN_FREE_BYTES) {
+        if (!reserve.giveWay()) {
+          if (clock.nanos() - start > TIMEOUT_NANOS) {
+            throw noSpace(MIN_FREE_BYTES);
+          }
+          pause();
+        }
+      }
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private void pause() {
+    boolean interrupted = Thread.interrupted();
+    LockSupport.parkNanos(this, SHORT_INTERVAL_NANOS);
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  boolean hasSpaceToFlush() {
+    return hasSpaceToFlushAnd(0);
+  }
+
+  /** Returns whether the disk has space to flush all memtables and write {@code bytes} more. */
+  boolean hasSpaceToFlushAnd(long bytes) {
+    return usableBytes() >= unflushed.getAsLong() + MIN_FREE_BYTES + bytes;
+  }
+
+  private synchronized void checkDisk(long bytes) {
+    long needed = MARGIN_BYTES + unflushed.getAsLong() + 2 * bytes;
+    long usable = usableBytes();
+    if (usable < needed) {
+      credit = 0;
+      throw noSpace(needed);
+    }
+    restoreReserve();
+    credit = (usable - needed) / 4;
+    nextCheckNanos =
+        clock.nanos() + (usable > PLENTY_BYTES ? LONG_INTERVAL_NANOS : SHORT_INTERVAL_NANOS);
+  }
+
+  private void restoreReserve() {
+    try {
+      reserve.restore();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private KvException noSpace(long needed) {
+    return KvException.notApplied(
+        ErrorCode.NO_SPACE,
+        "not enough disk space for %s: %s bytes free, %s needed"
+            .formatted(directory, usableBytes(), needed));
+  }
+
+  private long usableBytes() {
+    try {
+      return files.usableBytes(directory);
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private KvException failed(IOException e) {
+    return KvException.notApplied(
+        DiskFullException.codeOf(e),
+        "cannot check or reserve disk space for " + directory + ": " + e,
+        e);
+  }
+}
