@@ -1,9 +1,9 @@
-# A node in a container, from the archive of the distribution:
+# Builds the image of a Quoin node from the distribution archive:
 #   mvn package -DskipTests && docker build -f deploy/Dockerfile -t quoin kv-dist
 #   docker run -p 127.0.0.1:7400:7400 -v quoin:/data quoin
 FROM eclipse-temurin:21-jre
 
-# With "quoin-*.tar.gz" this also takes that of RocksDB, which is unpacked over the other.
+# To include the RocksDB engine, set ARCHIVES to "target/quoin-*.tar.gz".
 ARG ARCHIVES=target/quoin-[0-9]*.tar.gz
 COPY ${ARCHIVES} /tmp/
 RUN mkdir /opt/quoin \
@@ -14,7 +14,7 @@ RUN mkdir /opt/quoin \
  && useradd --uid 7400 --gid 7400 --home-dir /data --no-create-home quoin \
  && install -d -o quoin -g quoin /data /backups
 
-# Numeric, so that Kubernetes can tell that it is not root.
+# A numeric ID lets Kubernetes verify that the user is not root.
 USER 7400:7400
 WORKDIR /data
 VOLUME /data
@@ -22,7 +22,7 @@ VOLUME /data
 # Keeps the class cache of short commands off the data volume.
 ENV KV_CACHE=/dev/null
 
-# Any setting of a node can be given so; docs/configuration.md has them all.
+# Any node setting can be given as an environment variable; see docs/configuration.md.
 ENV QUOIN_STORE_DATA=/data/store \
     QUOIN_DEFAULT_ENDPOINT=0.0.0.0:7400
 EXPOSE 7400

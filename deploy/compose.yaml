@@ -1,5 +1,5 @@
 # Three nodes with Prometheus and Grafana, for trying Quoin on one machine; see docs/deploy.md.
-# There are no users and no TLS, so ports are published on the loopback interface only.
+# Authentication and TLS are off, so ports are published on the loopback interface only.
 name: quoin
 
 x-node: &node
@@ -8,10 +8,10 @@ x-node: &node
     dockerfile: ../deploy/Dockerfile
   command: [server, --config, /etc/quoin/quoin.conf]
   restart: unless-stopped
-  # Longer than quoin.shutdown.patience.
+  # Must be longer than the node's shutdown timeout, quoin.shutdown.patience.
   stop_grace_period: 60s
   read_only: true
-  # Native libraries are unpacked here and loaded.
+  # Native libraries are unpacked to /tmp and loaded from there, so it must allow execution.
   tmpfs: ["/tmp:exec,mode=1777"]
   cap_drop: [ALL]
   healthcheck:
@@ -26,10 +26,10 @@ x-node: &node
 
 x-environment: &environment
   KV_JAVA_OPTS: -Xmx512m -Dsun.net.inetaddr.ttl=5
-  # Any node may be the one that makes the backups, so all share this volume.
+  # Any node may run the backups, so all nodes share this volume.
   QUOIN_BACKUP_TO: /backups/quoin
 
-# Nodes tell clients their ports, so each has the same ones inside and outside its container.
+# Nodes advertise their client ports, so these must be the same inside and outside the container.
 services:
   n1:
     <<: *node

@@ -13,13 +13,13 @@
   <artifactId>kv-dist</artifactId>
 
   <name>Quoin :: kv-dist</name>
-  <description>The kv command to unpack and run: target/quoin-VERSION.tar.gz.</description>
+  <description>The binary distribution of the kv command: target/quoin-VERSION.tar.gz.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.dist</quoin.module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
-    <!-- The names of pods and containers resolve to the loopback address, and no others resolve. -->
+    <!-- In tests, pod and container names resolve to loopback, and other names do not resolve. -->
     <argLine>-Djdk.net.hosts.file=src/test/resources/hosts</argLine>
   </properties>
 
@@ -73,8 +73,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar for all, as each that is opened costs time at every start; RocksDB, which is
-             larger than all the rest, has its own. -->
+        <!-- Merges the dependencies into one jar, because every extra jar slows down startup.
+             RocksDB, which is larger than everything else together, gets a separate jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
@@ -104,11 +104,11 @@
                 <exclude>META-INF/maven/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/proguard/**</exclude>
-                <!-- In both copies of Netty; nothing refers to it. -->
+                <!-- SPDY is unused, in both copies of Netty. -->
                 <exclude>**/netty/handler/codec/spdy/**</exclude>
               </excludes>
             </filter>
-            <!-- The details of a failure; the rest are services of Google. -->
+            <!-- Keep only the error details; the other classes describe Google's services. -->
             <filter>
               <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
               <includes>
@@ -122,7 +122,7 @@
                 <exclude>io/grpc/channelz/**</exclude>
               </excludes>
             </filter>
-            <!-- Of what is for one platform, that for Linux and macOS on both processors stays. -->
+            <!-- Drop platform-specific files for systems other than Linux and macOS. -->
             <filter>
               <artifact>com.github.jnr:jnr-constants</artifact>
               <excludes>
@@ -135,7 +135,7 @@
             <filter>
               <artifact>io.grpc:grpc-netty-shaded</artifact>
               <excludes>
-                <!-- TLS by BoringSSL; without it gRPC takes that of the JDK. -->
+                <!-- Without BoringSSL, gRPC uses the JDK's TLS implementation. -->
                 <exclude>META-INF/native/*tcnative*</exclude>
               </excludes>
             </filter>
@@ -214,7 +214,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The man page and completion, from the commands themselves. -->
+        <!-- Generates the man page and shell completion from the command definitions. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -247,7 +247,7 @@
               <finalName>quoin</finalName>
               <attach>false</attach>
               <tarLongFileMode>posix</tarLongFileMode>
-              <!-- The same bytes, whoever builds. -->
+              <!-- A fixed owner makes the archive reproducible. -->
               <overrideUid>0</overrideUid>
               <overrideGid>0</overrideGid>
               <overrideUserName>root</overrideUserName>
@@ -261,7 +261,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The tests run what was packed. -->
+        <!-- The tests run the packaged distribution. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>

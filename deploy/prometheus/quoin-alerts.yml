@@ -1,4 +1,4 @@
-# Alerts for the nodes of Quoin. One scrape job is one cluster: docs/metrics.md.
+# Alerting rules for Quoin. They assume one scrape job per cluster; see docs/metrics.md.
 groups:
   - name: quoin-cluster
     rules:
@@ -10,8 +10,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
           description: >-
-            See whether the process runs and read the end of its log. The others go on while a
-            majority is there; start it again before another one stops.
+            Check whether the process is running and read the end of its log. The cluster stays
+            available while a majority of the nodes is up, so restart this node before another one
+            fails.
       - alert: QuoinNodeVanished
         expr: up{job=~"quoin.*"} offset 15m unless up{job=~"quoin.*"}
         for: 5m
@@ -20,46 +21,48 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has disappeared from service discovery"
           description: >-
-            Ignore this if the node was removed or has a new address. Otherwise start it again.
+            Ignore this alert if the node was removed or has a new address. Otherwise restart the
+            node.
       - alert: QuoinNodeUnreachable
         expr: max by (job) (quoin_cluster_nodes_unreachable) > 0
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} members of {{ $labels.job }} do not answer the other nodes"
+          summary: "{{ $value }} members of {{ $labels.job }} are unreachable from other nodes"
           description: >-
-            'kv status' names them. Start them again, or drain and remove them.
+            Run 'kv status' to find the unreachable nodes. Restart them, or drain and remove them.
       - alert: QuoinReplicaMissing
         expr: max by (job) (quoin_cluster_groups_degraded) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} groups of {{ $labels.job }} lack a replica"
+          summary: "{{ $value }} Raft groups of {{ $labels.job }} are missing a replica"
           description: >-
-            One more failure would stop them. 'kv status' shows the nodes that are away and the moves
-            in progress.
+            One more failure would make these groups unavailable. Run 'kv status' to see the
+            unreachable nodes and the replica moves in progress.
       - alert: QuoinClockSkew
         expr: quoin_cluster_clock_ignored > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs from the cluster's"
+          summary: "The clock of {{ $labels.instance }} differs from the rest of the cluster"
           description: >-
-            The node uses the majority's time meanwhile. Check NTP on its machine before a second
-            clock goes wrong.
+            The node is ignoring its own clock and using the time of the majority. Fix NTP on its
+            machine before a second clock drifts.
       - alert: QuoinNodeNotReady
         expr: quoin_server_ready == 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} runs, but takes no part"
+          summary: "{{ $labels.instance }} is running but not ready"
           description: >-
-            'kv status -w table' shows what its replicas wait for. Mostly it does not reach the other
-            nodes at their peer endpoints. Go on with no rolling restart until it is ready.
+            Run 'kv status -w table' to see what the node's replicas are waiting for. The usual
+            cause is that it cannot reach the peer endpoints of the other nodes. Pause any rolling
+            restart until it is ready.
       - alert: QuoinShardWithoutLeader
         expr: quoin_raft_leaderless > 0
         for: 1m
@@ -68,8 +71,9 @@ groups:
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have no leader"
           description: >-
-            Their shards take no writes. If other nodes say so as well, a majority is missing: bring
-            back the nodes that are down. If it is this one alone, it is cut off from the others.
+            The affected shards cannot accept writes. If other nodes raise this alert too, a
+            majority is down; restart the failed nodes. If only this node raises it, the node is
+            partitioned from the others.
       - alert: QuoinReplicaBehind
         expr: >-
           quoin_raft_replica_applied_index
@@ -81,8 +85,8 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} on {{ $labels.instance }} is more than a minute behind"
           description: >-
-            Compare the disk and the processors of this node with those of the others. Until it has
-            caught up, its shards have one failure less to spare.
+            Compare the disk and CPU load of this node with the other nodes. Until the replica
+            catches up, its group tolerates one failure fewer.
       - alert: QuoinElectionsOften
         expr: >-
           increase(quoin_raft_leader_changes_total[15m])
@@ -90,10 +94,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Leaders change again and again, as {{ $labels.instance }} sees it"
+          summary: "{{ $labels.instance }} sees frequent leader changes"
           description: >-
-            Look for long pauses of the JVM, slow syncs of the log and a network that loses packets.
-            On slow machines a longer quoin.cluster.heartbeat helps.
+            Check for long JVM pauses, slow syncs of the Raft log and packet loss. On slow machines,
+            increase quoin.cluster.heartbeat.
       - alert: QuoinVersionsDiffer
         expr: count by (job) (count by (job, version) (quoin_build_info)) > 1
         for: 1h
@@ -114,27 +118,28 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "1 % of all {{ $labels.kind }} on {{ $labels.instance }} take over {{ $value | humanizeDuration }}"
+          summary: "The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           description: >-
-            On the dashboard look from the top down at what else is high: requests that wait for a
-            thread, syncs, stalls, pauses of the JVM.
+            Check the dashboard from top to bottom for the cause: requests waiting for a thread,
+            slow syncs, write stalls or JVM pauses.
       - alert: QuoinOverloaded
         expr: sum by (job, instance) (rate(quoin_server_refused_total{reason="overloaded"}[5m])) > 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} turns away {{ $value | humanize }} requests per second"
+          summary: "{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second"
           description: >-
-            Clients repeat them, and wait longer. Find out who sends more than usual; if it is to
-            stay, add nodes.
+            Clients retry rejected requests and see higher latency. Find the client that is sending
+            more than usual, and add nodes if the load is permanent.
       - alert: QuoinDefect
         expr: increase(quoin_server_defects_total[10m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "A {{ $labels.kind }} on {{ $labels.instance }} met a defect of the node"
-          description: The node's log has a stack trace at that time. Report it.
+          summary: "A {{ $labels.kind }} request on {{ $labels.instance }} failed with an internal error"
+          description: >-
+            This is a bug in Quoin. Report it with the stack trace from the node's log.
 
   - name: quoin-storage
     rules:
@@ -145,25 +150,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found damaged data"
           description: >-
-            Check the disk. In a cluster stop the node, empty its directory and start it again: it
-            gets its data from the others. A single node needs a backup.
+            Check the disk. In a cluster, stop the node, empty its data directory and restart it, so
+            that it copies its data from the other nodes. Restore a standalone node from a backup.
       - alert: QuoinBackgroundFails
         expr: increase(quoin_storage_background_failures_total[10m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "Background work of the engine fails on {{ $labels.instance }}"
-          description: The node's log says why. Mostly the disk is full or fails.
+          summary: "Background work of the storage engine is failing on {{ $labels.instance }}"
+          description: >-
+            See the node's log for the cause, which is usually a full or failing disk.
       - alert: QuoinDiskFull
         expr: disk_free_bytes{job=~"quoin.*"} / disk_total_bytes < 0.1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} are free"
+          summary: "The disk of {{ $labels.instance }} has only {{ $value | humanizePercentage }} free space"
           description: >-
-            Make room or enlarge the disk. A node whose disk is full takes no writes, and compaction
-            needs room before it gives some back.
+            Free some space or enlarge the disk. A node with a full disk rejects writes, and
+            compaction needs free space before it can reclaim any.
       - alert: QuoinSyncSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, le)
@@ -173,20 +179,20 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "1 % of the syncs of {{ $labels.instance }} take over {{ $value | humanizeDuration }}"
+          summary: "The p99 latency of disk syncs on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           description: >-
-            Each write waits for one. See who else writes to this disk; a cloud disk may have used up
-            its operations per second.
+            Every durable write waits for a sync. Check for other processes writing to this disk. A
+            cloud disk may have reached its IOPS limit.
       - alert: QuoinWritersStall
         expr: rate(quoin_storage_stall_seconds_sum[5m]) > 0.1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Writers on {{ $labels.instance }} wait for compaction"
+          summary: "Writes on {{ $labels.instance }} are stalled by compaction"
           description: >-
-            More is written than the disk can put in order. Write more slowly, or get a faster disk
-            or more nodes.
+            Compaction cannot keep up with the writes. Reduce the write rate, use a faster disk or
+            add nodes.
 
   - name: quoin-process
     rules:
@@ -195,49 +201,57 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Memory for the index runs out on {{ $labels.instance }}"
+          summary: "{{ $labels.instance }} is running out of memory for the key index"
           description: >-
-            Give the JVM a larger heap (-Xmx), or the keys an engine that keeps no index of all of
-            them in memory.
+            Increase the JVM heap (-Xmx), or use a storage engine that does not keep an index of all
+            keys in memory (rocks or lmdb).
       - alert: QuoinPauses
         expr: sum by (job, instance) (rate(jvm_gc_pause_seconds_sum{job=~"quoin.*"}[5m])) > 0.1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The JVM of {{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in pauses"
-          description: Give it a larger heap (-Xmx). Pauses longer than a few heartbeats cost leaders.
+          summary: "The JVM of {{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in GC pauses"
+          description: >-
+            Increase the JVM heap (-Xmx). Pauses longer than a few heartbeats cause leader
+            elections.
       - alert: QuoinOpenFiles
         expr: process_files_open_files{job=~"quoin.*"} / process_files_max_files > 0.9
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has nearly as many open files as it may"
-          description: Raise the limit (ulimit -n, LimitNOFILE=), and see who holds so many connections.
+          summary: "{{ $labels.instance }} is close to its limit of open files"
+          description: >-
+            Raise the limit (ulimit -n, LimitNOFILE=), and check for clients with many connections.
       - alert: QuoinBackupFails
         expr: max by (job) (quoin_backup_failing) > 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "Backups, the archive of changes or the trial restore of {{ $labels.job }} fail"
-          description: kv status names the reason. Mend the target; the nodes retry by themselves.
+          summary: "Backups, change archiving or trial restores of {{ $labels.job }} are failing"
+          description: >-
+            Run 'kv status' for the cause and fix the backup target. The nodes retry automatically.
       - alert: QuoinBackupOld
         expr: time() - max by (job) (quoin_backup_latest_timestamp_seconds) > 2 * 86400
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} has no backup of the last two days"
-          description: See kv status. Raise the limit of this rule if backups are scheduled less often than daily.
+          summary: "The latest backup of {{ $labels.job }} is more than two days old"
+          description: >-
+            Run 'kv status' for the cause. If backups are scheduled less often than daily, raise the
+            threshold of this rule.
       - alert: QuoinArchiveGap
         expr: delta(quoin_backup_gaps[1h]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "Some moments of the last hour of {{ $labels.job }} cannot be restored"
-          description: kv backup list shows which. A larger heap (-Xmx) keeps changes for longer.
+          summary: "The change archive of {{ $labels.job }} has a new gap"
+          description: >-
+            Points in time within the gap cannot be restored; 'kv backup list' shows the restorable
+            ranges. A larger heap (-Xmx) lets nodes buffer unarchived changes for longer.
       - alert: QuoinArchiveBehind
         expr: time() - (max by (job) (quoin_backup_archived_timestamp_seconds) > 0) > 900
         for: 1m
@@ -245,4 +259,5 @@ groups:
           severity: critical
         annotations:
           summary: "Changes of {{ $labels.job }} have not been archived for 15 minutes"
-          description: The target is slow, or a shard has no leader. See kv status.
+          description: >-
+            The backup target is slow or a shard has no leader. Run 'kv status' for details.

@@ -1,7 +1,7 @@
-# docs/deploy.md shows how these are used.
+# docs/deploy.md explains how to use these values.
 
 image:
-  # Build it from deploy/Dockerfile and push it to a registry of your own.
+  # Build the image from deploy/Dockerfile and push it to your registry.
   repository: quoin
   # Empty means the chart's appVersion.
   tag: ""
@@ -11,11 +11,11 @@ image:
 
 # The number of nodes. Read "Scaling" in docs/deploy.md before you change it.
 replicas: 3
-# How many of them found the cluster. Leave it unchanged after the first installation.
+# The number of nodes that form the initial cluster. Do not change it after installation.
 founders: 3
-# The shards of the first pool; used only when the cluster is founded.
+# The number of shards in the first pool. Used only when the cluster is created.
 shards: 12
-# mmap, lmdb, or rocks with an image that includes RocksDB.
+# The storage engine: mmap, lmdb or rocks. rocks needs an image that includes RocksDB.
 engine: mmap
 clusterDomain: cluster.local
 
@@ -32,7 +32,7 @@ resources:
     memory: 2Gi
   limits:
     memory: 2Gi
-# The other half of the memory is for network buffers and the page cache.
+# The heap gets half of the memory, leaving the rest for network buffers and the page cache.
 javaOptions: -XX:MaxRAMPercentage=50 -XX:+UseG1GC
 
 tls:
@@ -40,7 +40,7 @@ tls:
   secret: ""
 
 security:
-  # A secret with one password per user, under the user's name, including "admin".
+  # A secret with one key per user name, including "admin", whose value is the password.
   # Turns on authentication.
   secret: ""
   # The grants of each role, for example: {clerk: ["read,write:carts"]}
@@ -51,19 +51,19 @@ security:
 backup:
   # s3://bucket/prefix, or a directory below /backups. Empty turns backups off.
   to: ""
-  # For a directory: an existing ReadWriteMany claim, which every node mounts at /backups.
+  # For backups to a directory: an existing ReadWriteMany claim that all nodes mount at /backups.
   claim: ""
   s3:
     # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
     secret: ""
-    # Whether it also has AWS_SESSION_TOKEN.
+    # Whether the secret also has AWS_SESSION_TOKEN.
     sessionToken: false
     region: us-east-1
     # Empty means Amazon S3.
     endpoint: ""
-  # The rest are the settings of quoin.backup. Schedules are in cron form, in UTC.
+  # The remaining values map to the quoin.backup settings. Schedules are cron expressions in UTC.
   schedule: "0 3 * * *"
-  # A trial needs room for one more copy of the data on the volume of a node.
+  # The schedule of trial restores, which need space for another copy of the data on a node's volume.
   trialRestore: ""
   rate: 32MiB
   log:
@@ -78,11 +78,11 @@ backup:
 
 # HOCON that is appended to the configuration, for example: quoin.cluster.heartbeat = 200ms
 config: ""
-# Further environment variables of the nodes, as in a pod spec.
+# Extra environment variables for the nodes, as in a pod spec.
 env: []
 
 antiAffinity:
-  # Set it to false to let nodes share a machine when there are too few.
+  # Set to false to let nodes share a machine if there are not enough machines.
   required: true
   # Use topology.kubernetes.io/zone for one node per zone.
   topologyKey: kubernetes.io/hostname
@@ -100,8 +100,8 @@ podSecurityContext:
 
 # How long a node may take to open its data before it is restarted.
 startupSeconds: 1800
-# How long a stopping node waits for requests. The pod's grace period is 30 seconds longer.
+# How long a stopping node waits for in-flight requests. The pod's grace period is 30 seconds longer.
 shutdownSeconds: 30
 
-# Runs the pods without their nodes, so that you can restore or repair the volumes.
+# Runs the pods without starting Quoin, so that you can restore or repair the volumes.
 maintenance: false

@@ -5,7 +5,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "quoin.labels" . | nindent 4 }}
 spec:
-  # A shard has three copies however many nodes there are, and can spare only one.
+  # A shard has three replicas regardless of the cluster size, and tolerates the loss of only one.
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "quoin.selector" . | nindent 6 }}

@@ -6,7 +6,7 @@ metadata:
   labels: {{- include "quoin.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  # Nodes become ready by finding each other, so their names must resolve before that.
+  # Nodes must reach each other to become ready, so their names must resolve before they are.
   publishNotReadyAddresses: true
   selector: {{- include "quoin.selector" . | nindent 4 }}
   ports:

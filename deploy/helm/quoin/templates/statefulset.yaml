@@ -64,7 +64,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           lifecycle:
-            # The service sends new connections for a moment after the pod is told to stop.
+            # The service keeps routing new connections to the pod briefly after termination begins.
             preStop:
               exec: {command: [sleep, "5"]}
           {{- end }}
@@ -78,7 +78,7 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            # By default the JVM remembers a replaced pod's address for 30 seconds.
+            # By default the JVM caches a replaced pod's address for 30 seconds.
             - name: KV_JAVA_OPTS
               value: {{ print "-Dsun.net.inetaddr.ttl=5 " .Values.javaOptions | quote }}
             {{- if .Values.tls.secret }}

@@ -37,7 +37,7 @@ spec:
                 shift
                 if echo "$existing" | cut -f 1 | grep -qxF "$name"; then
                   run_as admin user roles "$name" "$@"
-                  # Setting a password logs the user out, so do it only if the password is refused.
+                  # Setting a password logs the user out, so do it only if logging in with it fails.
                   run_as "$name" keyspace list >/dev/null ||
                     { [ $? = 2 ] && run_as admin user password "$name" <"/secrets/users/$name"; }
                 else

@@ -5,7 +5,7 @@
   <formats>
     <format>tar.gz</format>
   </formats>
-  <!-- The same as that of the other archive, which this one is unpacked over. -->
+  <!-- Same base directory as the main archive, because this archive is unpacked over it. -->
   <baseDirectory>quoin-${project.version}</baseDirectory>
   <files>
     <file>

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 
-/** Writes the man page of {@code kv}, and its completion for bash and zsh, into a directory. */
+/** Generates the man page and the bash and zsh completion scripts for {@code kv}. */
 public final class CommandPages {
   private static final String ZSH =
       """
       #compdef kv
-      # Completion of kv for zsh: that for bash, which zsh can read.
+      # zsh completion for kv: loads the bash completion script through bashcompinit.
       autoload -U +X bashcompinit && bashcompinit
       (( $+functions[compopt] )) || compopt() { :; }
       source "${${(%):-%x}:A:h}/../../bash-completion/completions/kv"
@@ -20,7 +20,7 @@ public final class CommandPages {
 
   private CommandPages() {}
 
-  /** Writes into the directory that is the only argument. */
+  /** Writes the files into the directory given as the only argument. */
   public static void main(String[] arguments) throws IOException {
     Path share = Path.of(arguments[0]);
     CommandLine kv = CommandTree.whole();

@@ -13,24 +13,25 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Writes a command and all below it as one page for {@code man}, in roff. What many of them take is
- * described once.
+ * Renders a command and all its subcommands as one man page in roff. Options that many subcommands
+ * share are described once, under COMMON OPTIONS.
  */
 final class ManPage {
-  /** From so many commands on, an option is one that is described once. */
-  private static final int SHARED = 4;
+  /** An option counts as common if at least this many subcommands accept it. */
+  private static final int COMMON_OPTION_THRESHOLD = 4;
 
   private final StringBuilder page = new StringBuilder();
-  private final List<CommandSpec> verbs = new ArrayList<>();
+  private final List<CommandSpec> subcommands = new ArrayList<>();
 
-  /** The options by what the page says of them. */
+  /** The options of all subcommands, grouped by their rendered entry. */
   private final Map<String, List<OptionSpec>> options = new LinkedHashMap<>();
 
   private ManPage(CommandSpec command) {
-    addVerbs(command);
-    verbs.forEach(
-        verb ->
-            verb.options()
+    addSubcommands(command);
+    subcommands.forEach(
+        subcommand ->
+            subcommand
+                .options()
                 .forEach(
                     option ->
                         options
@@ -38,9 +39,9 @@ final class ManPage {
                             .add(option)));
     header(command);
     line(".SH COMMANDS");
-    verbs.forEach(this::verb);
+    subcommands.forEach(this::subcommand);
     line(".SH COMMON OPTIONS");
-    options.forEach((entry, all) -> page.append(all.size() < SHARED ? "" : entry));
+    options.forEach((entry, all) -> page.append(all.size() < COMMON_OPTION_THRESHOLD ? "" : entry));
     exitCodes(command);
   }
 
@@ -48,19 +49,19 @@ final class ManPage {
     return new ManPage(command).page.toString();
   }
 
-  private void addVerbs(CommandSpec parent) {
+  private void addSubcommands(CommandSpec parent) {
     for (CommandLine each : parent.subcommands().values()) {
       if (each.getSubcommands().isEmpty()) {
-        verbs.add(each.getCommandSpec());
+        subcommands.add(each.getCommandSpec());
       } else {
-        addVerbs(each.getCommandSpec());
+        addSubcommands(each.getCommandSpec());
       }
     }
   }
 
   private void header(CommandSpec command) {
     line(".TH " + command.name().toUpperCase(Locale.ROOT) + " 1 \"\" Quoin");
-    // Names and addresses are not hyphenated.
+    // Turn off hyphenation, which would break up names and addresses.
     line(".nh");
     line(".SH NAME");
     line(command.name() + " \\- " + text(command.usageMessage().description()));
@@ -69,20 +70,20 @@ final class ManPage {
         "\\fB" + command.name() + "\\fR \\fICOMMAND\\fR [\\fIOPTION\\fR]... [\\fIARGUMENT\\fR]...");
   }
 
-  private void verb(CommandSpec verb) {
+  private void subcommand(CommandSpec subcommand) {
     String arguments =
-        verb.positionalParameters().stream()
+        subcommand.positionalParameters().stream()
             .map(each -> each.required() ? each.paramLabel() : "[" + each.paramLabel() + "]")
             .collect(Collectors.joining(" "));
-    line(".SS " + text(verb.qualifiedName() + " " + arguments).strip());
-    line(text(verb.usageMessage().description()));
-    for (PositionalParamSpec parameter : verb.positionalParameters()) {
+    line(".SS " + text(subcommand.qualifiedName() + " " + arguments).strip());
+    line(text(subcommand.usageMessage().description()));
+    for (PositionalParamSpec parameter : subcommand.positionalParameters()) {
       page.append(entry("\\fI" + text(parameter.paramLabel()) + "\\fR", parameter));
     }
     List<String> common = new ArrayList<>();
-    for (OptionSpec option : verb.options()) {
+    for (OptionSpec option : subcommand.options()) {
       String entry = entry(option);
-      if (options.getOrDefault(entry, List.of()).size() < SHARED) {
+      if (options.getOrDefault(entry, List.of()).size() < COMMON_OPTION_THRESHOLD) {
         page.append(entry);
       } else {
         common.add("\\fB" + text(option.longestName()) + "\\fR");
@@ -115,7 +116,7 @@ final class ManPage {
     page.append(line).append('\n');
   }
 
-  /** Returns text that roff leaves alone, which a point or an apostrophe at its begin would not. */
+  /** Joins and escapes text for roff, including a leading period or apostrophe. */
   private static String text(String... parts) {
     String text = String.join(" ", parts).replace("\\", "\\e").replace("-", "\\-");
     return text.startsWith(".") || text.startsWith("'") ? "\\&" + text : text;

@@ -1,6 +1,6 @@
 /**
- * Makes what the distribution has besides programs: the man page and shell completion, from the
- * commands themselves. Start reading at {@link dev.quoin.kv.dist.CommandPages}.
+ * Generates the distribution's man page and shell completion from the command definitions. Start at
+ * {@link dev.quoin.kv.dist.CommandPages}.
  */
 @NullMarked
 package dev.quoin.kv.dist;
