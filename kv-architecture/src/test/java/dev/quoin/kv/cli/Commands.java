@@ -9,15 +9,15 @@ import java.io.PrintStream;
 import java.util.List;
 import picocli.CommandLine;
 
-/** The door to the commands of {@code kv}, which are internals of their module. */
+/** Gives tests in this module access to the package-private entry points of {@code kv}. */
 public final class Commands {
   private Commands() {}
 
-  /** Returns all commands as they are run, here only to be looked at. */
+  /** Returns the complete, configured command tree, for inspection only. */
   public static CommandLine all() {
     Terminal terminal =
         new Terminal(InputStream.nullInputStream(), System.out, System.err, false, false);
-    return Main.prepared(CommandTree.whole(terminal), terminal);
+    return Main.configure(CommandTree.whole(terminal), terminal);
   }
 
   /** The exit code of a command, and its standard output followed by its standard error. */

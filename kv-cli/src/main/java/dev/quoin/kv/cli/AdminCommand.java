@@ -5,22 +5,23 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
-/** A command for somebody who looks after a store. */
+/** Base class of administrative commands. Provides the {@code --timeout} and {@code -w} options. */
 abstract class AdminCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = TimeLength.Seconds.class,
+      converter = DurationConverter.Seconds.class,
       defaultValue = "10",
-      description = "How long one call may take, such as 5s or 5 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Timeout for each request, such as 500ms or 5s (default: ${DEFAULT-VALUE} seconds).")
   double timeoutSeconds = 10;
 
   @Option(
       names = "-w",
-      paramLabel = "FORM",
+      paramLabel = "FORMAT",
       defaultValue = "simple",
-      description = "How answers are written: simple, json or table (default: ${DEFAULT-VALUE}).")
-  OutputForm form = OutputForm.SIMPLE;
+      description = "Output format: simple, json or table (default: ${DEFAULT-VALUE}).")
+  OutputFormat format = OutputFormat.SIMPLE;
 
   AdminCommand(Terminal terminal) {
     super(terminal);
@@ -36,10 +37,10 @@ abstract class AdminCommand extends TerminalCommand implements Callable<Integer>
     return 0;
   }
 
-  /** Does the work, with calls that take at most so long. */
+  /** Runs the command, applying {@code timeout} to each request. */
   abstract void run(Duration timeout) throws IOException;
 
-  final Answers answers() throws IOException {
-    return Answers.of(form, terminal().out());
+  final ResultPrinter printer() throws IOException {
+    return ResultPrinter.of(format, terminal().out());
   }
 }

@@ -10,13 +10,13 @@ import picocli.CommandLine.Parameters;
 /** {@code kv append KEY VALUE}. */
 @Command(
     name = "append",
-    description = "Adds to the end of a value and prints its length in bytes.",
+    description = "Append to a value and print its new length in bytes.",
     sortOptions = false)
 final class AppendCommand extends StoreCommand {
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key whose value is extended.")
   Bytes key = Bytes.EMPTY;
 
-  @Parameters(index = "1", paramLabel = "VALUE", description = "What is added.")
+  @Parameters(index = "1", paramLabel = "VALUE", description = "Bytes to append.")
   Bytes value = Bytes.EMPTY;
 
   AppendCommand(Terminal terminal) {
@@ -26,12 +26,12 @@ final class AppendCommand extends StoreCommand {
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
     long length = keyspace.append(key, value);
-    answers().done(Long.toString(length), Map.of("length", length));
+    printer().result(Long.toString(length), Map.of("length", length));
     return 0;
   }
 
   @Override
-  boolean readsOnly() {
+  boolean requiresExistingStore() {
     return false;
   }
 }

@@ -15,40 +15,44 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Waits for the archive after a keyspace was dropped. A restore that does not wait misses the last
- * writes, and its result then hides the drop from later restores.
+ * Waits for the change archive to catch up before a dropped keyspace is restored. Without the wait,
+ * the restore would miss the last writes, and the restored keyspace would then hide the drop from
+ * later restores.
  */
 final class ArchiveLag {
-  /** Backups that end earlier than this are not those of a running archive. */
+  /** If the newest restore point is older than this, archiving is assumed to have stopped. */
   private static final Duration MAX_LAG = Duration.ofMinutes(1);
 
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private ArchiveLag() {}
 
-  /** Returns the latest moment, once the archive has had time to record a drop of the keyspace. */
+  /**
+   * Returns the latest restore point. If the keyspace was just dropped from {@code target}, first
+   * waits for the archive to reach the current time.
+   */
   static Restore latest(Backups backups, KvClient target, String keyspace, PrintStream err) {
     Clock clock = Platform.system().clock();
-    Instant began = Instant.ofEpochMilli(clock.wallMillis());
+    Instant start = Instant.ofEpochMilli(clock.wallMillis());
     long deadline = clock.nanos() + MAX_LAG.toNanos();
     Restore latest = backups.latest();
     if (!latest.layout().routes().containsKey(keyspace)
-        || latest.moment().isBefore(began.minus(MAX_LAG))
+        || latest.moment().isBefore(start.minus(MAX_LAG))
         || target.keyspaces().contains(keyspace)
-        || !makesBackups(target)) {
+        || !hasBackupsEnabled(target)) {
       return latest;
     }
     err.println("kv: waiting up to a minute for the nodes to archive their latest changes");
-    while (latest.moment().isBefore(began)
+    while (latest.moment().isBefore(start)
         && clock.nanos() - deadline < 0
         && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(PAUSE.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       latest = backups.latest();
     }
     return latest;
   }
 
-  private static boolean makesBackups(KvClient target) {
+  private static boolean hasBackupsEnabled(KvClient target) {
     ClusterAdmin admin = target.admin();
     try {
       return admin.replicas().entrySet().stream()
@@ -56,20 +60,20 @@ final class ArchiveLag {
           .anyMatch(
               node ->
                   admin.describe(node.getKey()).keySet().stream()
-                      .anyMatch(ArchiveLag::isOfBackups));
+                      .anyMatch(ArchiveLag::isBackupStatus));
     } catch (KvException e) {
       if (e.code() == ErrorCode.FORBIDDEN) {
-        // The user may restore, but not see the nodes. The command still says where the backups
-        // end.
+        // The user may restore but not inspect the nodes. The command still reports where the
+        // backups end.
         return false;
       } else if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
-      return target.describe().keySet().stream().anyMatch(ArchiveLag::isOfBackups);
+      return target.describe().keySet().stream().anyMatch(ArchiveLag::isBackupStatus);
     }
   }
 
-  private static boolean isOfBackups(String fact) {
-    return fact.startsWith(NodeBackups.FACT);
+  private static boolean isBackupStatus(String name) {
+    return name.startsWith(NodeBackups.FACT);
   }
 }

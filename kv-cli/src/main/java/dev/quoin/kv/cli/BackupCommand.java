@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv backup}: makes backups, and looks after those that exist. */
+/** {@code kv backup}: creates and maintains backups. */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
-    description = "Creates, lists, verifies and prunes backups, in a directory or an S3 bucket.",
+    description = "Create, list, verify and prune backups in a directory or an S3 bucket.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       BackupCommand.Create.class,
-      BackupCommand.All.class,
+      BackupCommand.ListAll.class,
       BackupCommand.Verify.class,
       BackupCommand.Prune.class
     })
 final class BackupCommand {
-  /** Opens backups whose warnings go to the terminal. */
+  /** Opens the backups at {@code location}. Warnings are printed to standard error. */
   static Backups open(String location, Terminal terminal) {
     Platform platform = Platform.system();
     return Backups.open(
@@ -43,24 +43,29 @@ final class BackupCommand {
   /** {@code kv backup create}. */
   @Command(
       name = "create",
-      description =
-          "Backs up all keyspaces as of one moment, while the store serves. Only what has changed since the last backup is written.",
+      description = {
+        "Back up all keyspaces while the store stays online.",
+        "The backup is a point-in-time snapshot. Only data that changed since the last backup is"
+            + " written."
+      },
       sortOptions = false)
   static final class Create extends StoreAdminCommand {
     @Option(
         names = "--to",
-        paramLabel = "PLACE",
+        paramLabel = "LOCATION",
         required = true,
-        description = "A directory on this machine, or s3://BUCKET/PREFIX.")
+        description = "Backup location: a local directory or s3://BUCKET/PREFIX.")
     String to = "";
 
-    @Option(names = "--full", description = "Shares no file with earlier backups.")
+    @Option(
+        names = "--full",
+        description = "Take a full backup that shares no files with earlier backups.")
     boolean full;
 
     @Option(
         names = "--rate",
         paramLabel = "MIB",
-        description = "How many MiB are read a second at most (default: 32; no limit with --data).")
+        description = "Maximum read rate in MiB/s (default: 32, or unlimited with --data).")
     @Nullable Integer rate;
 
     Create(Terminal terminal) {
@@ -75,63 +80,63 @@ final class BackupCommand {
               .normalize()
               .startsWith(store.data.toAbsolutePath().normalize())) {
         throw new UsageException(
-            "--to: " + to + " is inside the store (expected: a place of its own, on another disk)");
+            "--to " + to + " is inside the store's directory; choose a location on another disk");
       }
       if (opened.kv() instanceof KvClient client) {
-        // Fails at once if nobody is there; the backup itself would wait for nodes to come back.
+        // Fail fast if no node is reachable. The backup itself would wait for the nodes to return.
         client.ping();
       }
-      long usual = opened.embedded() == null ? Backup.USUAL_RATE : Long.MAX_VALUE;
-      Backup backup = Backup.of(opened.kv()).rate(rate == null ? usual : (long) rate << 20);
+      long defaultRate = opened.embedded() == null ? Backup.USUAL_RATE : Long.MAX_VALUE;
+      Backup backup = Backup.of(opened.kv()).rate(rate == null ? defaultRate : (long) rate << 20);
       try (Backups backups = open(to, terminal())) {
-        BackupInfo made = (full ? backup.full() : backup).to(backups);
-        answers()
-            .done(
-                "backup of %s: %s entries in %s keyspaces, %s bytes, of which %s are new"
+        BackupInfo created = (full ? backup.full() : backup).to(backups);
+        printer()
+            .result(
+                "backup of %s: %s entries in %s keyspaces, %s bytes (%s new)"
                     .formatted(
-                        made.moment(),
-                        made.entries(),
-                        made.keyspaces().size(),
-                        made.bytes(),
-                        made.addedBytes()),
+                        created.moment(),
+                        created.entries(),
+                        created.keyspaces().size(),
+                        created.bytes(),
+                        created.addedBytes()),
                 new TreeMap<>(
                     Map.of(
                         "moment",
-                        made.moment().toString(),
+                        created.moment().toString(),
                         "entries",
-                        made.entries(),
+                        created.entries(),
                         "keyspaces",
-                        made.keyspaces().size(),
+                        created.keyspaces().size(),
                         "bytes",
-                        made.bytes(),
+                        created.bytes(),
                         "added",
-                        made.addedBytes())));
+                        created.addedBytes())));
       }
     }
   }
 
-  /** A command that needs the backups alone. */
-  abstract static class OfBackups extends TerminalCommand implements Callable<Integer> {
+  /** Base class of commands that access only the backup location and need no store. */
+  abstract static class LocationCommand extends TerminalCommand implements Callable<Integer> {
     @Option(
         names = {"--to", "--from"},
-        paramLabel = "PLACE",
+        paramLabel = "LOCATION",
         required = true,
-        description = "Where the backups are: a directory, or s3://BUCKET/PREFIX.")
-    String place = "";
+        description = "Backup location: a local directory or s3://BUCKET/PREFIX.")
+    String location = "";
 
     @Option(
         names = "-w",
-        paramLabel = "FORM",
-        description = "How answers are written: simple, json or table.")
-    @Nullable OutputForm form;
+        paramLabel = "FORMAT",
+        description = "Output format: simple, json or table.")
+    @Nullable OutputFormat format;
 
-    OfBackups(Terminal terminal) {
+    LocationCommand(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     public final Integer call() throws IOException {
-      try (Backups backups = open(place, terminal())) {
+      try (Backups backups = open(location, terminal())) {
         return run(backups);
       } finally {
         terminal().out().flush();
@@ -140,20 +145,22 @@ final class BackupCommand {
 
     abstract int run(Backups backups) throws IOException;
 
-    final void done(String text, Map<String, Object> facts) throws IOException {
-      Answers.of(form == null ? OutputForm.SIMPLE : form, terminal().out())
-          .done(text, new TreeMap<>(facts));
+    final void printResult(String text, Map<String, Object> fields) throws IOException {
+      ResultPrinter.of(format == null ? OutputFormat.SIMPLE : format, terminal().out())
+          .result(text, new TreeMap<>(fields));
     }
   }
 
   /** {@code kv backup list}. */
   @Command(
       name = "list",
-      description =
-          "Lists the backups. Any time from a backup's moment to its 'until' can be restored.",
+      description = {
+        "List backups.",
+        "Any point in time between a backup's 'moment' and 'until' columns can be restored."
+      },
       sortOptions = false)
-  static final class All extends OfBackups {
-    All(Terminal terminal) {
+  static final class ListAll extends LocationCommand {
+    ListAll(Terminal terminal) {
       super(terminal);
     }
 
@@ -161,13 +168,13 @@ final class BackupCommand {
     int run(Backups backups) throws IOException {
       List<BackupInfo> all = backups.list();
       if (all.isEmpty()) {
-        terminal().err().println("kv: there is no backup in " + place);
+        terminal().err().println("kv: no backups found in " + location);
         return Failures.NOT_FOUND;
       }
       List<Backups.Window> windows = backups.windows();
-      Rows rows =
-          new Rows(
-              form == null ? OutputForm.TABLE : form,
+      RowPrinter rows =
+          new RowPrinter(
+              format == null ? OutputFormat.TABLE : format,
               terminal(),
               "moment",
               "until",
@@ -192,7 +199,7 @@ final class BackupCommand {
             each.addedBytes());
       }
       rows.end();
-      if (form == null) {
+      if (format == null) {
         terminal().out().println();
         windows.forEach(window -> terminal().out().println("restorable: " + window));
       }
@@ -203,10 +210,12 @@ final class BackupCommand {
   /** {@code kv backup verify}. */
   @Command(
       name = "verify",
-      description =
-          "Reads all backups and archived changes, and names each damaged or missing file; exit code 5 if there is one.",
+      description = {
+        "Check all backups and archived changes for damage.",
+        "Lists each damaged or missing file, and exits with 5 if there are any."
+      },
       sortOptions = false)
-  static final class Verify extends OfBackups {
+  static final class Verify extends LocationCommand {
     Verify(Terminal terminal) {
       super(terminal);
     }
@@ -220,10 +229,10 @@ final class BackupCommand {
         terminal()
             .err()
             .println(
-                "kv: the next backup will need none of these; '%s restore --skip-damaged' restores the rest"
-                    .formatted(Terminal.command()));
+                "kv: the next backup will not depend on these files; use '%s restore --skip-damaged' to restore the undamaged data"
+                    .formatted(Terminal.commandName()));
       }
-      done(
+      printResult(
           "%s backups, %s files, %s bytes, %s damaged"
               .formatted(found.backups(), found.files(), found.bytes(), damaged),
           Map.of(
@@ -242,23 +251,32 @@ final class BackupCommand {
   /** {@code kv backup prune}. */
   @Command(
       name = "prune",
-      description =
-          "Removes the backups that no --keep option wants and the archive of the last --log-days does not build on. The newest one always stays.",
+      description = {
+        "Delete old backups.",
+        "A backup is kept if a --keep option selects it or if it is needed to restore the last"
+            + " --log-days. The newest backup is always kept."
+      },
       sortOptions = false)
-  static final class Prune extends OfBackups {
-    @Option(names = "--keep-last", paramLabel = "N", description = "Keeps the newest N.")
+  static final class Prune extends LocationCommand {
+    @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N backups.")
     int last;
 
     @Option(
         names = "--keep-days",
         paramLabel = "N",
-        description = "Keeps one for each of the last N days that have one.")
+        description = "Keep one backup per day for the last N days that have backups.")
     int days;
 
-    @Option(names = "--keep-weeks", paramLabel = "N", description = "The same for weeks.")
+    @Option(
+        names = "--keep-weeks",
+        paramLabel = "N",
+        description = "Keep one backup per week for the last N weeks that have backups.")
     int weeks;
 
-    @Option(names = "--keep-months", paramLabel = "N", description = "The same for months.")
+    @Option(
+        names = "--keep-months",
+        paramLabel = "N",
+        description = "Keep one backup per month for the last N months that have backups.")
     int months;
 
     @Option(
@@ -266,10 +284,11 @@ final class BackupCommand {
         paramLabel = "N",
         defaultValue = "7",
         description =
-            "Keeps every archived moment of the last N days, and the backups it needs (default: ${DEFAULT-VALUE}).")
+            "Keep the archived changes and backups needed to restore any point in the last N days"
+                + " (default: ${DEFAULT-VALUE}).")
     int logDays = 7;
 
-    @Option(names = "--dry-run", description = "Only says what would be removed.")
+    @Option(names = "--dry-run", description = "Show what would be deleted without deleting it.")
     boolean dryRun;
 
     Prune(Terminal terminal) {
@@ -280,17 +299,18 @@ final class BackupCommand {
     int run(Backups backups) throws IOException {
       if (last == 0 && days == 0 && weeks == 0 && months == 0) {
         throw new UsageException(
-            "nothing to keep (expected: --keep-last, --keep-days, --keep-weeks or --keep-months, above 0)");
+            "no retention policy given; set at least one of --keep-last, --keep-days, --keep-weeks"
+                + " and --keep-months above 0");
       }
       Retention retention = new Retention(last, days, weeks, months, Duration.ofDays(logDays));
       Backups.Pruned pruned = dryRun ? backups.prunable(retention) : backups.prune(retention);
-      String verb = dryRun ? "would remove" : "removed";
+      String action = dryRun ? "would remove" : "removed";
       pruned
           .backups()
-          .forEach(moment -> terminal().err().println(verb + " the backup of " + moment));
-      done(
+          .forEach(moment -> terminal().err().println(action + " the backup of " + moment));
+      printResult(
           "%s %s backups, %s files, %s bytes"
-              .formatted(verb, pruned.backups().size(), pruned.files(), pruned.bytes()),
+              .formatted(action, pruned.backups().size(), pruned.files(), pruned.bytes()),
           Map.of(
               "backups",
               pruned.backups().size(),

@@ -2,10 +2,10 @@ package dev.quoin.kv.cli;
 
 import picocli.CommandLine.Command;
 
-/** {@code kv bench}: what can be compared is found on the class path. */
+/** {@code kv bench}: the parent of the benchmarks that {@link BenchContribution}s provide. */
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
-    description = "Compares on this machine, with percentiles and the settings beside each figure.",
+    description = "Run benchmarks on this machine and report percentiles and the settings used.",
     synopsisSubcommandLabel = "COMMAND")
 final class BenchCommand {}

@@ -1,10 +1,10 @@
 package dev.quoin.kv.cli;
 
 /**
- * A benchmark that is mounted below {@code kv bench}, found by {@link java.util.ServiceLoader}: so
- * that the command does not depend on the libraries a benchmark compares it with.
+ * A subcommand of {@code kv bench}, discovered through {@link java.util.ServiceLoader}. This keeps
+ * the libraries that benchmarks need out of this module's dependencies.
  */
 public interface BenchContribution {
-  /** Returns a picocli-annotated command object, mounted under {@code kv bench}. */
+  /** Returns the picocli-annotated command to add to {@code kv bench}. */
   Object command();
 }

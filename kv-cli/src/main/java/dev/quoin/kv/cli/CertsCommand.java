@@ -9,41 +9,41 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv certs}: certificates for a test or a small cluster. */
+/** {@code kv certs}: creates TLS certificates for a test or a small cluster. */
 @Command(
     name = "certs",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes an authority of your own, and certificates for nodes and clients, as TLS needs them."
-          + " docs/security.md says where they go."
+      "Create a private CA and TLS certificates for nodes and clients.",
+      "See docs/security.md for how to install them."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {CertsCommand.Create.class, CertsCommand.Client.class})
 final class CertsCommand {
   private CertsCommand() {}
 
-  /** What both have in common. */
-  abstract static class Making extends TerminalCommand implements Callable<Integer> {
+  /** Base class of the commands that issue a certificate. */
+  abstract static class IssueCommand extends TerminalCommand implements Callable<Integer> {
     @Option(
         names = "--dir",
         paramLabel = "DIR",
         defaultValue = "certs",
-        description = "Where the files are (default: ${DEFAULT-VALUE}).")
+        description = "Directory for the CA, certificates and keys (default: ${DEFAULT-VALUE}).")
     Path directory = Path.of("certs");
 
     @Option(
         names = "--days",
         paramLabel = "N",
         defaultValue = "365",
-        description = "How long the certificate is valid (default: ${DEFAULT-VALUE}).")
+        description = "Validity period of the certificate in days (default: ${DEFAULT-VALUE}).")
     int days = 365;
 
     @Option(
         names = "--force",
-        description = "Replace the certificate and the key of that name, but never the authority.")
+        description = "Overwrite an existing certificate and key. The CA is never overwritten.")
     boolean force;
 
-    Making(Terminal terminal) {
+    IssueCommand(Terminal terminal) {
       super(terminal);
     }
 
@@ -57,7 +57,7 @@ final class CertsCommand {
       terminal()
           .out()
           .printf(
-              "%s and %s, valid for %s days; who is to trust them needs %s%n",
+              "created %s and %s, valid for %s days; the CA certificate is %s%n",
               directory.resolve(name + ".pem"),
               directory.resolve(name + ".key"),
               days,
@@ -70,18 +70,17 @@ final class CertsCommand {
   @Command(
       name = "create",
       description = {
-        "Makes node.pem and node.key for nodes on the given hosts, and the authority in the first"
-            + " place if the directory has none: ca.pem, and ca.p12 with its key."
+        "Create a node certificate (node.pem) and its key (node.key).",
+        "Also creates the CA certificate (ca.pem) and its key (ca.p12) if the directory has no CA."
       },
       sortOptions = false)
-  static final class Create extends Making {
+  static final class Create extends IssueCommand {
     @Option(
         names = "--host",
-        paramLabel = "H",
+        paramLabel = "HOST",
         split = ",",
         description =
-            "A name or address by which a node is reached; may be given several times (default:"
-                + " localhost, 127.0.0.1).")
+            "Host name or IP address of a node; repeatable (default: localhost, 127.0.0.1).")
     List<String> hosts = List.of("localhost", "127.0.0.1");
 
     Create(Terminal terminal) {
@@ -97,11 +96,16 @@ final class CertsCommand {
   /** {@code kv certs client NAME}. */
   @Command(
       name = "client",
-      description =
-          "Makes NAME.pem and NAME.key for a client, by the authority of 'kv certs create'.",
+      description = {
+        "Create a client certificate (NAME.pem) and its key (NAME.key).",
+        "The certificate is signed by the CA from 'kv certs create'."
+      },
       sortOptions = false)
-  static final class Client extends Making {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Whom the certificate names.")
+  static final class Client extends IssueCommand {
+    @Parameters(
+        index = "0",
+        paramLabel = "NAME",
+        description = "Common name (CN) of the certificate.")
     String name = "";
 
     Client(Terminal terminal) {
@@ -112,11 +116,13 @@ final class CertsCommand {
     public Integer call() throws IOException {
       if (!name.matches("[A-Za-z0-9_][A-Za-z0-9._-]{0,63}") || name.matches("ca|node")) {
         throw new UsageException(
-            "NAME: %s (expected: letters, digits, . _ - and neither ca nor node)".formatted(name));
+            "NAME: %s (expected: letters, digits, '.', '_' and '-', and neither ca nor node)"
+                .formatted(name));
       }
       if (!Files.exists(directory.resolve("ca.p12"))) {
         throw new UsageException(
-            "%s has no authority (expected: the --dir of 'kv certs create')".formatted(directory));
+            "no CA found in %s; run 'kv certs create' with the same --dir first"
+                .formatted(directory));
       }
       return issue(name, List.of());
     }

@@ -10,11 +10,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv cluster}: how a cluster begins. */
+/** {@code kv cluster}: converts a standalone store into a cluster. */
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
-    description = "Begins a cluster with what a store has.",
+    description = "Create a cluster from an existing store.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = ClusterCommand.Create.class)
 final class ClusterCommand {
@@ -22,8 +22,9 @@ final class ClusterCommand {
   @Command(
       name = "create",
       description = {
-        "Makes the directory of a cluster's first node from a store that nobody has open. The store"
-            + " stays as it is. 'kv server' with the same configuration then starts the node."
+        "Create the data directory of a cluster's first node from an existing store.",
+        "The store must not be in use, and is not modified. Afterwards, start the node by running"
+            + " 'kv server' with the same configuration."
       },
       sortOptions = false)
   static final class Create extends TerminalCommand implements Callable<Integer> {
@@ -31,14 +32,15 @@ final class ClusterCommand {
         names = "--from",
         paramLabel = "DIR",
         required = true,
-        description = "The directory of the store.")
+        description = "Directory of the existing store.")
     Path from = Path.of("");
 
     @Option(
         names = "--config",
         paramLabel = "FILE",
         required = true,
-        description = "The configuration of the node, whose quoin.store.data is empty so far.")
+        description =
+            "Configuration file of the node. Its quoin.store.data directory must be empty.")
     Path config = Path.of("");
 
     Create(Terminal terminal) {
@@ -51,14 +53,14 @@ final class ClusterCommand {
       Engines.check(node.store().engine());
       NodeParts parts =
           NodeParts.discovered(
-              Platform.system(), List.of(), List.of(), List.of(), new Hints(terminal()));
+              Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal()));
       List<String> keyspaces = Node.createFrom(from, node, parts);
       terminal()
           .out()
           .println(
-              "%s has the keyspaces %s; start it with: %s server --config %s"
+              "created %s with keyspaces %s; start it with: %s server --config %s"
                   .formatted(
-                      node.name(), String.join(", ", keyspaces), Terminal.command(), config));
+                      node.name(), String.join(", ", keyspaces), Terminal.commandName(), config));
       return 0;
     }
   }

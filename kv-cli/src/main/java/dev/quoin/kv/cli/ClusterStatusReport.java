@@ -1,7 +1,7 @@
 package dev.quoin.kv.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quoin.kv.cli.Rows.Alarm;
+import dev.quoin.kv.cli.RowPrinter.Alarm;
 import dev.quoin.kv.netty.json.StatusJson;
 import dev.quoin.kv.spi.message.ClusterStatus;
 import dev.quoin.kv.spi.message.ClusterStatus.Group;
@@ -16,26 +16,26 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Prints how a cluster is doing: a line for each node and each group, a line for each replica, or
- * one JSON object with everything.
+ * Prints the status of a cluster. The simple format has one row per node and per group, the table
+ * format has one row per replica, and the JSON format is a single object with all details.
  */
-record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal terminal) {
+record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal terminal) {
   private static final double MEBIBYTE = 1 << 20;
 
-  void print(OutputForm form) throws IOException {
-    switch (form) {
+  void print(OutputFormat format) throws IOException {
+    switch (format) {
       case SIMPLE -> overview();
       case TABLE -> replicas();
       case JSON -> json();
     }
-    if (form != OutputForm.JSON) {
+    if (format != OutputFormat.JSON) {
       notes();
     }
   }
 
   private void notes() {
     List<String> lines = new ArrayList<>();
-    views
+    reports
         .states()
         .forEach(
             (node, state) ->
@@ -44,15 +44,15 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
                         + node
                         + " is "
                         + state
-                        + (state.equals(NodeViews.JOINING)
+                        + (state.equals(NodeReports.JOINING)
                             ? "; admit it with: kv node add " + node
                             : "")));
-    views.moves().forEach((group, move) -> lines.add("group " + group + " is moving: " + move));
-    views.notes().forEach((what, fact) -> lines.add(what + ": " + fact));
-    if (!lines.isEmpty() || !views.warnings().isEmpty()) {
+    reports.moves().forEach((group, move) -> lines.add("group " + group + " is moving: " + move));
+    reports.notes().forEach((subject, note) -> lines.add(subject + ": " + note));
+    if (!lines.isEmpty() || !reports.warnings().isEmpty()) {
       terminal.out().println();
     }
-    for (String warning : views.warnings()) {
+    for (String warning : reports.warnings()) {
       terminal.alarm(warning);
       terminal.out().println();
     }
@@ -75,7 +75,9 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
   }
 
   private void nodes() throws IOException {
-    Rows rows = new Rows(OutputForm.TABLE, terminal, "node", "leads", "replicas", "MiB", "listens");
+    RowPrinter rows =
+        new RowPrinter(
+            OutputFormat.TABLE, terminal, "node", "leads", "replicas", "MiB", "endpoints");
     for (ShardMap.Node node : status.map().nodes().values()) {
       long leads = 0;
       long replicas = 0;
@@ -89,17 +91,18 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
         }
       }
       List<String> endpoints = new ArrayList<>();
-      node.endpoints().forEach((wire, endpoint) -> endpoints.add(endpoint + " (" + wire + ")"));
-      String listens = String.join(", ", endpoints);
+      node.endpoints()
+          .forEach((transport, endpoint) -> endpoints.add(endpoint + " (" + transport + ")"));
+      String addresses = String.join(", ", endpoints);
       if (status.silent().contains(node.name())) {
         rows.add(
             new Alarm(node.name()),
             leads,
             new Alarm("?"),
             "",
-            new Alarm("does not answer: " + listens));
+            new Alarm("not responding: " + addresses));
       } else {
-        rows.add(node.name(), leads, replicas, mebibytes(bytes), listens);
+        rows.add(node.name(), leads, replicas, mebibytes(bytes), addresses);
       }
     }
     rows.end();
@@ -110,7 +113,7 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
     List<String> columns =
         new ArrayList<>(List.of("group", "pool", "term", "committed", "snapshot"));
     columns.addAll(nodes);
-    Rows rows = new Rows(OutputForm.TABLE, terminal, columns.toArray(String[]::new));
+    RowPrinter rows = new RowPrinter(OutputFormat.TABLE, terminal, columns.toArray(String[]::new));
     for (Group group : status.groups().values()) {
       long snapshot =
           group.replicas().values().stream()
@@ -129,8 +132,8 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
   private Object replica(Group group, String node) {
     ReplicaStatus replica = group.replicas().get(node);
     if (replica == null) {
-      boolean due = group.members().contains(node);
-      return due ? new Alarm(status.silent().contains(node) ? "?" : "missing") : "";
+      boolean isMember = group.members().contains(node);
+      return isMember ? new Alarm(status.silent().contains(node) ? "?" : "missing") : "";
     }
     if (replica.catchingUp()) {
       return "copying";
@@ -143,9 +146,9 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
   }
 
   private void replicas() throws IOException {
-    Rows rows =
-        new Rows(
-            OutputForm.TABLE,
+    RowPrinter rows =
+        new RowPrinter(
+            OutputFormat.TABLE,
             terminal,
             "group",
             "pool",
@@ -204,7 +207,7 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
       json.writeStartObject();
       json.writeStringField("node", node.name());
       json.writeBooleanField("answers", !status.silent().contains(node.name()));
-      json.writeStringField("state", views.state(node.name()));
+      json.writeStringField("state", reports.state(node.name()));
       json.writeObjectFieldStart("endpoints");
       for (var endpoint : node.endpoints().entrySet()) {
         json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());
@@ -215,12 +218,12 @@ record ClusterStatusReport(ClusterStatus status, NodeViews views, Terminal termi
     json.writeEndArray();
     StatusJson.write(json, status);
     json.writeObjectFieldStart("moves");
-    for (Map.Entry<String, String> move : views.moves().entrySet()) {
+    for (Map.Entry<String, String> move : reports.moves().entrySet()) {
       json.writeStringField(move.getKey(), move.getValue());
     }
     json.writeEndObject();
     json.writeArrayFieldStart("warnings");
-    for (String warning : views.warnings()) {
+    for (String warning : reports.warnings()) {
       json.writeString(warning);
     }
     json.writeEndArray();

@@ -1,10 +1,11 @@
 package dev.quoin.kv.cli;
 
 /**
- * A command that is mounted beside those of {@code kv}, found by {@link java.util.ServiceLoader}:
- * so that the command does not depend on what only one of them needs.
+ * An additional top-level command of {@code kv}, discovered through {@link
+ * java.util.ServiceLoader}. This keeps the libraries that the command needs out of this module's
+ * dependencies.
  */
 public interface CommandContribution {
-  /** Returns a picocli-annotated command object, mounted under {@code kv}. */
+  /** Returns the picocli-annotated command to add to {@code kv}. */
   Object command();
 }

@@ -3,7 +3,7 @@ package dev.quoin.kv.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
-/** Makes commands, handing the terminal to those that write to it. */
+/** Instantiates commands for picocli, passing the terminal to each {@link TerminalCommand}. */
 final class CommandFactory implements IFactory {
   private final Terminal terminal;
   private final IFactory others = CommandLine.defaultFactory();

@@ -7,77 +7,78 @@ import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
 /**
- * The verbs of {@code kv}. One that is named is made alone: to read the annotations of all others
- * would take longer than most of them run.
+ * Builds the picocli command tree of {@code kv}. When the arguments name a built-in command, only
+ * that command is built, because reading the annotations of all commands takes longer than running
+ * most of them.
  */
 public final class CommandTree {
-  private static final Map<String, Class<?>> VERBS = new LinkedHashMap<>();
+  private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
   static {
-    VERBS.put("put", PutCommand.class);
-    VERBS.put("get", GetCommand.class);
-    VERBS.put("del", DelCommand.class);
-    VERBS.put("ttl", TtlCommand.class);
-    VERBS.put("incr", IncrCommand.class);
-    VERBS.put("append", AppendCommand.class);
-    VERBS.put("txn", TxnCommand.class);
-    VERBS.put("lock", LockCommand.class);
-    VERBS.put("scan", ScanCommand.class);
-    VERBS.put("count", CountCommand.class);
-    VERBS.put("watch", WatchCommand.class);
-    VERBS.put("shell", ShellCommand.class);
-    VERBS.put("load", LoadCommand.class);
-    VERBS.put("dump", DumpCommand.class);
-    VERBS.put("verify", VerifyCommand.class);
-    VERBS.put("backup", BackupCommand.class);
-    VERBS.put("restore", RestoreCommand.class);
-    VERBS.put("recover", RecoverCommand.class);
-    VERBS.put("status", StatusCommand.class);
-    VERBS.put("keyspace", KeyspaceCommand.class);
-    VERBS.put("pool", PoolCommand.class);
-    VERBS.put("user", UserCommand.class);
-    VERBS.put("role", RoleCommand.class);
-    VERBS.put("node", NodeCommand.class);
-    VERBS.put("cluster", ClusterCommand.class);
-    VERBS.put("upgrade", UpgradeCommand.class);
-    VERBS.put("certs", CertsCommand.class);
-    VERBS.put("token", TokenCommand.class);
-    VERBS.put("dev", DevCommand.class);
-    VERBS.put("server", ServerCommand.class);
-    VERBS.put("config", ConfigCommand.class);
-    VERBS.put("help", HelpCommand.class);
-    VERBS.put("version", VersionCommand.class);
+    COMMANDS.put("put", PutCommand.class);
+    COMMANDS.put("get", GetCommand.class);
+    COMMANDS.put("del", DelCommand.class);
+    COMMANDS.put("ttl", TtlCommand.class);
+    COMMANDS.put("incr", IncrCommand.class);
+    COMMANDS.put("append", AppendCommand.class);
+    COMMANDS.put("txn", TxnCommand.class);
+    COMMANDS.put("lock", LockCommand.class);
+    COMMANDS.put("scan", ScanCommand.class);
+    COMMANDS.put("count", CountCommand.class);
+    COMMANDS.put("watch", WatchCommand.class);
+    COMMANDS.put("shell", ShellCommand.class);
+    COMMANDS.put("load", LoadCommand.class);
+    COMMANDS.put("dump", DumpCommand.class);
+    COMMANDS.put("verify", VerifyCommand.class);
+    COMMANDS.put("backup", BackupCommand.class);
+    COMMANDS.put("restore", RestoreCommand.class);
+    COMMANDS.put("recover", RecoverCommand.class);
+    COMMANDS.put("status", StatusCommand.class);
+    COMMANDS.put("keyspace", KeyspaceCommand.class);
+    COMMANDS.put("pool", PoolCommand.class);
+    COMMANDS.put("user", UserCommand.class);
+    COMMANDS.put("role", RoleCommand.class);
+    COMMANDS.put("node", NodeCommand.class);
+    COMMANDS.put("cluster", ClusterCommand.class);
+    COMMANDS.put("upgrade", UpgradeCommand.class);
+    COMMANDS.put("certs", CertsCommand.class);
+    COMMANDS.put("token", TokenCommand.class);
+    COMMANDS.put("dev", DevCommand.class);
+    COMMANDS.put("server", ServerCommand.class);
+    COMMANDS.put("config", ConfigCommand.class);
+    COMMANDS.put("help", HelpCommand.class);
+    COMMANDS.put("version", VersionCommand.class);
   }
 
   private CommandTree() {}
 
-  /** Returns {@code kv} with everything that can be typed behind it, for those who describe it. */
+  /** Returns the complete command tree, for generating documentation and completion scripts. */
   public static CommandLine whole() {
     return whole(Terminal.ofProcess());
   }
 
-  /** Returns the same, to run any of it. */
+  /** Returns the complete command tree, bound to {@code terminal}. */
   static CommandLine whole(Terminal terminal) {
     return whole(new CommandFactory(terminal));
   }
 
   /**
-   * Returns as much of {@code kv} as it takes to run a command, or to say what is wrong with it.
+   * Returns the part of the tree that is needed to run the arguments or to report a usage error.
    */
   static CommandLine forCommand(Terminal terminal, String... arguments) {
     IFactory factory = new CommandFactory(terminal);
-    Class<?> verb = arguments.length == 0 ? null : VERBS.get(arguments[0]);
-    if (verb == null) {
+    Class<?> type = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
+    if (type == null) {
       return whole(factory);
     }
     CommandLine kv = new CommandLine(new KvCommand(), factory);
-    kv.addSubcommand(new CommandLine(verb, factory));
+    kv.addSubcommand(new CommandLine(type, factory));
     return kv;
   }
 
   private static CommandLine whole(IFactory factory) {
     CommandLine kv = new CommandLine(new KvCommand(), factory);
-    VERBS.values().forEach(verb -> kv.addSubcommand(new CommandLine(verb, factory)));
+    COMMANDS.values().forEach(type -> kv.addSubcommand(new CommandLine(type, factory)));
     CommandLine bench = new CommandLine(new BenchCommand(), factory);
     for (BenchContribution contribution : ServiceLoader.load(BenchContribution.class)) {
       bench.addSubcommand(contribution.command());

@@ -10,9 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes with a call for each record. Nodes want that: records that lie next to each other in a
- * file live in different shards, which have no batch in common. So does an expiry, which no batch
- * has. Only records of the same key wait for each other.
+ * Writes each record with a separate, concurrent put. Only puts of the same key are serialized.
+ *
+ * <p>Batches are not suitable for a cluster, where adjacent records belong to different shards, or
+ * for records that expire, because a batch cannot set an expiry.
  */
 final class ConcurrentPuts implements LoadTarget {
   private final AsyncKeyspace keyspace;

@@ -9,30 +9,34 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv config}: the settings that a node started from here would have. */
+/** {@code kv config}: prints the effective configuration of a node. */
 @Command(
     name = "config",
     description = {
-      "Prints the settings that 'kv server' would run with in this environment, and where each"
-          + " comes from. Secrets are masked."
+      "Show the effective node configuration.",
+      "Prints each setting that 'kv server' would use in this environment, along with its source."
+          + " Secrets are masked."
     },
     sortOptions = false)
 final class ConfigCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The configuration; without it, the defaults and the environment alone.")
+      description =
+          "Configuration file. If omitted, only defaults and environment variables apply.")
   @Nullable Path config;
 
-  @Option(names = "--changed", description = "Only what the file or the environment sets.")
+  @Option(
+      names = "--changed",
+      description = "Show only the settings that the file or the environment sets.")
   boolean changed;
 
   @Option(
       names = "-w",
-      paramLabel = "FORM",
+      paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "How answers are written: simple, json or table (default: ${DEFAULT-VALUE}).")
-  OutputForm form = OutputForm.TABLE;
+      description = "Output format: simple, json or table (default: ${DEFAULT-VALUE}).")
+  OutputFormat format = OutputFormat.TABLE;
 
   ConfigCommand(Terminal terminal) {
     super(terminal);
@@ -40,13 +44,13 @@ final class ConfigCommand extends TerminalCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    // Validated first: a secret under a misspelled name would not be masked.
+    // Validate before printing, because a secret under a misspelled name would not be masked.
     if (config == null) {
       NodeConfig.parse("", "the defaults", System.getenv());
     } else {
       ServerCommand.read(config);
     }
-    Rows rows = new Rows(form, terminal(), "setting", "value", "source");
+    RowPrinter rows = new RowPrinter(format, terminal(), "setting", "value", "source");
     for (EffectiveSetting setting : EffectiveSetting.list(config, System.getenv())) {
       if (!changed || !setting.isDefault()) {
         rows.add(setting.name(), setting.value(), setting.source());

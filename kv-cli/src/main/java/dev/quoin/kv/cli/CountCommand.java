@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code kv count}. */
-@Command(name = "count", description = "Counts entries one by one.", sortOptions = false)
+@Command(name = "count", description = "Count keys by scanning them.", sortOptions = false)
 final class CountCommand extends StoreCommand {
   @Mixin RangeOptions keys = new RangeOptions();
 
@@ -18,7 +18,7 @@ final class CountCommand extends StoreCommand {
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
     long count = keyspace.count(keys.range());
-    answers().done(Long.toString(count), Map.of("count", count));
+    printer().result(Long.toString(count), Map.of("count", count));
     return 0;
   }
 }

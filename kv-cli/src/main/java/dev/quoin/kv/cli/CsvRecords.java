@@ -7,9 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the records of a CSV file (RFC 4180) with two columns. The first comma or semicolon
- * outside quotes decides the separator, and a first row {@code key,value} is a header. For one
- * thread.
+ * Parses a two-column CSV file (RFC 4180). The first unquoted comma or semicolon determines the
+ * separator. A first row of {@code key,value} is skipped as a header. Not thread-safe.
  */
 final class CsvRecords {
   private final List<Bytes> fields = new ArrayList<>();
@@ -18,12 +17,14 @@ final class CsvRecords {
   private boolean isQuoted;
   private boolean isFirstRow = true;
 
-  /** Returns whether the last line ended within quotes, so that the record goes on. */
+  /**
+   * Returns whether the last line ended inside quotes, so that the record continues on the next.
+   */
   boolean isOpen() {
     return isQuoted;
   }
 
-  /** Takes a line without its line feed; returns the record that it completes, or null. */
+  /** Parses a line without its line feed. Returns the record that the line completes, or null. */
   @Nullable FileRecord add(byte[] line, int length) {
     if (isQuoted) {
       field.write('\n');
@@ -62,8 +63,10 @@ final class CsvRecords {
       return null;
     } else if (row.size() != 2) {
       throw new UsageException(
-          row.size()
-              + " CSV fields (expected: key,value; put quotes around a field that contains the separator)");
+          "found "
+              + row.size()
+              + " CSV fields instead of 2 (key,value); quote any field that contains the"
+              + " separator");
     } else if (row.get(0).isEmpty()) {
       throw new UsageException("the key is empty (expected: key,value)");
     }

@@ -12,12 +12,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv del KEY}. */
-@Command(name = "del", description = "Removes a key.", sortOptions = false)
+@Command(name = "del", description = "Delete a key.", sortOptions = false)
 final class DelCommand extends StoreCommand {
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key to delete.")
   Bytes key = Bytes.EMPTY;
 
-  @Option(names = "--ack", paramLabel = "A", description = "As for put: fast or strong.")
+  @Option(
+      names = "--ack",
+      paramLabel = "MODE",
+      description =
+          "When to acknowledge the delete in an eventual pool: fast (after one replica has it; the"
+              + " default) or strong (after a majority has it).")
   @Nullable Acknowledgement acknowledgement;
 
   DelCommand(Terminal terminal) {
@@ -33,7 +38,7 @@ final class DelCommand extends StoreCommand {
     if (!keyspace.delete(key, options)) {
       return notFound(key);
     }
-    answers().done("OK", Map.of("deleted", true));
+    printer().result("OK", Map.of("deleted", true));
     return 0;
   }
 }

@@ -25,44 +25,48 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv dev}: a cluster on this machine, to try things with. */
+/** {@code kv dev}: runs a local development cluster. */
 @Command(
     name = "dev",
     description = {
-      "Runs a cluster on this machine, on localhost only; Ctrl-C stops it cleanly. Each node is a"
-          + " process: kill one, and start it again as you are then told."
+      "Run a development cluster on localhost.",
+      "Each node is a separate process, so you can kill one and restart it with the command that is"
+          + " then printed. Press Ctrl-C to stop the cluster cleanly."
     },
     sortOptions = false)
 final class DevCommand extends TerminalCommand implements Callable<Integer> {
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final int MAX_NODES = 9;
   private static final long PAUSE_MILLIS = 100;
 
-  /** How often the password is tried that the first user has unless somebody has changed it. */
-  private static final int LOGINS = 20;
+  /** How many times to try the initial admin password before concluding that it was changed. */
+  private static final int LOGIN_ATTEMPTS = 20;
 
-  /** Held while a cluster runs: a second one would take the first one's answers for its own. */
+  /**
+   * The file that is locked while a cluster runs. Without the lock, a second {@code kv dev} would
+   * mistake the running nodes for its own.
+   */
   static final String LOCK = "dev.lock";
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How many; one is a store of its own (default: ${DEFAULT-VALUE}).")
+      description = "Number of nodes; 1 runs a standalone node (default: ${DEFAULT-VALUE}).")
   int nodes = 3;
 
   @Option(
       names = "--engine",
-      paramLabel = "E",
+      paramLabel = "ENGINE",
       defaultValue = "mmap",
-      description = "The engine: rocks, lmdb or mmap (default: ${DEFAULT-VALUE}).")
+      description = "Storage engine: rocks, lmdb or mmap (default: ${DEFAULT-VALUE}).")
   String engine = "mmap";
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = "quoin-dev",
-      description = "Where the data and configuration of the nodes is (default: ${DEFAULT-VALUE}).")
+      description = "Directory for the nodes' data and configuration (default: ${DEFAULT-VALUE}).")
   Path data = Path.of("quoin-dev");
 
   @Option(
@@ -70,26 +74,28 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
       paramLabel = "PORT",
       defaultValue = "7400",
       description =
-          "Where the first node speaks the native protocol, RESP and JSON lines; gRPC is one port"
-              + " higher, HTTP three, the next node ten; 0 for any that are free (default:"
-              + " ${DEFAULT-VALUE}).")
+          "Port of the first node for the native protocol, RESP and JSON lines. gRPC uses PORT+1,"
+              + " HTTP uses PORT+3, and the next node starts at PORT+10. Use 0 to pick free ports"
+              + " (default: ${DEFAULT-VALUE}).")
   int port = 7400;
 
-  @Option(names = "--in-process", description = "Runs all nodes in this process.")
+  @Option(names = "--in-process", description = "Run all nodes in this process.")
   boolean inProcess;
 
   @Option(
       names = "--secure",
       description = {
-        "With TLS, a first user and tokens, made below --data; prints how to connect by each wire."
+        "Enable TLS and authentication. Creates certificates, an admin user and a token under"
+            + " --data, and prints how to connect with each protocol."
       })
   boolean secure;
 
   @Option(
       names = "--backup",
-      paramLabel = "PLACE",
+      paramLabel = "LOCATION",
       description =
-          "Keeps backups and every change in a directory or s3://BUCKET/PREFIX, for 'kv restore'.")
+          "Write backups and archive all changes to a directory or s3://BUCKET/PREFIX, for use with"
+              + " 'kv restore'.")
   @Nullable String backup;
 
   DevCommand(Terminal terminal) {
@@ -101,25 +107,25 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
     if (nodes < 1 || nodes > MAX_NODES) {
       throw new UsageException("--nodes: " + nodes + " (expected: 1 to " + MAX_NODES + ")");
     }
-    if (port < 0 || port >= LAST_PORT) {
-      throw new UsageException("--port: " + port + " (expected: 0 to " + (LAST_PORT - 1) + ")");
+    if (port < 0 || port >= MAX_PORT) {
+      throw new UsageException("--port: " + port + " (expected: 0 to " + (MAX_PORT - 1) + ")");
     }
     Engines.check(engine);
     FileStore files = Platform.system().files();
     String found = files.exists(data) ? EngineDirectory.engineAt(files, data) : null;
     if (found != null) {
       throw new UsageException(
-          "%s is a store of its own, which 'kv dev' would not serve (expected: another --data; its"
+          "%s contains a standalone store, which 'kv dev' cannot serve; choose another --data"
                   .formatted(data)
-              + " entries are read with --data, and served by 'kv server')");
+              + " directory, or serve the store with 'kv server'");
     }
     files.createDirectories(data);
     DevSecurity security = secure ? DevSecurity.in(data.resolve("certs")) : DevSecurity.NONE;
     if (nodes == 1) {
-      return alone(security);
+      return runStandalone(security);
     }
     try (AutoCloseable hold = files.lock(data.resolve(LOCK))) {
-      List<DevNode> cluster = DevNode.layOut(data, nodes, engine, port, security);
+      List<DevNode> cluster = DevNode.writeConfigs(data, nodes, engine, port, security);
       for (DevNode node : cluster) {
         node.backUpTo(backup);
       }
@@ -127,15 +133,15 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
       String endpoints =
           cluster.stream().map(node -> "localhost:" + node.port()).collect(Collectors.joining(","));
       int first = cluster.get(0).port();
-      tellWhenReady(endpoints, security, first, first + DevNode.HTTP);
-      return inProcess ? together(cluster) : apart(cluster);
+      announceWhenReady(endpoints, security, first, first + DevNode.HTTP_OFFSET);
+      return inProcess ? runInThisProcess(cluster) : runInChildProcesses(cluster);
     } catch (FileInUseException e) {
       throw KvException.notApplied(
-          ErrorCode.IN_USE, "another cluster runs in " + data + ": " + e.getMessage(), e);
+          ErrorCode.IN_USE, "another cluster is running in " + data + ": " + e.getMessage(), e);
     }
   }
 
-  private int alone(DevSecurity security) throws InterruptedException {
+  private int runStandalone(DevSecurity security) throws InterruptedException {
     String text =
         """
         quoin.node.name = "node-1"
@@ -150,7 +156,7 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
         .run(NodeConfig.parse(text, "kv dev", DevNode.withoutSettings(System.getenv())));
   }
 
-  private int apart(List<DevNode> cluster) throws IOException {
+  private int runInChildProcesses(List<DevNode> cluster) throws IOException {
     try (DevProcesses processes = new DevProcesses(terminal())) {
       for (DevNode node : cluster) {
         processes.start(node);
@@ -159,7 +165,7 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
     }
   }
 
-  private int together(List<DevNode> cluster) throws Exception {
+  private int runInThisProcess(List<DevNode> cluster) throws Exception {
     List<FutureTask<Integer>> running = new ArrayList<>();
     for (DevNode node : cluster) {
       NodeConfig config = NodeConfig.read(node.config(), System.getenv());
@@ -174,7 +180,7 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
     return code;
   }
 
-  /** Tells at once if a node does not start, whatever the others do. */
+  /** Runs one node. Reports a startup failure immediately, without waiting for the other nodes. */
   private int run(NodeConfig config) throws InterruptedException {
     try {
       return new RunningNode(terminal()).run(config);
@@ -186,15 +192,17 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
   private void ready(Map<String, Endpoint> at, DevSecurity security) {
     Endpoint main = Objects.requireNonNull(at.get("main"));
     int http = Objects.requireNonNull(at.get("web")).port();
-    if (security.isOn()) {
-      tellWhenReady(main.toString(), security, main.port(), http);
+    if (security.isEnabled()) {
+      announceWhenReady(main.toString(), security, main.port(), http);
     } else {
       ready(main.toString(), "http", http);
     }
   }
 
-  /** Tells when every node is there and every shard has a leader. */
-  private void tellWhenReady(String endpoints, DevSecurity security, int main, int http) {
+  /**
+   * Starts a thread that prints the ready line once all nodes are up and all shards have leaders.
+   */
+  private void announceWhenReady(String endpoints, DevSecurity security, int main, int http) {
     String[] hosts = endpoints.split(",", -1);
     Thread watcher =
         new Thread(
@@ -204,19 +212,19 @@ final class DevCommand extends TerminalCommand implements Callable<Integer> {
                   TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
                 for (int i = 0;
-                    security.isOn() && i < LOGINS && !security.knowsPassword(hosts);
+                    security.isEnabled() && i < LOGIN_ATTEMPTS && !security.acceptsPassword(hosts);
                     i++) {
                   TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
-                security.tell(terminal().out(), main, http);
-                if (security.isOn() && !security.knowsPassword(hosts)) {
+                security.printUsage(terminal().out(), main, http);
+                if (security.isEnabled() && !security.acceptsPassword(hosts)) {
                   terminal()
                       .out()
                       .println(
-                          "admin has another password than the one above: it was changed, or came"
-                              + " with a restore");
+                          "the password shown above is not valid for admin; it was changed or"
+                              + " replaced by a restore");
                 }
-                ready(endpoints, security.isOn() ? "https" : "http", http);
+                ready(endpoints, security.isEnabled() ? "https" : "http", http);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               } catch (KvException e) {

@@ -14,16 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Nodes in a process each, started like this one. What they say is told on with their name before
- * it. One that ends is not started again, but how that is done is told.
+ * Runs each node in a child JVM with the same options and class path as this one, and forwards its
+ * output with the node's name as a prefix. A node that exits is not restarted; the command to
+ * restart it is printed instead.
  */
 final class DevProcesses implements AutoCloseable {
-  /** Names the process without which a node is to end. */
+  /** The system property that holds the ID of a parent process that the node must not outlive. */
   private static final String PARENT = "quoin.kv.parent";
 
   private final Terminal terminal;
   private final List<Process> processes = new CopyOnWriteArrayList<>();
-  private final List<CompletableFuture<?>> ends = new CopyOnWriteArrayList<>();
+  private final List<CompletableFuture<?>> exits = new CopyOnWriteArrayList<>();
   private final Thread stopper = new Thread(this::stop, "kv-stop");
   private volatile boolean stopping;
 
@@ -32,7 +33,9 @@ final class DevProcesses implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(stopper);
   }
 
-  /** Has this process stop when the one that started it in this way is gone, however it went. */
+  /**
+   * Makes this process exit when the {@code kv dev} process that started it, if any, terminates.
+   */
   static void followParent() {
     Long parent = Long.getLong(PARENT);
     if (parent != null) {
@@ -44,11 +47,11 @@ final class DevProcesses implements AutoCloseable {
     }
   }
 
-  /** Starts a node; does not wait until it listens. */
+  /** Starts a node without waiting for it to listen. */
   void start(DevNode node) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // A debugger or an agent would stand in the way of its own copy.
+    // Drop debugger and agent flags, which would conflict with the instance in this process.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> !flag.startsWith("-agentlib") && !flag.startsWith("-javaagent"))
         .forEach(command::add);
@@ -59,9 +62,9 @@ final class DevProcesses implements AutoCloseable {
     processes.add(process);
     terminal.out().println(node.name() + " is process " + process.pid());
     terminal.out().flush();
-    Thread out = tell(node, process.getInputStream(), terminal.out());
-    Thread err = tell(node, process.getErrorStream(), terminal.err());
-    ends.add(
+    Thread out = forward(node, process.getInputStream(), terminal.out());
+    Thread err = forward(node, process.getErrorStream(), terminal.err());
+    exits.add(
         process
             .onExit()
             .thenAcceptAsync(
@@ -72,9 +75,9 @@ final class DevProcesses implements AutoCloseable {
                 }));
   }
 
-  private static Thread tell(DevNode node, InputStream from, PrintStream to) {
+  private static Thread forward(DevNode node, InputStream from, PrintStream to) {
     BufferedReader lines = new BufferedReader(new InputStreamReader(from, StandardCharsets.UTF_8));
-    Thread teller =
+    Thread forwarder =
         new Thread(
             () ->
                 lines
@@ -84,15 +87,15 @@ final class DevProcesses implements AutoCloseable {
                           to.println(node.name() + " | " + line);
                           to.flush();
                         }),
-            "kv-tell-" + node.name());
-    teller.setDaemon(true);
-    teller.start();
-    return teller;
+            "kv-output-" + node.name());
+    forwarder.setDaemon(true);
+    forwarder.start();
+    return forwarder;
   }
 
-  private static void join(Thread teller) {
+  private static void join(Thread forwarder) {
     try {
-      teller.join();
+      forwarder.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -103,24 +106,24 @@ final class DevProcesses implements AutoCloseable {
       terminal
           .err()
           .printf(
-              "%s ended with exit code %s; '%s server --config %s' starts it again%n",
-              node.name(), code, Terminal.command(), node.config());
+              "%s exited with code %s; restart it with '%s server --config %s'%n",
+              node.name(), code, Terminal.commandName(), node.config());
     }
   }
 
   /**
-   * Waits until all of them have ended. Returns the exit code: 0 if this process is told to end, as
-   * another one could then take the place of the signal's.
+   * Waits for all nodes to exit and returns the exit code for this process. Returns 0 during a
+   * shutdown, because a non-zero code could override the exit code of the signal.
    */
   int await() {
-    CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).join();
+    CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).join();
     return stopping ? 0 : Failures.UNAVAILABLE;
   }
 
-  /** Asks all of them to stop, and waits for that. */
+  /** Asks all nodes to stop and waits for them to exit. */
   private void stop() {
     stopping = true;
-    // Not by the process itself, which would no longer be heard.
+    // Use the handle, because Process.destroy() also closes the child's output streams.
     processes.forEach(process -> process.toHandle().destroy());
     var unused = await();
   }
@@ -131,7 +134,7 @@ final class DevProcesses implements AutoCloseable {
       Runtime.getRuntime().removeShutdownHook(stopper);
       stop();
     } catch (IllegalStateException e) {
-      // This process ends already, and the hook with it.
+      // The JVM is already shutting down, and the hook is stopping the nodes.
       var unused = await();
     }
   }

@@ -20,12 +20,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code kv dev --secure} has and {@code kv dev} has not: certificates, a first user, a key
- * for tokens; made once, in a directory of the cluster.
+ * The certificates and credentials of {@code kv dev --secure}. Certificates, the admin password and
+ * the token signing key are created on the first run and kept in the cluster's directory.
  *
- * @param directory where they are; null for a cluster that is open to everybody on this machine
- * @param password that of {@value #ADMIN}
- * @param token one that names him
+ * @param directory the directory that holds these files, or null if security is disabled
+ * @param password the initial password of the {@value #ADMIN} user
+ * @param token a token for that user
  */
 record DevSecurity(@Nullable Path directory, String password, String token) {
   static final DevSecurity NONE = new DevSecurity(null, "", "");
@@ -35,31 +35,31 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
   private static final int CERTIFICATE_DAYS = 365;
   private static final Duration TOKEN_VALIDITY = Duration.ofDays(30);
 
-  /** Returns that of a directory, where what is missing is made. */
+  /** Loads the certificates and credentials from a directory, creating any that are missing. */
   static DevSecurity in(Path directory) throws IOException {
-    Path own = directory.toAbsolutePath().normalize();
-    CertificateAuthority authority = CertificateAuthority.in(own);
-    if (!Files.exists(own.resolve("node.pem"))) {
+    Path absolute = directory.toAbsolutePath().normalize();
+    CertificateAuthority authority = CertificateAuthority.in(absolute);
+    if (!Files.exists(absolute.resolve("node.pem"))) {
       List<String> hosts = List.of("localhost", "127.0.0.1", "::1");
       authority.issue("node", hosts, CERTIFICATE_DAYS, false);
     }
-    if (!Files.exists(TokenSigner.keyIn(own))) {
-      TokenSigner.makeKey(own, true);
+    if (!Files.exists(TokenSigner.keyIn(absolute))) {
+      TokenSigner.createKey(absolute, true);
     }
-    Path password = own.resolve("admin.password");
+    Path password = absolute.resolve("admin.password");
     if (!Files.exists(password)) {
       byte[] secret = new byte[SECRET_BYTES];
       new SecureRandom().nextBytes(secret);
       String text = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
       KeyFiles.writeSecret(password, (text + "\n").getBytes(StandardCharsets.US_ASCII));
     }
-    TokenSigner signer = TokenSigner.read(TokenSigner.keyIn(own));
-    // With the role in it, it outlives what becomes of the user.
+    TokenSigner signer = TokenSigner.read(TokenSigner.keyIn(absolute));
+    // The token carries the admin role, so it stays valid if the user is changed or removed.
     String token = signer.sign(ADMIN, List.of("admin"), TOKEN_VALIDITY, "quoin", "quoin");
-    return new DevSecurity(own, Passwords.in(password), token);
+    return new DevSecurity(absolute, Passwords.in(password), token);
   }
 
-  boolean isOn() {
+  boolean isEnabled() {
     return directory != null;
   }
 
@@ -67,7 +67,7 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
     return DevNode.quoted(directory.resolve(name).toString());
   }
 
-  /** Returns what stands in the block of a listener. */
+  /** Returns the TLS settings to append to a listener block, or "" if security is disabled. */
   String listener() {
     return directory == null
         ? ""
@@ -75,7 +75,7 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
             .formatted(quoted(directory, "node.pem"), quoted(directory, "node.key"));
   }
 
-  /** Returns what stands in the configuration of a node beside that. */
+  /** Returns the authentication and peer TLS settings of a node, or "" if security is disabled. */
   String settings(boolean isCluster) {
     if (directory == null) {
       return "";
@@ -91,26 +91,26 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
             .formatted(DevNode.quoted(password), quoted(directory, "token.pem"));
   }
 
-  /** Returns what makes a client of such nodes. */
+  /** Returns a builder for a client that trusts the CA and authenticates with the admin token. */
   KvClientBuilder client() {
     return client(Credentials.ofToken(token));
   }
 
-  private KvClientBuilder client(Credentials caller) {
+  private KvClientBuilder client(Credentials credentials) {
     if (directory == null) {
       return KvClient.builder().transport(NettyTransport.client());
     }
     Tls tls = Tls.open(TlsFiles.authority(directory.resolve("ca.pem")));
     return KvClient.builder()
         .transport(NettyTransport.client(NettyOptions.builder().tls(tls).build()))
-        .credentials(() -> caller);
+        .credentials(() -> credentials);
   }
 
   /**
-   * Returns whether the first user is let in, who may have another password by now: the token does
-   * not need him.
+   * Returns whether the nodes accept the initial admin password. The token keeps working after a
+   * password change, so a successful token login does not prove this.
    */
-  boolean knowsPassword(String... endpoints) {
+  boolean acceptsPassword(String... endpoints) {
     try (KvClient client = client(new Credentials(ADMIN, password)).endpoints(endpoints).build()) {
       client.ping();
       return true;
@@ -120,12 +120,12 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
   }
 
   /**
-   * Tells how to connect by each wire.
+   * Prints the credentials and an example command for each protocol, if security is enabled.
    *
-   * @param main the port of the first node, for the native protocol and RESP
-   * @param http its port for HTTP
+   * @param main the first node's port for the native protocol and RESP
+   * @param http the first node's HTTP port
    */
-  void tell(PrintStream out, int main, int http) {
+  void printUsage(PrintStream out, int main, int http) {
     if (directory == null) {
       return;
     }
@@ -133,9 +133,9 @@ record DevSecurity(@Nullable Path directory, String password, String token) {
     out.printf("ca: %s%nuser: %s%npassword: %s%ntoken: %s%n", ca, ADMIN, password, token);
     out.printf(
         "%nexport KV_CA='%s' KV_USER=%s KV_PASSWORD='%s'%n%5$s status --endpoints localhost:%4$s%n",
-        ca, ADMIN, password, main, Terminal.command());
+        ca, ADMIN, password, main, Terminal.commandName());
     out.printf(
-        "%s get k --endpoints localhost:%s --transport grpc%n", Terminal.command(), main + 1);
+        "%s get k --endpoints localhost:%s --transport grpc%n", Terminal.commandName(), main + 1);
     out.printf(
         "redis-cli --tls --cacert '%s' --user %s --pass '%s' --no-auth-warning -p %s ping%n",
         ca, ADMIN, password, main);

@@ -23,11 +23,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv dump FILE}: the file is there whole or not at all. */
-@Command(
-    name = "dump",
-    description = "Writes entries to a file, in the order of their keys.",
-    sortOptions = false)
+/** {@code kv dump FILE}: exports entries. A regular file is replaced atomically. */
+@Command(name = "dump", description = "Export entries to a file in key order.", sortOptions = false)
 final class DumpCommand extends StoreCommand {
   private static final Path STANDARD_OUTPUT = Path.of("-");
   private static final int OUT_BUFFER_BYTES = 1 << 18;
@@ -37,14 +34,17 @@ final class DumpCommand extends StoreCommand {
       arity = "0..1",
       paramLabel = "FILE",
       defaultValue = "-",
-      description = "The file, replaced if it exists; - is standard output (the default).")
+      description =
+          "Output file, overwritten if it exists, or - for standard output (the default).")
   Path file = STANDARD_OUTPUT;
 
   @Option(
       names = "--format",
-      paramLabel = "FORM",
-      description = "tsv or json (default: json if the file ends in .json, .jsonl or .ndjson).")
-  @Nullable RecordForm recordForm;
+      paramLabel = "FORMAT",
+      description =
+          "File format: tsv or json (default: json for .json, .jsonl and .ndjson files, otherwise"
+              + " tsv).")
+  @Nullable RecordFormat recordFormat;
 
   @Mixin RangeOptions keys = new RangeOptions();
 
@@ -55,7 +55,7 @@ final class DumpCommand extends StoreCommand {
   @Override
   void check() throws IOException {
     if (Files.isDirectory(file)) {
-      throw new UsageException(file + " is a directory (expected: a file)");
+      throw new UsageException(file + " is a directory, not a file");
     }
     Path parent = file.toAbsolutePath().getParent();
     if (!file.equals(STANDARD_OUTPUT) && parent != null && !Files.isDirectory(parent)) {
@@ -65,16 +65,16 @@ final class DumpCommand extends StoreCommand {
 
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    RecordForm chosen = recordForm != null ? recordForm : RecordForm.of(file);
+    RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.of(file);
     Progress progress = new Progress(terminal(), "dumped", 0);
     if (file.equals(STANDARD_OUTPUT)) {
       long records = copy(opened, keyspace, terminal().out(), chosen, progress);
-      if (!terminal().isBroken()) {
+      if (!terminal().isOutputBroken()) {
         progress.end(records);
       }
       return 0;
     }
-    // What a link points to is replaced, not the link.
+    // Replace the target of a symbolic link rather than the link itself.
     Path target = Files.isSymbolicLink(file) ? file.toRealPath() : file;
     if (Files.exists(target) && !Files.isRegularFile(target)) {
       long records;
@@ -108,7 +108,10 @@ final class DumpCommand extends StoreCommand {
     return 0;
   }
 
-  /** Nodes are asked by calls that go at once; in this process that would only take longer. */
+  /**
+   * Returns the expiry lookup: concurrent for a remote store, and synchronous for an embedded
+   * store, where asynchronous calls would be slower.
+   */
   private static Function<Bytes, CompletableFuture<Optional<Instant>>> expiries(
       OpenStore opened, Keyspace keyspace) {
     return opened.embedded() == null
@@ -117,19 +120,21 @@ final class DumpCommand extends StoreCommand {
   }
 
   private long copy(
-      OpenStore opened, Keyspace keyspace, OutputStream out, RecordForm chosen, Progress progress)
+      OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
       throws IOException {
     RecordWriter writer = new RecordWriter(out, chosen);
-    DumpedRecords dumped =
-        new DumpedRecords(
-            keyspace, keys.range(), chosen == RecordForm.JSON ? expiries(opened, keyspace) : null);
+    DumpReader dumped =
+        new DumpReader(
+            keyspace,
+            keys.range(),
+            chosen == RecordFormat.JSON ? expiries(opened, keyspace) : null);
     long records = 0;
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       for (FileRecord record : page) {
         writer.write(record);
         records++;
         progress.at(records, 0);
-        if (out == terminal().out() && records % 1024 == 0 && terminal().isBroken()) {
+        if (out == terminal().out() && records % 1024 == 0 && terminal().isOutputBroken()) {
           return records;
         }
       }

@@ -12,21 +12,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The engines that a directory can be opened with. */
+/** Looks up the installed storage engines. */
 final class Engines {
-  /** The one that a store is made with unless its user says otherwise. */
+  /** The engine of a new store unless the user chooses another. */
   static final String DEFAULT = "mmap";
 
-  /** Larger than all the rest of the distribution, which leaves it out. */
+  /** Shipped separately, because RocksDB is larger than the rest of the distribution. */
   private static final String ROCKS = "rocks";
 
   private Engines() {}
 
-  /** Says how an engine is installed that the distribution has in an archive of its own. */
+  /** Fails with installation instructions if {@code name} is RocksDB and it is not installed. */
   static void check(String name) {
     if (name.equals(ROCKS) && !all().containsKey(name)) {
       throw new UsageException(
-          "engine rocks is not installed: unpack quoin-rocks-%s.tar.gz over the distribution, by tar -xzf quoin-rocks-%s.tar.gz --strip-components=1 -C %s"
+          "engine rocks is not installed; unpack quoin-rocks-%s.tar.gz over the distribution with: tar -xzf quoin-rocks-%s.tar.gz --strip-components=1 -C %s"
               .formatted(
                   KvCommand.VERSION,
                   KvCommand.VERSION,
@@ -34,13 +34,13 @@ final class Engines {
     }
   }
 
-  /** Returns the factory of an engine, or null if there is none of that name. */
+  /** Returns the factory of the named engine, or null if it is not installed. */
   static @Nullable StorageEngineFactory named(String name) {
-    // Without a look into every library for others.
+    // Skip the class path scan for the default engine.
     return name.equals(DEFAULT) ? new MmapEngineFactory() : all().get(name);
   }
 
-  /** Returns what opens the files of stopped nodes with an engine. */
+  /** Returns a {@link NodeStorage} for offline access to node directories with the named engine. */
   static NodeStorage storage(String name, Map<String, String> settings) {
     check(name);
     StorageEngineFactory factory = named(name);
@@ -51,7 +51,7 @@ final class Engines {
     return new NodeStorage(Platform.system(), new MmapLogFactory(), factory, settings);
   }
 
-  /** Returns the names of all that are there. */
+  /** Returns the names of all installed engines. */
   static SortedSet<String> names() {
     return new TreeSet<>(all().keySet());
   }

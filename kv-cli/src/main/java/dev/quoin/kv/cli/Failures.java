@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Turns a failure into one line that says what to do, and an exit code. */
+/** Converts failures into one-line error messages with advice, and into exit codes. */
 final class Failures {
   static final int NOT_FOUND = 1;
   static final int USAGE = 2;
@@ -26,7 +26,7 @@ final class Failures {
   static final int DAMAGED = 5;
   static final int LOCK_LOST = 6;
 
-  /** The commands of Redis and of shells that have another name here. */
+  /** Maps familiar Redis and shell commands to their {@code kv} equivalents. */
   private static final Map<String, String> SYNONYMS =
       Map.of(
           "set", "put", "delete", "del", "rm", "del", "remove", "del", "keys", "scan", "list",
@@ -34,17 +34,17 @@ final class Failures {
 
   private Failures() {}
 
-  /** A failure for which a command has better advice than that of its code. */
-  static final class Advised extends RuntimeException {
+  /** A failure with command-specific advice that replaces the default advice for its error code. */
+  static final class WithAdvice extends RuntimeException {
     private final KvException failure;
 
-    Advised(KvException failure, String advice) {
+    WithAdvice(KvException failure, String advice) {
       super(failure.getMessage() + "; " + advice, failure);
       this.failure = failure;
     }
   }
 
-  /** Reports a mistake in the arguments. */
+  /** Reports invalid command-line arguments and returns the exit code. */
   static int usage(ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
     command
@@ -69,19 +69,19 @@ final class Failures {
       return "unknown option: " + first;
     }
     if (failure.getCommandLine().getCommandSpec().optionsMap().containsKey("--prefix")) {
-      return "unexpected argument: %1$s (for the keys that start with it, use --prefix %1$s)"
+      return "unexpected argument: %1$s (to select keys that start with it, use --prefix %1$s)"
           .formatted(first);
     }
     return failure.getCommandLine().getSubcommands().isEmpty()
-        ? "unexpected argument: " + first + " (a value that contains spaces is quoted)"
+        ? "unexpected argument: " + first + " (quote a value that contains spaces)"
         : "unknown command: " + first;
   }
 
-  /** Names the command in hints as its user calls it. */
+  /** Replaces {@code kv} in suggested commands with the name that the user invoked. */
   private static String asTyped(String message) {
     return message
-        .replace("'kv ", "'" + Terminal.command() + " ")
-        .replace("`kv ", "`" + Terminal.command() + " ");
+        .replace("'kv ", "'" + Terminal.commandName() + " ")
+        .replace("`kv ", "`" + Terminal.commandName() + " ");
   }
 
   private static String meant(ParameterException failure) {
@@ -99,16 +99,16 @@ final class Failures {
     List<String> near =
         synonym != null && command.getSubcommands().containsKey(synonym)
             ? List.of(synonym)
-            : Nearest.to(
+            : Suggestions.closest(
                 first.replaceFirst("=.*", ""),
                 isOption
                     ? command.getCommandSpec().optionsMap().keySet()
                     : command.getSubcommands().keySet());
     return (near.isEmpty() ? "" : " (did you mean " + String.join(" or ", near) + "?)")
-        + (isOption ? "; -- goes before a key or value that begins with a hyphen" : "");
+        + (isOption ? "; put -- before a key or value that starts with a hyphen" : "");
   }
 
-  /** Reports what went wrong while a command ran. */
+  /** Reports a failure of a running command and returns the exit code. */
   static int report(Throwable failure, Terminal terminal) {
     terminal.out().flush();
     if (System.getenv("KV_STACKTRACE") != null) {
@@ -119,7 +119,7 @@ final class Failures {
   }
 
   static int exitCode(Throwable failure) {
-    if (failure instanceof Advised advised) {
+    if (failure instanceof WithAdvice advised) {
       return exitCode(advised.failure);
     }
     if (!(failure instanceof KvException known)) {
@@ -150,14 +150,14 @@ final class Failures {
     if (failure instanceof KvException known) {
       return known.getMessage() + advice(known);
     }
-    if (failure instanceof UsageException || failure instanceof Advised) {
+    if (failure instanceof UsageException || failure instanceof WithAdvice) {
       return String.valueOf(failure.getMessage());
     }
     if (failure instanceof NoSuchFileException missing) {
       return missing(Path.of(missing.getFile()));
     }
     if (failure instanceof AccessDeniedException denied) {
-      return denied.getFile() + " may not be read or written; check its permissions";
+      return "cannot access " + denied.getFile() + "; check its permissions";
     }
     if (failure instanceof FileSystemException refused) {
       return refused.getFile()
@@ -167,21 +167,21 @@ final class Failures {
               : refused.getReason());
     }
     if (failure instanceof IOException) {
-      return "a file cannot be read or written: " + failure.getMessage() + "; check its disk";
+      return "cannot read or write a file: " + failure.getMessage() + "; check the disk";
     }
     if (failure instanceof OutOfMemoryError) {
-      return "the heap of %s MiB is used up; give the JVM more, as by KV_JAVA_OPTS=-Xmx4g"
+      return "out of memory with a heap of %s MiB; increase the heap, for example with KV_JAVA_OPTS=-Xmx4g"
           .formatted(Runtime.getRuntime().maxMemory() >> 20);
     }
     if (failure instanceof LinkageError) {
-      return ("a library cannot be loaded: %s; if the directory for temporary files lets no program"
-              + " run, name another one by KV_JAVA_OPTS=-Djava.io.tmpdir=DIR")
+      return ("cannot load a library: %s; if the temporary directory is mounted noexec, choose"
+              + " another with KV_JAVA_OPTS=-Djava.io.tmpdir=DIR")
           .formatted(failure.getMessage());
     }
-    return failure + "; set KV_STACKTRACE=1 to see where";
+    return failure + "; set KV_STACKTRACE=1 to print the stack trace";
   }
 
-  /** A link whose disk is not mounted looks as if it were not there. */
+  /** Describes a missing file, pointing out a dangling link such as one to an unmounted disk. */
   private static String missing(Path file) {
     try {
       return Files.isSymbolicLink(file)
@@ -189,7 +189,7 @@ final class Failures {
               .formatted(file, Files.readSymbolicLink(file))
           : file + " does not exist; check the path";
     } catch (IOException e) {
-      return file + " cannot be read: " + e;
+      return "cannot read " + file + ": " + e;
     }
   }
 
@@ -197,12 +197,14 @@ final class Failures {
     String advice =
         switch (failure.code()) {
           case IN_USE -> "stop that process, or choose another directory or port";
-          case NO_SPACE -> "make room and run the command again";
-          case DAMAGED -> "restore the data from a copy; 'kv verify' reads all that is there";
-          case DEADLINE_EXCEEDED -> "run the command again, with a longer --timeout";
+          case NO_SPACE -> "free some disk space and run the command again";
+          case DAMAGED ->
+              "restore the data from a backup; run 'kv verify' to find all damaged entries";
+          case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";
           case UNAVAILABLE ->
               isUnreached(failure)
-                  ? "'kv dev' starts nodes and tells their --endpoints; --data names a directory instead"
+                  ? "check --endpoints, start a local cluster with 'kv dev', or open a local store"
+                      + " with --data"
                   : "";
           case IO_ERROR ->
               failure.getCause() instanceof AccessDeniedException
@@ -210,7 +212,8 @@ final class Failures {
                   : failure.getCause() instanceof NotDirectoryException
                       ? "check the path"
                       : "check the disk, then run the command again";
-          case UNAUTHENTICATED -> "--user and --password-file, or --token-file, say who calls";
+          case UNAUTHENTICATED ->
+              "authenticate with --user and --password-file, or with --token-file";
           case SESSION_EXPIRED ->
               failure.outcome() == Outcome.NOT_APPLIED ? "run the command again" : "";
           default -> "";
@@ -218,11 +221,13 @@ final class Failures {
     String doubt =
         failure.outcome() == Outcome.NOT_APPLIED
             ? ""
-            : "; the change may have happened: read before you repeat it";
+            : "; the change may have been applied, so check before retrying";
     return (advice.isEmpty() ? "" : "; " + advice) + doubt;
   }
 
-  /** Returns whether no node was reached, rather than that one has answered so. */
+  /**
+   * Returns whether the failure is a connection error rather than an error response from a node.
+   */
   private static boolean isUnreached(KvException failure) {
     Throwable cause = failure;
     while (cause instanceof KvException && cause.getCause() != null) {

@@ -4,14 +4,12 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Expiry;
 
 /**
- * A record of a file that is loaded or dumped.
+ * A record that is loaded from or dumped to a file.
  *
- * @param key the key
- * @param value the value
- * @param expiry {@link Expiry#NEVER}, or the moment from which on the entry is absent
+ * @param expiry the time at which the entry expires, or {@link Expiry#NEVER}
  */
 record FileRecord(Bytes key, Bytes value, Expiry expiry) {
-  /** Makes one of an entry that stays. */
+  /** Creates a record that never expires. */
   FileRecord(Bytes key, Bytes value) {
     this(key, value, Expiry.NEVER);
   }

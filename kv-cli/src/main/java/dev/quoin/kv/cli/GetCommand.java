@@ -13,17 +13,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv get KEY}. */
-@Command(name = "get", description = "Reads a value.", sortOptions = false)
+@Command(name = "get", description = "Print the value of a key.", sortOptions = false)
 final class GetCommand extends StoreCommand {
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key to read.")
   Bytes key = Bytes.EMPTY;
 
   @Option(
       names = "--consistency",
-      paramLabel = "C",
+      paramLabel = "LEVEL",
       description = {
-        "How recent it must be: linearizable (default), sequential or eventual; in a pool of mode",
-        "eventual local (default) or quorum."
+        "Read consistency: linearizable (default), sequential or eventual.",
+        "In an eventual pool: local (default) or quorum."
       })
   @Nullable Consistency consistency;
 
@@ -38,7 +38,7 @@ final class GetCommand extends StoreCommand {
     if (entry.isEmpty()) {
       return notFound(key);
     }
-    answers().value(entry.get());
+    printer().value(entry.get());
     return 0;
   }
 }

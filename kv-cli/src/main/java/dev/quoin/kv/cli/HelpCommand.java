@@ -8,9 +8,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code kv help [COMMAND]}. */
-@Command(name = "help", description = "Shows what a command does, or which there are.")
+@Command(name = "help", description = "Show help for a command, or list all commands.")
 final class HelpCommand extends TerminalCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "COMMAND", description = "The command; none: kv itself.")
+  @Parameters(
+      paramLabel = "COMMAND",
+      description = "Command to describe. If omitted, lists all commands.")
   List<String> words = List.of();
 
   HelpCommand(Terminal terminal) {
@@ -19,7 +21,7 @@ final class HelpCommand extends TerminalCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    CommandLine command = Main.prepared(CommandTree.whole(terminal()), terminal());
+    CommandLine command = Main.configure(CommandTree.whole(terminal()), terminal());
     for (String word : words) {
       CommandLine next = command.getSubcommands().get(word);
       if (next == null) {

@@ -11,17 +11,20 @@ import picocli.CommandLine.Parameters;
 /** {@code kv incr KEY}. */
 @Command(
     name = "incr",
-    description = "Adds to a number and prints the sum; a key without a value counts as 0.",
+    description = {
+      "Increment an integer value and print the result.",
+      "A missing key counts as 0."
+    },
     sortOptions = false)
 final class IncrCommand extends StoreCommand {
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key to increment.")
   Bytes key = Bytes.EMPTY;
 
   @Option(
       names = "--by",
       paramLabel = "N",
       defaultValue = "1",
-      description = "What is added; less than 0 to subtract (default: ${DEFAULT-VALUE}).")
+      description = "Amount to add; negative to subtract (default: ${DEFAULT-VALUE}).")
   long delta = 1;
 
   IncrCommand(Terminal terminal) {
@@ -31,12 +34,12 @@ final class IncrCommand extends StoreCommand {
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
     long sum = keyspace.increment(key, delta);
-    answers().done(Long.toString(sum), Map.of("value", sum));
+    printer().result(Long.toString(sum), Map.of("value", sum));
     return 0;
   }
 
   @Override
-  boolean readsOnly() {
+  boolean requiresExistingStore() {
     return false;
   }
 }

@@ -20,12 +20,12 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values as JSON. Text that is valid UTF-8 stands as a string under its name, other bytes
- * in base64 under the name with {@code Base64} behind it: {@code {"key":"a","valueBase64":"/w=="}}.
- * An entry that expires has the moment beside them: {@code "expires":"2026-01-31T12:00:00Z"}.
+ * Parses JSON Lines records. A key or value that is not valid UTF-8 is stored in Base64, in a field
+ * with the suffix {@code Base64}: {@code {"key":"a","valueBase64":"/w=="}}. An entry that expires
+ * has an additional field: {@code "expires":"2026-01-31T12:00:00Z"}.
  */
 final class JsonRecords {
-  /** The field of the moment from which on an entry is absent. */
+  /** The name of the field that holds the expiry time. */
   static final String EXPIRES = "expires";
 
   private static final JsonFactory FACTORY =
@@ -37,7 +37,10 @@ final class JsonRecords {
     return FACTORY.createGenerator(out).setRootValueSeparator(null);
   }
 
-  /** Writes one field, as text if it is text. */
+  /**
+   * Writes {@code bytes} as the string field {@code name} if they are valid UTF-8, and otherwise in
+   * Base64 as the field {@code name + "Base64"}.
+   */
   static void field(JsonGenerator json, String name, Bytes bytes) throws IOException {
     String text = textOf(bytes);
     if (text != null) {
@@ -49,18 +52,18 @@ final class JsonRecords {
   }
 
   /**
-   * Reads one line.
+   * Parses one line.
    *
-   * @throws UsageException with what is wrong with it
+   * @throws UsageException if the line is not a valid record
    */
   static FileRecord parse(byte[] line) {
     Bytes key = null;
     Bytes value = null;
     Expiry expiry = null;
-    // The parser itself takes some bytes for characters that are not UTF-8.
+    // Decode the line first, because Jackson accepts some invalid UTF-8 sequences.
     String text = textOf(Bytes.copyOf(line));
     if (text == null) {
-      throw new UsageException("not UTF-8 (expected: UTF-8; other bytes in base64)");
+      throw new UsageException("not valid UTF-8; use keyBase64 or valueBase64 for binary data");
     }
     try (JsonParser json = FACTORY.createParser(text)) {
       expect(json.nextToken() == JsonToken.START_OBJECT, "a JSON object on each line");
@@ -68,24 +71,26 @@ final class JsonRecords {
         String name = json.currentName();
         JsonToken token = json.nextToken();
         switch (name) {
-          case "key" -> key = once(name, key, text(json, token));
-          case "value" -> value = once(name, value, text(json, token));
-          case "keyBase64" -> key = once(name, key, base64(json, token));
-          case "valueBase64" -> value = once(name, value, base64(json, token));
-          case EXPIRES -> expiry = once(name, expiry, moment(json, token));
+          case "key" -> key = checkUnset(name, key, text(json, token));
+          case "value" -> value = checkUnset(name, value, text(json, token));
+          case "keyBase64" -> key = checkUnset(name, key, base64(json, token));
+          case "valueBase64" -> value = checkUnset(name, value, base64(json, token));
+          case EXPIRES -> expiry = checkUnset(name, expiry, moment(json, token));
           default -> json.skipChildren();
         }
       }
-      expect(json.currentToken() == JsonToken.END_OBJECT, "a whole JSON object");
+      expect(json.currentToken() == JsonToken.END_OBJECT, "a complete JSON object");
       expect(json.nextToken() == null, "nothing after the JSON object");
     } catch (JsonProcessingException e) {
-      throw new UsageException("not JSON: " + e.getOriginalMessage());
+      throw new UsageException("invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      throw new UsageException("not JSON: " + e.getMessage());
+      throw new UsageException("invalid JSON: " + e.getMessage());
     }
     if (key == null || value == null) {
       throw new UsageException(
-          "no \"" + (key == null ? "key" : "value") + "\" (expected: {\"key\":…,\"value\":…})");
+          "missing field \""
+              + (key == null ? "key" : "value")
+              + "\" (expected: {\"key\":…,\"value\":…})");
     }
     return new FileRecord(key, value, expiry == null ? Expiry.NEVER : expiry);
   }
@@ -97,15 +102,13 @@ final class JsonRecords {
           StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(json.getText())));
     } catch (CharacterCodingException e) {
       throw new UsageException(
-          "field %s has half of a character, a lone surrogate (expected: whole characters)"
-              .formatted(json.currentName()));
+          "field %s contains an unpaired surrogate".formatted(json.currentName()));
     }
   }
 
-  private static <T> T once(String name, @Nullable T before, T found) {
+  private static <T> T checkUnset(String name, @Nullable T before, T found) {
     if (before != null) {
-      throw new UsageException(
-          "field " + name + " says again what was said (expected: one key, one value)");
+      throw new UsageException("field " + name + " duplicates an earlier field of the record");
     }
     return found;
   }
@@ -125,13 +128,13 @@ final class JsonRecords {
       return Expiry.at(Instant.parse(json.getText()));
     } catch (DateTimeParseException e) {
       throw new UsageException(
-          "field %s: %s (expected: a moment such as 2026-01-31T12:00:00Z)"
+          "field %s: %s (expected: a timestamp such as 2026-01-31T12:00:00Z)"
               .formatted(json.currentName(), json.getText()));
     }
   }
 
-  private static void expect(boolean holds, String what) {
-    if (!holds) {
+  private static void expect(boolean condition, String what) {
+    if (!condition) {
       throw new UsageException("expected " + what);
     }
   }

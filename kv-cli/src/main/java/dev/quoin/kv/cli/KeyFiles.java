@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 
 /**
- * Writes keys and what belongs to them. At no time does a file have its name and not its content,
- * or more readers than it is for.
+ * Writes keys and certificates atomically, so that a file is never visible with partial content or
+ * with broader permissions than intended.
  */
 final class KeyFiles {
   private KeyFiles() {}
@@ -22,29 +22,29 @@ final class KeyFiles {
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Writes what only this user may read. */
+  /** Writes a file that only its owner can read. */
   static void writeSecret(Path file, byte[] content) throws IOException {
     write(file, "rw-------", content);
   }
 
-  /** Writes what everybody may read. */
-  static void writeOpen(Path file, byte[] content) throws IOException {
+  /** Writes a world-readable file. */
+  static void writePublic(Path file, byte[] content) throws IOException {
     write(file, "rw-r--r--", content);
   }
 
-  private static void write(Path file, String readers, byte[] content) throws IOException {
-    Path fresh = Files.createTempFile(file.toAbsolutePath().getParent(), ".kv", ".new");
-    Files.write(fresh, content);
-    Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(readers));
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+  private static void write(Path file, String permissions, byte[] content) throws IOException {
+    Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), ".kv", ".new");
+    Files.write(temporary, content);
+    Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Refuses to replace what is there, unless that is asked for. */
-  static void checkFree(boolean replace, Path... files) {
+  /** Fails if one of the files exists, unless {@code replace} is true. */
+  static void checkAbsent(boolean replace, Path... files) {
     for (Path file : files) {
       if (Files.exists(file) && !replace) {
         throw new UsageException(
-            file + " exists (expected: another --dir, or --force to replace it)");
+            file + " already exists; use --force to overwrite it, or choose another --dir");
       }
     }
   }

@@ -13,18 +13,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv keyspace}: which keyspaces there are. */
+/** {@code kv keyspace}: manages keyspaces. */
 @Command(
     name = "keyspace",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes, lists and drops keyspaces. The first write to one makes it as well; in a cluster it"
-          + " then lies in one shard."
+      "Create, list and drop keyspaces.",
+      "Writing to a keyspace that does not exist also creates it. In a cluster, such a keyspace is"
+          + " confined to one shard."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       KeyspaceCommand.Create.class,
-      KeyspaceCommand.All.class,
+      KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Drop.class
     })
 final class KeyspaceCommand {
@@ -32,19 +33,20 @@ final class KeyspaceCommand {
   @Command(
       name = "create",
       description = {
-        "Makes a keyspace. Its route says which part of a key decides where it lives, and cannot be"
-            + " changed: a batch may have keys of one route only."
+        "Create a keyspace.",
+        "The routing rule selects the part of a key that determines its shard, and cannot be"
+            + " changed later. All keys in a batch must have the same route."
       },
       sortOptions = false)
   static final class Create extends NodeAdminCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
     String name = "";
 
     @Option(
         names = "--pool",
-        paramLabel = "P",
+        paramLabel = "NAME",
         defaultValue = "",
-        description = "The pool whose shards hold it (default: the first one).")
+        description = "Pool that stores the keyspace (default: the first pool).")
     String pool = "";
 
     @Option(
@@ -52,8 +54,8 @@ final class KeyspaceCommand {
         paramLabel = "RULE",
         defaultValue = "whole",
         description =
-            "whole (the key itself), tag (what it has between { and }), prefix:LENGTH or single"
-                + " (one shard for all) (default: ${DEFAULT-VALUE}).")
+            "Routing rule: whole (the entire key), tag (the part between { and }), prefix:LENGTH,"
+                + " or single (all keys in one shard) (default: ${DEFAULT-VALUE}).")
     String route = "whole";
 
     Create(Terminal terminal) {
@@ -64,14 +66,14 @@ final class KeyspaceCommand {
     void run(KvClient client) throws IOException {
       RouteRule rule = RouteRule.parse(route);
       client.admin().createKeyspace(name, pool, rule);
-      answers().done("OK", Map.of("created", name));
+      printer().result("OK", Map.of("created", name));
     }
   }
 
   /** {@code kv keyspace list}. */
-  @Command(name = "list", description = "Lists the keyspaces.", sortOptions = false)
-  static final class All extends StoreAdminCommand {
-    All(Terminal terminal) {
+  @Command(name = "list", description = "List keyspaces.", sortOptions = false)
+  static final class ListAll extends StoreAdminCommand {
+    ListAll(Terminal terminal) {
       super(terminal);
     }
 
@@ -79,21 +81,21 @@ final class KeyspaceCommand {
     void run(OpenStore opened) throws IOException {
       Map<String, ShardMap.KeyspaceRoute> routes = routes(opened.kv());
       if (routes == null) {
-        Rows rows = new Rows(form, terminal(), "keyspace");
+        RowPrinter rows = new RowPrinter(format, terminal(), "keyspace");
         for (String name : opened.kv().keyspaces()) {
           rows.add(name);
         }
         rows.end();
         return;
       }
-      Rows rows = new Rows(form, terminal(), "keyspace", "pool", "route");
+      RowPrinter rows = new RowPrinter(format, terminal(), "keyspace", "pool", "route");
       for (ShardMap.KeyspaceRoute each : routes.values()) {
         rows.add(each.name(), each.pool(), each.rule());
       }
       rows.end();
     }
 
-    /** Returns null for what is no cluster. */
+    /** Returns the routes by keyspace name, or null if the store is not a cluster. */
     private static @Nullable Map<String, ShardMap.KeyspaceRoute> routes(Kv kv) {
       if (!(kv instanceof KvClient client)) {
         return null;
@@ -112,10 +114,10 @@ final class KeyspaceCommand {
   /** {@code kv keyspace drop NAME}. */
   @Command(
       name = "drop",
-      description = "Drops a keyspace with all its entries.",
+      description = "Drop a keyspace and delete all its entries.",
       sortOptions = false)
   static final class Drop extends StoreAdminCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
     String name = "";
 
     Drop(Terminal terminal) {
@@ -129,7 +131,7 @@ final class KeyspaceCommand {
       } else {
         ((KvClient) opened.kv()).admin().dropKeyspace(name);
       }
-      answers().done("OK", Map.of("dropped", name));
+      printer().result("OK", Map.of("dropped", name));
     }
   }
 }

@@ -6,31 +6,32 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command that is told which keyspace of which store is meant, and how answers are written. */
+/** Base class of commands with options for the store, keyspace, timeout and output format. */
 abstract class KeyspaceOptionsCommand extends TerminalCommand implements Callable<Integer> {
   @Mixin StoreOptions store = new StoreOptions();
 
   @Option(
       names = "--keyspace",
-      paramLabel = "K",
+      paramLabel = "NAME",
       defaultValue = Kv.DEFAULT_KEYSPACE,
-      description = "The keyspace (default: ${DEFAULT-VALUE}).")
+      description = "Keyspace to use (default: ${DEFAULT-VALUE}).")
   String keyspace = Kv.DEFAULT_KEYSPACE;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = TimeLength.Seconds.class,
+      converter = DurationConverter.Seconds.class,
       defaultValue = "60",
-      description = "How long one call may take, such as 5s or 5 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Timeout for each request, such as 500ms or 5s (default: ${DEFAULT-VALUE} seconds).")
   double timeoutSeconds = 60;
 
   @Option(
       names = "-w",
-      paramLabel = "FORM",
+      paramLabel = "FORMAT",
       defaultValue = "simple",
-      description = "How answers are written: simple, json or table (default: ${DEFAULT-VALUE}).")
-  OutputForm form = OutputForm.SIMPLE;
+      description = "Output format: simple, json or table (default: ${DEFAULT-VALUE}).")
+  OutputFormat format = OutputFormat.SIMPLE;
 
   KeyspaceOptionsCommand(Terminal terminal) {
     super(terminal);
@@ -47,6 +48,6 @@ abstract class KeyspaceOptionsCommand extends TerminalCommand implements Callabl
     return code;
   }
 
-  /** Does the work and returns the exit code. */
+  /** Runs the command and returns its exit code. */
   abstract int run() throws IOException;
 }

@@ -2,25 +2,25 @@ package dev.quoin.kv.cli;
 
 import picocli.CommandLine.Command;
 
-/** The command {@code kv} itself, which does nothing but have subcommands. */
+/** The top-level {@code kv} command, which only groups the subcommands. */
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
     version = "quoin " + KvCommand.VERSION,
     description =
-        "A layered key-value store: one engine in a directory of yours, or nodes that serve it.",
+        "Read, write and administer a Quoin key-value store, in a local directory or on a cluster.",
     synopsisSubcommandLabel = "COMMAND",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:done",
-      "1:key not found, condition not met, or history of a watch gone",
-      "2:usage",
+      "0:success",
+      "1:key not found, condition not met, or watch history no longer available",
+      "2:usage error or access denied",
       "3:unavailable or timed out",
-      "4:in doubt: the change may have happened",
+      "4:in doubt: the change may have been applied",
       "5:damaged data",
-      "6:the lock of kv lock was lost",
+      "6:'kv lock' lost its lock",
     })
 final class KvCommand {
-  /** That of the build; a test of the distribution compares them. */
+  /** Must match the Maven project version. A test in kv-dist checks this. */
   static final String VERSION = "0.1.0-SNAPSHOT";
 }

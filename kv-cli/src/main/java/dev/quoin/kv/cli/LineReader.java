@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a file line by line, as bytes, and knows how far it is: the byte behind the last line and
- * the checksum of everything up to there. For one thread.
+ * Reads lines as bytes, tracking the offset and a checksum of the input consumed so far. Not
+ * thread-safe.
  */
 final class LineReader {
-  /** No record is longer: the largest value there is, and room for its key and quotes. */
+  /** The maximum line length: enough for the largest value, its key and quoting. */
   private static final int MAX_LINE_BYTES = 64 << 20;
 
   private final InputStream in;
@@ -27,22 +27,22 @@ final class LineReader {
     this.in = in;
   }
 
-  /** Returns the bytes of the line that was read last, and room behind them. */
+  /** Returns the buffer that holds the last line read. The buffer may be longer than the line. */
   byte[] line() {
     return line;
   }
 
-  /** Returns whether that line ended in a line feed, and not with the file. */
+  /** Returns whether the last line ended with a line feed rather than at the end of the input. */
   boolean isTerminated() {
     return terminated;
   }
 
-  /** Returns the byte behind it. */
+  /** Returns the offset of the first byte after the last line read. */
   long offset() {
     return offset;
   }
 
-  /** Returns how many lines were read. */
+  /** Returns the number of lines read. */
   long lines() {
     return lines;
   }
@@ -52,7 +52,7 @@ final class LineReader {
     return crc.getValue();
   }
 
-  /** Reads a line, and returns its length without the line feed; -1 at the end of the file. */
+  /** Reads a line and returns its length without the line feed, or -1 at the end of the input. */
   int next() throws IOException {
     int length = 0;
     boolean any = false;
@@ -67,7 +67,7 @@ final class LineReader {
       int part = end - bufferPosition;
       if (length + part > MAX_LINE_BYTES) {
         throw new UsageException(
-            "line %s is longer than %s bytes (expected: a record on each line, which ends in a line feed)"
+            "line %s is longer than %s bytes; check that each record ends with a line feed"
                 .formatted(lines + 1, MAX_LINE_BYTES));
       }
       if (length + part > line.length) {

@@ -12,30 +12,37 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code kv load FILE}: writes the records of a file in their order, says how many were
- * acknowledged, and goes on where it was cut off when it is run again.
+ * {@code kv load FILE}: imports records in file order, reports how many were acknowledged, and
+ * resumes after an interruption.
  */
 @Command(
     name = "load",
     description = {
-      "Writes the records of a file. Prints 'acknowledged N' each second and at the end: the first N"
-          + " records of the file are then as safe as --durability says. Run again after it was cut"
-          + " off, it goes on behind the last acknowledged record."
+      "Import records from a file.",
+      "Prints 'acknowledged N' every second and at the end, meaning that the first N records are"
+          + " stored with the configured durability. To resume an interrupted load, run the same"
+          + " command again."
     },
     sortOptions = false)
 final class LoadCommand extends StoreCommand {
   private static final Path STANDARD_INPUT = Path.of("-");
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The file; - is standard input.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "Input file, or - for standard input.")
   Path file = STANDARD_INPUT;
 
   @Option(
       names = "--format",
-      paramLabel = "FORM",
-      description = "tsv, csv or json (default: by the file's name, else tsv).")
-  @Nullable RecordForm recordForm;
+      paramLabel = "FORMAT",
+      description =
+          "File format: tsv, csv or json (default: chosen by file extension, otherwise tsv).")
+  @Nullable RecordFormat recordFormat;
 
-  @Option(names = "--restart", description = "Begins at the first record in any case.")
+  @Option(
+      names = "--restart",
+      description = "Start at the first record instead of resuming an interrupted load.")
   boolean restart;
 
   LoadCommand(Terminal terminal) {
@@ -53,16 +60,16 @@ final class LoadCommand extends StoreCommand {
       throw new NoSuchFileException(file.toString());
     }
     if (file.equals(STANDARD_INPUT) && terminal().store() != null) {
-      throw new UsageException("standard input has the commands of this shell (expected: a file)");
+      throw new UsageException("cannot load from standard input inside 'kv shell'; specify a file");
     }
     if (Files.isDirectory(file)) {
-      throw new UsageException(file + " is a directory (expected: a file of records)");
+      throw new UsageException(file + " is a directory, not a file");
     }
   }
 
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
-    RecordForm chosen = recordForm != null ? recordForm : RecordForm.ofExisting(file);
+    RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
     LoadTarget target =
         opened.embedded() != null
             ? LoadTarget.embedded(keyspace)
@@ -72,49 +79,51 @@ final class LoadCommand extends StoreCommand {
       return 0;
     }
     if (!Files.isRegularFile(file)) {
-      // A pipe, which cannot be read a second time.
+      // A pipe cannot be read twice, so the load cannot be resumed.
       try (InputStream in = Files.newInputStream(file)) {
         copy(new RecordReader(in, chosen), target, null, 0);
       }
       return 0;
     }
-    LoadBookmark bookmark = LoadBookmark.of(opened.kv(), keyspace.name(), file);
-    if (bookmark == null) {
+    LoadCheckpoint checkpoint = LoadCheckpoint.of(opened.kv(), keyspace.name(), file);
+    if (checkpoint == null) {
       terminal()
           .err()
           .println(
-              "if this is cut off it begins anew: its place is kept in keyspace _load, which takes"
-                  + " a role that grants read,write,admin:_load");
+              "this load cannot be resumed if it is interrupted; saving its progress requires a"
+                  + " role that grants read,write,admin:_load");
     }
     try (InputStream in = Files.newInputStream(file)) {
       RecordReader reader = new RecordReader(in, chosen);
-      LoadBookmark.Place place = restart || bookmark == null ? null : bookmark.read();
-      if (place != null) {
-        if (reader.skip(place.offset()) && reader.checksum() == place.checksum()) {
-          terminal().err().println("going on behind record " + place.records());
-          copy(reader, target, bookmark, place.records());
+      LoadCheckpoint.Position position = restart || checkpoint == null ? null : checkpoint.read();
+      if (position != null) {
+        if (reader.skip(position.offset()) && reader.checksum() == position.checksum()) {
+          terminal().err().println("resuming after record " + position.records());
+          copy(reader, target, checkpoint, position.records());
           return 0;
         }
-        terminal().err().println("the file has changed since it was cut off: loading all of it");
+        terminal()
+            .err()
+            .println("the file has changed since the interrupted load; loading from the start");
       } else {
-        copy(reader, target, bookmark, 0);
+        copy(reader, target, checkpoint, 0);
         return 0;
       }
     }
     try (InputStream in = Files.newInputStream(file)) {
-      copy(new RecordReader(in, chosen), target, bookmark, 0);
+      copy(new RecordReader(in, chosen), target, checkpoint, 0);
     }
     return 0;
   }
 
   private void copy(
-      RecordReader reader, LoadTarget target, @Nullable LoadBookmark bookmark, long before)
+      RecordReader reader, LoadTarget target, @Nullable LoadCheckpoint checkpoint, long before)
       throws IOException {
-    long bytes = bookmark == null ? 0 : Files.size(file);
+    long bytes = checkpoint == null ? 0 : Files.size(file);
     Progress progress = new Progress(terminal(), "acknowledged", bytes);
-    new RecordLoad(reader, target, bookmark, progress, before).run();
-    if (!reader.oddity().isEmpty()) {
-      new Hints(terminal()).hint(reader.oddity());
+    new RecordLoader(reader, target, checkpoint, progress, before).run();
+    if (!reader.warning().isEmpty()) {
+      new HintPrinter(terminal()).hint(reader.warning());
     }
   }
 }

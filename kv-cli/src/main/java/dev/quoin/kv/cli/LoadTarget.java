@@ -5,22 +5,22 @@ import dev.quoin.kv.Keyspace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a load writes its records. For one thread. */
+/** The destination of a load. Not thread-safe. */
 interface LoadTarget {
   /**
-   * Begins to write some records. Of a key that comes twice, in whichever of these calls, the later
-   * value stays.
+   * Starts writing records. If a key occurs more than once, within a call or across calls, the last
+   * value wins.
    *
-   * @return completes when all of them are as safe as the store promises
+   * @return a future that completes when the store has acknowledged all the records
    */
   CompletableFuture<?> write(List<FileRecord> records);
 
-  /** Returns how many such writes may be under way while the next records are read. */
+  /** Returns how many writes may be in flight while the next records are read. */
   int maxInFlight();
 
   /**
-   * Returns one that writes to a store in this process: atomic batches, one after the other, unless
-   * a record among them expires.
+   * Returns a target for an embedded store. It writes each list of records as one atomic batch, or
+   * with individual puts if any of the records expires.
    */
   static LoadTarget embedded(Keyspace keyspace) {
     LoadTarget puts = new ConcurrentPuts(keyspace.async());

@@ -13,44 +13,44 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv lock NAME -- COMMAND…}: a command that only one runs at a time. */
+/** {@code kv lock NAME -- COMMAND…}: runs a program under a distributed lock. */
 @Command(
     name = "lock",
     description = {
-      "Runs a command while it holds a lock, and ends with its exit code. The command finds the"
-          + " fencing token in the variable KV_LOCK_TOKEN. If the lock is lost it is stopped, with"
-          + " exit code 6."
+      "Run a command while holding a lock.",
+      "Exits with the command's exit code. The fencing token is passed in the KV_LOCK_TOKEN"
+          + " environment variable. If the lock is lost, stops the command and exits with 6."
     },
     sortOptions = false)
 final class LockCommand extends TerminalCommand implements Callable<Integer> {
   @Mixin StoreOptions store = new StoreOptions();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
   String name = "";
 
   @Parameters(
       index = "1..*",
       arity = "1..*",
       paramLabel = "COMMAND",
-      description = "What is run, with its arguments; -- goes before it.")
+      description = "Command to run and its arguments, after --.")
   List<String> command = List.of();
 
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
       defaultValue = "10s",
-      converter = TimeLength.class,
+      converter = DurationConverter.class,
       description =
-          "How long others wait if this machine dies meanwhile: 500ms, 10s, 5m (default:"
-              + " ${DEFAULT-VALUE}).")
+          "Time after which the lock is released if this process dies, such as 500ms, 10s or 5m"
+              + " (default: ${DEFAULT-VALUE}).")
   Duration timeToLive = Duration.ofSeconds(10);
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
       defaultValue = "30s",
-      converter = TimeLength.class,
-      description = "How long to wait while others hold it (default: ${DEFAULT-VALUE}).")
+      converter = DurationConverter.class,
+      description = "Maximum time to wait for the lock (default: ${DEFAULT-VALUE}).")
   Duration timeout = Duration.ofSeconds(30);
 
   LockCommand(Terminal terminal) {
@@ -74,7 +74,7 @@ final class LockCommand extends TerminalCommand implements Callable<Integer> {
     } catch (KvException e) {
       if (e.code() == ErrorCode.DEADLINE_EXCEEDED) {
         throw KvException.notApplied(
-            ErrorCode.UNAVAILABLE, e.getMessage() + "; --wait says how long", e);
+            ErrorCode.UNAVAILABLE, e.getMessage() + "; use --wait to wait longer", e);
       }
       throw e;
     }

@@ -14,25 +14,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that runs while a lock is held. If this one is told to end, it ends that first; closing
- * this, after the lock was given back, lets it go.
+ * A child process that runs while a lock is held. If the JVM receives a termination signal, a
+ * shutdown hook stops the child and then delays the exit until {@link #close} is called, so that
+ * the caller can release the lock first.
  */
 final class LockedProcess implements AutoCloseable {
-  /** How long it has to end by itself before it is killed. */
+  /** How long the child has to exit after SIGTERM before it is killed. */
   private static final int GRACE_SECONDS = 5;
 
   private final Terminal terminal;
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final Thread onSignal = new Thread(this::endBySignal, "kv-lock-stop");
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread shutdownHook = new Thread(this::stopOnShutdown, "kv-lock-stop");
   private final Thread caller = Thread.currentThread();
   private volatile @Nullable Process process;
 
   LockedProcess(Terminal terminal) {
     this.terminal = terminal;
-    Runtime.getRuntime().addShutdownHook(onSignal);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
-  /** Runs a command, and returns its exit code. */
+  /**
+   * Runs a command and returns its exit code, or {@link Failures#LOCK_LOST} if the lease is lost.
+   */
   int run(List<String> command, Lease lease, Hold hold) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     builder.environment().put("KV_LOCK_TOKEN", Long.toString(hold.token()));
@@ -40,7 +43,7 @@ final class LockedProcess implements AutoCloseable {
     try {
       started = builder.start();
     } catch (IOException e) {
-      throw new UsageException(e.getMessage() + " (expected: a program and its arguments)");
+      throw new UsageException(e.getMessage() + "; check the command after --");
     }
     process = started;
     AtomicBoolean lost = new AtomicBoolean();
@@ -55,7 +58,8 @@ final class LockedProcess implements AutoCloseable {
         terminal
             .err()
             .println(
-                "kv: the lock was lost, as no node was reached in time or somebody removed it; "
+                "kv: the lock was lost because no node was reachable in time or the lock was"
+                    + " deleted; "
                     + command.get(0)
                     + " was stopped");
         return Failures.LOCK_LOST;
@@ -66,7 +70,7 @@ final class LockedProcess implements AutoCloseable {
     }
   }
 
-  /** Ends a command with all that it has started, which would go on without the lock. */
+  /** Stops a process and its descendants, which would otherwise keep running without the lock. */
   private static void stop(Process running) {
     List<ProcessHandle> all =
         Stream.concat(Stream.of(running.toHandle()), running.descendants()).toList();
@@ -83,7 +87,7 @@ final class LockedProcess implements AutoCloseable {
     }
   }
 
-  private void endBySignal() {
+  private void stopOnShutdown() {
     Process running = process;
     if (running == null) {
       caller.interrupt();
@@ -91,7 +95,7 @@ final class LockedProcess implements AutoCloseable {
       stop(running);
     }
     try {
-      ended.await();
+      closed.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -99,11 +103,11 @@ final class LockedProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    ended.countDown();
+    closed.countDown();
     try {
-      Runtime.getRuntime().removeShutdownHook(onSignal);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // It runs, as this process ends.
+      // The JVM is already shutting down, and the hook is running.
     }
   }
 }

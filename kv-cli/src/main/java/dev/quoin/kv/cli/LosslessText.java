@@ -10,15 +10,15 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 
 /**
- * Text that keeps every byte it was made from. One that is not UTF-8 stands as half of a surrogate
- * pair, U+DC80 to U+DCFF, which no text has alone (as in Python's PEP 383).
+ * Converts between arbitrary bytes and strings without loss. A byte that is not valid UTF-8 is
+ * represented by an unpaired surrogate from U+DC80 to U+DCFF, as in Python's PEP 383.
  */
 final class LosslessText {
   private static final int ESCAPE = 0xDC00;
 
   private LosslessText() {}
 
-  /** Returns the text of some bytes. */
+  /** Decodes {@code bytes} as UTF-8, escaping invalid bytes. */
   static String of(byte[] bytes) {
     CharsetDecoder decoder = UTF_8.newDecoder();
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -33,7 +33,7 @@ final class LosslessText {
     return out.flip().toString();
   }
 
-  /** Returns the bytes that a text was made from. */
+  /** Returns the bytes that {@code text} was decoded from. */
   static Bytes bytes(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
     int plain = 0;
@@ -48,7 +48,7 @@ final class LosslessText {
     return Bytes.copyOf(bytes.toByteArray());
   }
 
-  /** Returns whether all of it is text. */
+  /** Returns whether {@code text} contains no escaped bytes. */
   static boolean isText(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (isEscape(text, i)) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
-/** A command for somebody who looks after nodes. */
+/** Base class of administrative commands that require a connection to a node. */
 abstract class NodeAdminCommand extends AdminCommand {
   @Mixin NodeOptions nodes = new NodeOptions();
 
@@ -15,10 +15,11 @@ abstract class NodeAdminCommand extends AdminCommand {
 
   @Override
   final void run(Duration timeout) throws IOException {
-    ShellStore shared = nodes.areDefault() ? terminal().store() : null;
+    ShellStore shared = nodes.isUnset() ? terminal().store() : null;
     if (shared != null) {
       if (!(shared.open(true).kv() instanceof KvClient client)) {
-        throw new UsageException("the store of this shell is no node (expected: --endpoints)");
+        throw new UsageException(
+            "this command needs a node, but the shell has a local store open; use --endpoints");
       }
       run(client);
       return;
@@ -28,6 +29,6 @@ abstract class NodeAdminCommand extends AdminCommand {
     }
   }
 
-  /** Does the work. */
+  /** Runs the command with a connected client. */
   abstract void run(KvClient client) throws IOException;
 }

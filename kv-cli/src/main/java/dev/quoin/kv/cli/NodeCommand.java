@@ -9,22 +9,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv node}: which nodes hold replicas. */
+/** {@code kv node}: manages cluster membership. */
 @Command(
     name = "node",
     mixinStandardHelpOptions = true,
     description = {
-      "Decides which nodes hold replicas. They move one after the other while the cluster serves;"
-          + " 'kv status' shows how far that is."
+      "Add, drain and remove cluster nodes.",
+      "Replicas are moved one at a time while the cluster stays online. Use 'kv status' to follow"
+          + " the progress."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {NodeCommand.Add.class, NodeCommand.Drain.class, NodeCommand.Remove.class})
 final class NodeCommand {
-  /** One of the changes. */
+  /** Base class of the commands that apply a membership change to one node. */
   abstract static class Change extends NodeAdminCommand {
     private final NodeChange change;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the node.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node.")
     String name = "";
 
     Change(Terminal terminal, NodeChange change) {
@@ -35,7 +36,8 @@ final class NodeCommand {
     @Override
     final void run(KvClient client) throws IOException {
       client.admin().changeNode(name, change, isForced());
-      answers().done("OK", Map.of("node", name, "change", change.name().toLowerCase(Locale.ROOT)));
+      printer()
+          .result("OK", Map.of("node", name, "change", change.name().toLowerCase(Locale.ROOT)));
     }
 
     boolean isForced() {
@@ -46,7 +48,8 @@ final class NodeCommand {
   /** {@code kv node add NAME}. */
   @Command(
       name = "add",
-      description = "Lets a node that runs and has joined hold replicas.",
+      description =
+          "Admit a running node that has joined the cluster, so that it can hold replicas.",
       sortOptions = false)
   static final class Add extends Change {
     Add(Terminal terminal) {
@@ -55,14 +58,11 @@ final class NodeCommand {
   }
 
   /** {@code kv node drain NAME}. */
-  @Command(
-      name = "drain",
-      description = "Has the replicas of a node go elsewhere.",
-      sortOptions = false)
+  @Command(name = "drain", description = "Move all replicas off a node.", sortOptions = false)
   static final class Drain extends Change {
     @Option(
         names = "--force",
-        description = "Also if shards then have fewer copies than they should.")
+        description = "Drain the node even if some shards are left with too few replicas.")
     boolean force;
 
     Drain(Terminal terminal) {
@@ -78,7 +78,7 @@ final class NodeCommand {
   /** {@code kv node remove NAME}. */
   @Command(
       name = "remove",
-      description = "Forgets a node that was drained; it must hold no replica any more.",
+      description = "Remove a drained node from the cluster. The node must not hold any replicas.",
       sortOptions = false)
   static final class Remove extends Change {
     Remove(Terminal terminal) {

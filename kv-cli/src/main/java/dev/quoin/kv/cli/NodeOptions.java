@@ -17,78 +17,87 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which nodes a command asks, and how. */
+/** Options for connecting to nodes: endpoints, transport, TLS and credentials. */
 final class NodeOptions {
   private static final String DEFAULT_ENDPOINT = "localhost:7400";
 
-  /** Of the nodes that {@code kv dev} starts: one of them may have ended. */
+  /** The default endpoints of {@code kv dev}. All are probed, because a node may be down. */
   private static final List<String> DEV_ENDPOINTS =
       List.of(DEFAULT_ENDPOINT, "localhost:7410", "localhost:7420");
 
   private static final int CONNECT_MILLIS = 500;
 
-  /** With the client's pauses between them about half a second: a person waits for the answer. */
+  /** Limits retries to about half a second in total, because a user is waiting for the result. */
   private static final int ATTEMPTS = 6;
 
   @Option(
       names = "--endpoints",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "The nodes to ask (default: those of 'kv dev', at " + DEFAULT_ENDPOINT + ").")
+      description =
+          "Comma-separated node addresses (default: the 'kv dev' cluster at "
+              + DEFAULT_ENDPOINT
+              + ").")
   String @Nullable [] endpoints;
 
   @Option(
       names = "--transport",
-      paramLabel = "T",
-      description = "How to speak to them: netty or grpc (default: netty).")
-  @Nullable Wire wire;
+      paramLabel = "NAME",
+      description = "Transport: netty or grpc (default: netty).")
+  @Nullable TransportKind transportKind;
 
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "Who calls, for nodes that ask (default: the variable KV_USER).")
+      description = "User name for authentication (default: $KV_USER).")
   @Nullable String user;
 
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
-      description = "Has his password in its first line (default: the variable KV_PASSWORD).")
+      description = "Read the password from the first line of FILE (default: $KV_PASSWORD).")
   @Nullable Path passwordFile;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "Has a token in its first line that says who calls (default: KV_TOKEN).")
+      description =
+          "Read an authentication token from the first line of FILE (default: $KV_TOKEN).")
   @Nullable Path tokenFile;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
       description = {
-        "Speak TLS, to nodes with a certificate of this authority, in PEM (default: KV_CA)."
+        "Use TLS and verify the nodes with the CA certificate in this PEM file (default: $KV_CA)."
       })
   @Nullable Path authority;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "The certificate to show them, where they ask for one; with --key.")
+      description = "Client certificate for mutual TLS. Requires --key.")
   @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "The private key of --cert.")
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "Private key of the client certificate.")
   @Nullable Path key;
 
-  /** Returns whether no nodes are named. */
-  boolean areDefault() {
-    return given() == null && user == null && passwordFile == null && tokenFile == null;
+  /** Returns whether no connection or credential option was given. */
+  boolean isUnset() {
+    return connectionOption() == null && user == null && passwordFile == null && tokenFile == null;
   }
 
-  /** Returns an option that says which nodes and how, or null if none does. */
-  @Nullable String given() {
+  /**
+   * Returns the name of an endpoint, transport or TLS option that was given, or null if none was.
+   */
+  @Nullable String connectionOption() {
     if (endpoints != null) {
       return "--endpoints";
     }
-    if (wire != null) {
+    if (transportKind != null) {
       return "--transport";
     }
     return authority != null
@@ -101,59 +110,59 @@ final class NodeOptions {
     Path trusted = authority == null && variable != null ? Path.of(variable) : authority;
     if (trusted == null && (certificate != null || key != null)) {
       throw new UsageException(
-          "%s without --ca (expected: both; a certificate is for nodes with TLS)"
+          "%s requires --ca, because client certificates are used only with TLS"
               .formatted(certificate != null ? "--cert" : "--key"));
     }
     return trusted == null ? null : Tls.open(new TlsFiles(certificate, key, trusted));
   }
 
-  /** Returns what the environment says; null for nothing. */
+  /** Returns the value of an environment variable, or null if it is unset or empty. */
   private static @Nullable String variable(String name) {
     String value = System.getenv(name);
     return value == null || value.isEmpty() ? null : value;
   }
 
-  /** Returns a client for somebody who waits for the answer. */
+  /** Returns a client for interactive use, which gives up after a few attempts. */
   KvClient client() {
     return builder().retry(RetryOptions.defaults().attempts(ATTEMPTS)).build();
   }
 
-  /** Returns the same with a time that each call may take. */
+  /** Returns a client for interactive use with the given request timeout. */
   KvClient client(Duration timeout) {
     return builder().retry(RetryOptions.defaults().attempts(ATTEMPTS)).timeout(timeout).build();
   }
 
-  /** Returns what makes a client that has as much patience as its calls have time. */
+  /** Returns a builder for a client that keeps retrying until a request times out. */
   KvClientBuilder builder() {
     KvClientBuilder builder =
         KvClient.builder()
-            .transport((wire == null ? Wire.NETTY : wire).client(tls()))
-            .endpoints(endpoints == null ? new String[] {running()} : endpoints);
-    Credentials caller = caller();
-    return caller.isNone() ? builder : builder.credentials(() -> again(caller));
+            .transport((transportKind == null ? TransportKind.NETTY : transportKind).client(tls()))
+            .endpoints(endpoints == null ? new String[] {firstListening()} : endpoints);
+    Credentials initial = credentials();
+    return initial.isNone() ? builder : builder.credentials(() -> reload(initial));
   }
 
-  /** A file may have another password or token by the next connection. */
-  private Credentials again(Credentials before) {
+  /** Re-reads the password or token file, which may have changed since the last connection. */
+  private Credentials reload(Credentials before) {
     try {
-      return passwordFile == null && tokenFile == null ? before : caller();
+      return passwordFile == null && tokenFile == null ? before : credentials();
     } catch (UsageException e) {
-      // It is being replaced.
+      // The file is probably being replaced, so keep the previous credentials.
       return before;
     }
   }
 
-  /** Returns who calls: what an option says counts before the environment. */
-  private Credentials caller() {
+  /** Returns the credentials. Options take precedence over environment variables. */
+  private Credentials credentials() {
     if (user != null && tokenFile != null) {
-      throw new UsageException("--user and --token-file (expected: one of them)");
+      throw new UsageException("--user and --token-file cannot be used together");
     }
     if (user == null && tokenFile != null) {
       return Credentials.ofToken(secret("--token-file", tokenFile));
     }
     String name = user == null ? variable("KV_USER") : user;
     if (user == null && name != null && variable("KV_TOKEN") != null) {
-      throw new UsageException("KV_USER and KV_TOKEN are both set (expected: one of them)");
+      throw new UsageException("KV_USER and KV_TOKEN are both set; unset one of them");
     }
     if (name != null) {
       return new Credentials(name, password(name));
@@ -169,7 +178,7 @@ final class NodeOptions {
             : secret("--password-file", passwordFile);
     if (password == null) {
       throw new UsageException(
-          "no password of " + name + " (expected: --password-file, or the variable KV_PASSWORD)");
+          "no password for user " + name + "; use --password-file or set KV_PASSWORD");
     }
     return password;
   }
@@ -181,20 +190,20 @@ final class NodeOptions {
       throw new UsageException(
           e instanceof NoSuchFileException
               ? "%s: %s does not exist".formatted(option, file)
-              : "%s: %s cannot be read: %s".formatted(option, file, e.getMessage()));
+              : "%s: cannot read %s: %s".formatted(option, file, e.getMessage()));
     }
   }
 
-  /** Returns the first endpoint by default at which somebody listens, or the first of all. */
-  private String running() {
-    if (wire == null || wire == Wire.NETTY) {
+  /** Returns the first {@code kv dev} endpoint that accepts a connection, or else the default. */
+  private String firstListening() {
+    if (transportKind == null || transportKind == TransportKind.NETTY) {
       for (String endpoint : DEV_ENDPOINTS) {
         Endpoint at = Endpoint.parse(endpoint);
         try (Socket socket = new Socket()) {
           socket.connect(new InetSocketAddress(at.host(), at.port()), CONNECT_MILLIS);
           return endpoint;
         } catch (IOException e) {
-          // The next one may be there.
+          // Try the next endpoint.
         }
       }
     }

@@ -5,25 +5,24 @@ import dev.quoin.kv.core.EmbeddedKv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that a command works on.
+ * An open store, either embedded or remote.
  *
- * @param kv the store
- * @param embedded the same, if it is open in this process; null if nodes serve it
- * @param isKept whether it stays open when the command has ended
+ * @param embedded the same object as {@code kv} if the store is embedded, otherwise null
+ * @param isShared whether {@link #close} leaves the store open
  */
-record OpenStore(Kv kv, @Nullable EmbeddedKv embedded, boolean isKept) implements AutoCloseable {
+record OpenStore(Kv kv, @Nullable EmbeddedKv embedded, boolean isShared) implements AutoCloseable {
   OpenStore(Kv kv, @Nullable EmbeddedKv embedded) {
     this(kv, embedded, false);
   }
 
-  /** Returns the same store for a command that is to leave it open. */
-  OpenStore kept() {
+  /** Returns a view of this store whose {@link #close} does nothing. */
+  OpenStore shared() {
     return new OpenStore(kv, embedded, true);
   }
 
   @Override
   public void close() {
-    if (!isKept) {
+    if (!isShared) {
       kv.close();
     }
   }

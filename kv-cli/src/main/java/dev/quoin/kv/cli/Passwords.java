@@ -7,9 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Passwords, which are never arguments: those are seen by everybody on the machine. */
+/**
+ * Reads passwords and tokens from files or standard input. They are never accepted as arguments,
+ * which other users of the machine can see.
+ */
 final class Passwords {
-  private static final int LONGEST_BYTES = 16 << 10;
+  private static final int MAX_BYTES = 16 << 10;
 
   private Passwords() {}
 
@@ -20,26 +23,28 @@ final class Passwords {
     }
   }
 
-  /** Asks for a password that is to be somebody's, twice; or takes a line of standard input. */
-  static String fresh(Terminal terminal, String name) throws IOException {
-    Console console = Terminal.isInputTyped() ? System.console() : null;
+  /**
+   * Prompts twice for a new password, or reads a line from standard input if it is not a terminal.
+   */
+  static String readNew(Terminal terminal, String name) throws IOException {
+    Console console = Terminal.isInputTerminal() ? System.console() : null;
     if (console == null) {
       return firstLine(terminal.in(), "standard input");
     }
-    char[] first = console.readPassword("Password of %s: ", name);
-    char[] again = console.readPassword("Again: ");
+    char[] first = console.readPassword("Password for %s: ", name);
+    char[] again = console.readPassword("Confirm password: ");
     if (first == null || again == null || !String.valueOf(first).equals(String.valueOf(again))) {
-      throw new UsageException("the two passwords differ; type the same one twice");
+      throw new UsageException("the passwords do not match");
     }
     return String.valueOf(first);
   }
 
   private static String firstLine(InputStream in, String from) throws IOException {
-    byte[] read = TextInput.utf8(in).readNBytes(LONGEST_BYTES);
+    byte[] read = TextInput.utf8(in).readNBytes(MAX_BYTES);
     String password = new String(read, StandardCharsets.UTF_8).split("\\R", 2)[0];
     if (password.isEmpty()) {
       throw new UsageException(
-          from + " has nothing in its first line (expected: a password, or a token)");
+          "the first line of " + from + " is empty; it must contain the password or token");
     }
     return password;
   }

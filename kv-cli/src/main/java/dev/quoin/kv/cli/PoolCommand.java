@@ -10,43 +10,47 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv pool}: which pools a cluster has. */
+/** {@code kv pool}: manages the pools of a cluster. */
 @Command(
     name = "pool",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes and lists pools. A pool is a set of shards over all nodes; its mode says how the"
-          + " replicas of a shard agree. Keyspaces are made in one by 'kv keyspace create --pool'."
+      "Create and list pools.",
+      "A pool is a set of shards that are spread over all nodes and share a replication mode. Use"
+          + " 'kv keyspace create --pool' to create a keyspace in a pool."
     },
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {PoolCommand.Create.class, PoolCommand.All.class})
+    subcommands = {PoolCommand.Create.class, PoolCommand.ListAll.class})
 final class PoolCommand {
   /** {@code kv pool create NAME}. */
-  @Command(name = "create", description = "Makes a pool.", sortOptions = false)
+  @Command(name = "create", description = "Create a pool.", sortOptions = false)
   static final class Create extends NodeAdminCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the pool.")
     String name = "";
 
     @Option(
         names = "--mode",
-        paramLabel = "M",
+        paramLabel = "MODE",
         defaultValue = "raft",
         description =
-            "raft: a majority has every write, in one order; eventual: every replica takes writes,"
-                + " and the latest of a key stays (default: ${DEFAULT-VALUE}).")
+            "Replication mode: raft (writes are ordered and committed by a majority) or eventual"
+                + " (any replica accepts writes, and the last write wins) (default:"
+                + " ${DEFAULT-VALUE}).")
     String mode = "raft";
 
     @Option(
         names = "--shards",
         paramLabel = "N",
-        description = "How many shards it has (default: as many as the first pool).")
+        description = "Number of shards (default: the same as the first pool).")
     @Nullable Integer shards;
 
     @Option(
         names = "--engine",
-        paramLabel = "E",
+        paramLabel = "ENGINE",
         defaultValue = "",
-        description = "The engine of its replicas: that of the nodes, which is the default.")
+        description =
+            "Storage engine of the replicas. Must be the engine of the nodes, which is the"
+                + " default.")
     String engine = "";
 
     Create(Terminal terminal) {
@@ -59,25 +63,25 @@ final class PoolCommand {
         throw new UsageException("--shards: " + shards + " (expected: at least 1)");
       }
       client.admin().createPool(name, PoolMode.of(mode), shards == null ? 0 : shards, engine);
-      answers().done("OK", Map.of("created", name));
+      printer().result("OK", Map.of("created", name));
     }
   }
 
   /** {@code kv pool list}. */
-  @Command(name = "list", description = "Lists the pools.", sortOptions = false)
-  static final class All extends NodeAdminCommand {
-    All(Terminal terminal) {
+  @Command(name = "list", description = "List pools.", sortOptions = false)
+  static final class ListAll extends NodeAdminCommand {
+    ListAll(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     void run(KvClient client) throws IOException {
       ShardMap map = client.admin().map();
-      Map<String, String> facts = client.describe();
-      Rows rows = new Rows(form, terminal(), "pool", "mode", "shards", "keyspaces");
+      Map<String, String> fields = client.describe();
+      RowPrinter rows = new RowPrinter(format, terminal(), "pool", "mode", "shards", "keyspaces");
       for (ShardMap.Pool pool : map.pools().values()) {
         PoolMode mode =
-            facts.containsKey(PoolMode.FACT + pool.name()) ? PoolMode.EVENTUAL : PoolMode.RAFT;
+            fields.containsKey(PoolMode.FACT + pool.name()) ? PoolMode.EVENTUAL : PoolMode.RAFT;
         long keyspaces =
             map.keyspaces().values().stream()
                 .filter(each -> each.pool().equals(pool.name()))

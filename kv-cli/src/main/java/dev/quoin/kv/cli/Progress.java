@@ -3,32 +3,32 @@ package dev.quoin.kv.cli;
 import java.util.Locale;
 
 /**
- * Shows how far long work is, about once a second: on a terminal as a bar that is drawn over
- * itself, else as a line of its own. For one thread.
+ * Reports progress on standard error about once per second: as a progress bar on a terminal, and
+ * otherwise as one line per update. Not thread-safe.
  */
 final class Progress {
   private static final long INTERVAL_NANOS = 1_000_000_000L;
   private static final int BAR_WIDTH = 30;
 
   private final Terminal terminal;
-  private final String verb;
+  private final String label;
   private final long total;
   private final long start = System.nanoTime();
   private long shown = start;
 
   /**
-   * Starts to watch.
+   * Creates a progress report and starts its clock.
    *
-   * @param verb what is done to records, in the past: "acknowledged"
-   * @param total how much there is to do, in the unit of {@code done}, or 0 if that is not known
+   * @param label the word printed before the record count, such as "acknowledged"
+   * @param total the total amount of work in any unit, or 0 if unknown
    */
-  Progress(Terminal terminal, String verb, long total) {
+  Progress(Terminal terminal, String label, long total) {
     this.terminal = terminal;
-    this.verb = verb;
+    this.label = label;
     this.total = total;
   }
 
-  /** Says that {@code records} are through, which is {@code done} of the total. */
+  /** Reports the number of records processed and the work done, in the unit of the total. */
   void at(long records, long done) {
     long now = System.nanoTime();
     if (now - shown >= INTERVAL_NANOS) {
@@ -37,19 +37,19 @@ final class Progress {
     }
   }
 
-  /** Says that all is through. */
+  /** Prints the final record count. */
   void end(long records) {
-    if (terminal.watched()) {
+    if (terminal.errIsTerminal()) {
       show(records, total, System.nanoTime());
       terminal.err().println();
     } else {
-      terminal.err().println(verb + " " + records);
+      terminal.err().println(label + " " + records);
     }
   }
 
   private void show(long records, long done, long now) {
-    if (!terminal.watched()) {
-      terminal.err().println(verb + " " + records);
+    if (!terminal.errIsTerminal()) {
+      terminal.err().println(label + " " + records);
       return;
     }
     double seconds = (now - start) / 1e9;
@@ -64,8 +64,8 @@ final class Progress {
     }
     line.append(
         String.format(
-            Locale.ROOT, "%s %,d  (%,.0f/s)  ", verb, records, records / Math.max(seconds, 1e-3)));
-    Screen.command(terminal.err(), "\r");
+            Locale.ROOT, "%s %,d  (%,.0f/s)  ", label, records, records / Math.max(seconds, 1e-3)));
+    EscapingPrintStream.control(terminal.err(), "\r");
     terminal.err().print(line);
     terminal.err().flush();
   }

@@ -15,34 +15,37 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv put KEY [VALUE]}. */
-@Command(name = "put", description = "Writes a value.", sortOptions = false)
+@Command(name = "put", description = "Set the value of a key.", sortOptions = false)
 final class PutCommand extends StoreCommand {
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
   Bytes key = Bytes.EMPTY;
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "VALUE",
-      description = "The value; without it, what a pipe or a file has on standard input.")
+      description =
+          "Value to write. If omitted, it is read from piped or redirected standard input.")
   @Nullable Bytes value;
 
-  @Option(names = "--if-absent", description = "Only if the key has no value; else exit code 1.")
+  @Option(
+      names = "--if-absent",
+      description = "Write only if the key does not exist; otherwise exit with 1.")
   boolean ifAbsent;
 
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = TimeToLive.class,
-      description = "How long the entry lives: 500ms, 90s, 5m, 12h or 7d (default: for ever).")
+      converter = ExpiryConverter.class,
+      description = "Time to live, such as 500ms, 90s, 5m, 12h or 7d (default: no expiry).")
   Expiry expiry = Expiry.NEVER;
 
   @Option(
       names = "--ack",
-      paramLabel = "A",
+      paramLabel = "MODE",
       description = {
-        "In a pool of mode eventual: fast, once one replica has it (default), or strong, once a",
-        "majority has."
+        "When to acknowledge the write in an eventual pool: fast (after one replica has it; the",
+        "default) or strong (after a majority has it)."
       })
   @Nullable Acknowledgement acknowledgement;
 
@@ -55,14 +58,15 @@ final class PutCommand extends StoreCommand {
     value = value == null ? piped() : value;
   }
 
-  /** Returns what is on standard input, without the end of its last line. */
+  /** Reads the value from standard input, dropping one trailing line feed. */
   private Bytes piped() throws IOException {
-    boolean isPiped = terminal().store() == null && !Terminal.isInputTyped();
+    boolean isPiped = terminal().store() == null && !Terminal.isInputTerminal();
     byte[] input = isPiped ? terminal().in().readAllBytes() : new byte[0];
     if (input.length == 0) {
-      // An empty value is typed, as '': a script whose variable is empty has not meant one.
+      // Empty input usually comes from an unset script variable. An empty value must be passed as
+      // ''.
       throw new UsageException(
-          "no value (expected: put KEY VALUE, or the value on standard input)");
+          "missing value; use put KEY VALUE, or pipe the value to standard input");
     }
     int end = input[input.length - 1] == '\n' ? input.length - 1 : input.length;
     return Bytes.copyOf(input, 0, end);
@@ -73,12 +77,12 @@ final class PutCommand extends StoreCommand {
     PutOptions options = ifAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
     options = acknowledgement == null ? options : options.acknowledged(acknowledgement);
     Version version = keyspace.put(key, Objects.requireNonNull(value), options.expires(expiry));
-    answers().done("OK", Map.of("version", version));
+    printer().result("OK", Map.of("version", version));
     return 0;
   }
 
   @Override
-  boolean readsOnly() {
+  boolean requiresExistingStore() {
     return false;
   }
 }

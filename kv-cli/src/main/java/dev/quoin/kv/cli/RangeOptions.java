@@ -5,18 +5,21 @@ import dev.quoin.kv.KeyRange;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which keys a command goes through. */
+/** Options that select a key range. */
 final class RangeOptions {
-  @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Include only keys that start with PREFIX.")
   @Nullable Bytes prefix;
 
-  @Option(names = "--from", paramLabel = "K", description = "Only keys that are at least K.")
+  @Option(names = "--from", paramLabel = "KEY", description = "Start at KEY (inclusive).")
   @Nullable Bytes from;
 
-  @Option(names = "--to", paramLabel = "K", description = "Only keys that are less than K.")
+  @Option(names = "--to", paramLabel = "KEY", description = "Stop at KEY (exclusive).")
   @Nullable Bytes to;
 
-  /** Returns the range that all options together leave. */
+  /** Returns the intersection of the ranges that the options select. */
   KeyRange range() {
     KeyRange byPrefix = prefix == null ? KeyRange.all() : KeyRange.prefix(prefix);
     Bytes first = byPrefix.from();

@@ -7,36 +7,35 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the records of a file one by one, and knows how far it is, by which an interrupted load
- * finds its place again.
- */
+/** Reads records from a file and tracks its position, so that an interrupted load can resume. */
 final class RecordReader {
   private final LineReader lines;
-  private final RecordForm form;
-  private final LineEnds ends = new LineEnds();
+  private final RecordFormat format;
+  private final LineEndings ends = new LineEndings();
   private final CsvRecords csv = new CsvRecords();
-  private String oddity = "";
+  private String warning = "";
 
-  /** Makes one that begins at the start of a file, which may be in UTF-8 or marked as UTF-16. */
-  RecordReader(InputStream in, RecordForm form) throws IOException {
+  /** Creates a reader for input in UTF-8, or in UTF-16 with a byte-order mark. */
+  RecordReader(InputStream in, RecordFormat format) throws IOException {
     this.lines = new LineReader(TextInput.utf8(in));
-    this.form = form;
+    this.format = format;
   }
 
-  /** Returns the byte behind the last record. */
+  /** Returns the offset of the first byte after the last record read. */
   long offset() {
     return lines.offset();
   }
 
-  /** Returns how many lines were read. */
+  /** Returns the number of lines read. */
   long lines() {
     return lines.lines();
   }
 
-  /** Returns what may be odd about the records, though all of it was taken; empty for nothing. */
-  String oddity() {
-    return oddity;
+  /**
+   * Returns a warning about the first suspicious record that was accepted, or "" if there is none.
+   */
+  String warning() {
+    return warning;
   }
 
   /** Returns the checksum of the bytes before {@link #offset}. */
@@ -51,7 +50,7 @@ final class RecordReader {
    * @throws UsageException if the line is malformed, with its number
    */
   @Nullable FileRecord next() throws IOException {
-    if (form == RecordForm.CSV) {
+    if (format == RecordFormat.CSV) {
       return nextCsv();
     }
     int length = readLine();
@@ -62,11 +61,11 @@ final class RecordReader {
       return null;
     }
     try {
-      return form == RecordForm.TSV
+      return format == RecordFormat.TSV
           ? parseTsv(length)
           : JsonRecords.parse(Arrays.copyOf(lines.line(), length));
     } catch (UsageException e) {
-      throw inLine(e);
+      throw withLineNumber(e);
     }
   }
 
@@ -79,58 +78,62 @@ final class RecordReader {
           return record;
         }
       } catch (UsageException e) {
-        throw inLine(e);
+        throw withLineNumber(e);
       }
       first = csv.isOpen() ? first : lines() + 1;
     }
     if (csv.isOpen()) {
-      throw new UsageException("line " + first + ": a quote is never closed");
+      throw new UsageException("line " + first + ": unclosed quote");
     }
     return null;
   }
 
-  /** Goes over {@code bytes} bytes of whole lines; false if the file has no line's end there. */
+  /** Skips to the offset {@code bytes}. Returns false if no line ends exactly at that offset. */
   boolean skip(long bytes) throws IOException {
     while (offset() < bytes) {
-      if (form == RecordForm.CSV ? nextCsv() == null : readLine() < 0) {
+      if (format == RecordFormat.CSV ? nextCsv() == null : readLine() < 0) {
         return false;
       }
     }
     return offset() == bytes;
   }
 
-  /** Returns the length of the next line without its end; -1 at the end of the file. */
+  /** Reads a line and returns its length without the line ending, or -1 at the end of the file. */
   private int readLine() throws IOException {
     int length = lines.next();
     if (length < 0) {
       return -1;
     }
     try {
-      refuseBareReturns(length);
-      return form == RecordForm.TSV ? ends.own(lines.line(), length, lines.isTerminated()) : length;
+      rejectBareCarriageReturns(length);
+      return format == RecordFormat.TSV
+          ? ends.contentLength(lines.line(), length, lines.isTerminated())
+          : length;
     } catch (UsageException e) {
-      throw inLine(e);
+      throw withLineNumber(e);
     }
   }
 
-  private void refuseBareReturns(int length) {
+  private void rejectBareCarriageReturns(int length) {
     if (lines() > 1 || lines.isTerminated()) {
       return;
     }
     for (int i = 0; i < length - 1; i++) {
       if (lines.line()[i] == '\r') {
         throw new UsageException(
-            "carriage returns and no line feed (expected: lines that end in a line feed;"
-                + " if this is one record, end it in one)");
+            "the file has carriage returns but no line feed; end every record with a line feed");
       }
     }
   }
 
-  private UsageException inLine(UsageException failure) {
+  private UsageException withLineNumber(UsageException failure) {
     return new UsageException("line " + lines() + ": " + failure.getMessage());
   }
 
-  /** Blank is also what spreadsheets make of an empty row: tabs without a key. */
+  /**
+   * Returns whether the line is blank. Tabs without a key count as blank, because spreadsheets
+   * export empty rows that way.
+   */
   private boolean isBlank(int length) {
     byte[] line = lines.line();
     boolean tab = false;
@@ -140,7 +143,7 @@ final class RecordReader {
         return false;
       }
     }
-    return !tab || line[0] == '\t' || form == RecordForm.JSON;
+    return !tab || line[0] == '\t' || format == RecordFormat.JSON;
   }
 
   private FileRecord parseTsv(int length) {
@@ -151,19 +154,20 @@ final class RecordReader {
     }
     if (tab == length) {
       throw new UsageException(
-          "no tab (expected: key<TAB>value"
+          "no tab between key and value"
               + (new String(line, 0, length, StandardCharsets.ISO_8859_1).contains(",")
-                  ? "; for commas, add --format csv)"
-                  : ")"));
+                  ? "; for comma-separated files, use --format csv"
+                  : ""));
     }
     if (tab == 0) {
       throw new UsageException("the key is empty (expected: key<TAB>value)");
     }
-    if (oddity.isEmpty()) {
+    if (warning.isEmpty()) {
       if (!TextInput.isUtf8(line, length)) {
-        oddity = "line " + lines() + " is not UTF-8; the bytes of keys and values are kept";
+        warning =
+            "line " + lines() + " is not valid UTF-8; keys and values are loaded as raw bytes";
       } else if (tab > 1 && line[0] == '"' && line[tab - 1] == '"') {
-        oddity = "line " + lines() + " has its key in quotes, which are kept as a part of it";
+        warning = "line " + lines() + " has a quoted key; the quotes are loaded as part of the key";
       }
     }
     return new FileRecord(

@@ -8,25 +8,26 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes records one a line, in the form in which {@link RecordReader} reads them. */
+/** Writes one record per line, in a format that {@link RecordReader} can read. */
 final class RecordWriter {
   private final OutputStream out;
   private final @Nullable JsonGenerator json;
   private boolean begun;
-  private boolean returnsDeclared;
+  private boolean carriageReturnMarked;
 
-  RecordWriter(OutputStream out, RecordForm form) throws IOException {
-    if (form == RecordForm.CSV) {
+  RecordWriter(OutputStream out, RecordFormat format) throws IOException {
+    if (format == RecordFormat.CSV) {
       throw new UsageException("--format: csv (expected: tsv or json; CSV can only be loaded)");
     }
     this.out = out;
-    this.json = form == RecordForm.JSON ? JsonRecords.generator(out) : null;
+    this.json = format == RecordFormat.JSON ? JsonRecords.generator(out) : null;
   }
 
   /**
-   * Writes one record. TSV has no expiry.
+   * Writes one record. The TSV format omits the expiry.
    *
-   * @throws UsageException if the form has no way to say it; nothing is then written
+   * @throws UsageException if the format cannot represent the record, in which case nothing is
+   *     written
    */
   void write(FileRecord record) throws IOException {
     Bytes key = record.key();
@@ -41,10 +42,10 @@ final class RecordWriter {
       json.writeEndObject();
       json.flush();
     } else {
-      refuse(key, key, '\t', "a tab in the key");
-      refuse(key, key, '\n', "a line feed in the key");
-      refuse(key, value, '\n', "a line feed in the value");
-      declare(key, value);
+      reject(key, key, '\t', "the key contains a tab");
+      reject(key, key, '\n', "the key contains a line feed");
+      reject(key, value, '\n', "the value contains a line feed");
+      writeMarker(key, value);
       raw(key);
       out.write('\t');
       raw(value);
@@ -52,27 +53,30 @@ final class RecordWriter {
     out.write('\n');
   }
 
-  /** Writes an empty line before what would else be taken for a file's mark or a line's end. */
-  private void declare(Bytes key, Bytes value) throws IOException {
-    boolean marked = !begun && TextInput.markLength(key.toByteArray()) > 0;
-    boolean returns =
-        !returnsDeclared && !value.isEmpty() && value.byteAt(value.length() - 1) == '\r';
-    if (marked || returns) {
+  /**
+   * Writes an empty line before a first key that would be mistaken for a byte-order mark, and
+   * before the first value that ends in a carriage return (see {@link LineEndings}).
+   */
+  private void writeMarker(Bytes key, Bytes value) throws IOException {
+    boolean looksLikeBom = !begun && TextInput.bomLength(key.toByteArray()) > 0;
+    boolean endsInCarriageReturn =
+        !carriageReturnMarked && !value.isEmpty() && value.byteAt(value.length() - 1) == '\r';
+    if (looksLikeBom || endsInCarriageReturn) {
       out.write('\n');
     }
     begun = true;
-    returnsDeclared |= returns;
+    carriageReturnMarked |= endsInCarriageReturn;
   }
 
   private void raw(Bytes bytes) throws IOException {
     out.write(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
   }
 
-  private static void refuse(Bytes key, Bytes bytes, char forbidden, String what) {
+  private static void reject(Bytes key, Bytes bytes, char forbidden, String reason) {
     for (int i = 0; i < bytes.length(); i++) {
       if (bytes.byteAt(i) == forbidden) {
         throw new UsageException(
-            "key %s cannot be written as TSV: %s; use --format json".formatted(key, what));
+            "key %s cannot be written as TSV: %s; use --format json".formatted(key, reason));
       }
     }
   }

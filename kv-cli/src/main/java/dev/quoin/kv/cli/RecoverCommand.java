@@ -25,36 +25,38 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv recover}: a new cluster from the disks that are left of one that lost its majority. */
+/** {@code kv recover}: builds a new cluster from the surviving disks after a loss of quorum. */
 @Command(
     name = "recover",
-    description =
-        "Founds a cluster anew from the directories that are left after a majority was lost. Says"
-            + " what may be missing, and asks first. The old directories keep their data.",
+    description = {
+      "Rebuild a cluster after a majority of its nodes was lost.",
+      "Creates a new cluster from the surviving data directories, which keep their data. Reports"
+          + " which writes may be missing and asks for confirmation first."
+    },
     sortOptions = false)
 final class RecoverCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The directory of a stopped node; give it once for each that is left.")
+      description = "Data directory of a stopped node. Repeat for each surviving node.")
   List<Path> from = new ArrayList<>();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       required = true,
-      description = "A new directory, which gets one directory for each node.")
+      description = "New directory in which to create one data directory per node.")
   Path data = Path.of("");
 
   @Option(
       names = "--nodes",
       paramLabel = "NAME",
       split = ",",
-      description = "The nodes of the new cluster (default: those of the old one).")
+      description = "Node names of the new cluster (default: those of the old cluster).")
   @Nullable List<String> nodes;
 
-  @Option(names = "--yes", description = "Does not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   boolean yes;
 
   RecoverCommand(Terminal terminal) {
@@ -68,66 +70,67 @@ final class RecoverCommand extends TerminalCommand implements Callable<Integer> 
             old ->
                 data.toAbsolutePath().normalize().startsWith(old.toAbsolutePath().normalize()))) {
       throw new UsageException(
-          "--data: " + data + " is inside --from (expected: a new directory elsewhere)");
+          "--data " + data + " is inside a --from directory; choose a new directory elsewhere");
     }
     Platform platform = Platform.system();
     try (NewDirectory target = new NewDirectory(platform.files(), data);
         NewDirectory scratch = new NewDirectory(platform.files(), data.resolve(".recovering"));
-        QuorumLossRecovery salvage =
+        QuorumLossRecovery recovery =
             new QuorumLossRecovery(
                 from,
                 scratch.path(),
                 platform,
                 new MmapLogFactory(),
                 engine -> Engines.storage(engine, Map.of()).engine())) {
-      report(salvage);
+      report(recovery);
       if (!yes && !isConfirmed()) {
-        terminal().err().println("kv: nothing was done; answer yes, or add --yes");
+        terminal().err().println("kv: recovery canceled; answer yes or use --yes to proceed");
         return Failures.NOT_FOUND;
       }
-      List<String> names = nodes == null ? salvage.layout().nodes() : nodes;
-      NodeStorage storage = Engines.storage(salvage.layout().engine(), Map.of());
-      target.fill(salvage, names, storage);
+      List<String> names = nodes == null ? recovery.layout().nodes() : nodes;
+      NodeStorage storage = Engines.storage(recovery.layout().engine(), Map.of());
+      target.fill(recovery, names, storage);
       target.keep();
       terminal().out().println("recovered " + RestoreCommand.describe(data, names, storage));
       return 0;
     } catch (KvException e) {
       throw e.code() == ErrorCode.IN_USE
-          ? new Failures.Advised(e, "stop all nodes that are left first")
+          ? new Failures.WithAdvice(e, "stop all surviving nodes first")
           : e;
     }
   }
 
-  private void report(QuorumLossRecovery salvage) throws IOException {
+  private void report(QuorumLossRecovery recovery) throws IOException {
     PrintStream out = terminal().out();
-    Rows rows =
-        new Rows(OutputForm.TABLE, terminal(), "group", "pool", "replicas left", "may be missing");
-    for (QuorumLossRecovery.Finding each : salvage.findings()) {
+    RowPrinter rows =
+        new RowPrinter(
+            OutputFormat.TABLE, terminal(), "group", "pool", "replicas left", "may be missing");
+    for (QuorumLossRecovery.Finding each : recovery.findings()) {
       rows.add(
           each.group(),
           each.pool(),
           each.left() + " of " + each.replicas(),
-          each.isComplete() ? "nothing" : new Rows.Alarm(missing(each)));
+          each.isComplete() ? "nothing" : new RowPrinter.Alarm(missing(each)));
     }
     rows.end();
-    out.println("keyspaces: " + String.join(", ", salvage.layout().routes().keySet()));
-    out.println("undecided parts of transactions, which are dropped: " + salvage.undecided());
-    if (!salvage.findings().stream().allMatch(QuorumLossRecovery.Finding::isComplete)) {
+    out.println("keyspaces: " + String.join(", ", recovery.layout().routes().keySet()));
+    out.println("undecided transaction parts that will be discarded: " + recovery.undecided());
+    if (!recovery.findings().stream().allMatch(QuorumLossRecovery.Finding::isComplete)) {
       out.println(
-          "Groups may end at different moments, so the last transactions may be split and the"
-              + " newest keyspaces missing.");
+          "Groups may be recovered to different points in time, so the latest transactions may be"
+              + " partly applied and the newest keyspaces may be missing.");
     }
-    out.println("The old nodes must never be started again: they would be a second cluster.");
+    out.println("Never restart the old nodes: they would form a second cluster.");
   }
 
   private static String missing(QuorumLossRecovery.Finding finding) {
     if (finding.latestMillis() == 0) {
-      return finding.left() == 0 ? "everything" : "any write; none had arrived";
+      return finding.left() == 0 ? "everything" : "any write (none was received)";
     }
     Instant latest = Instant.ofEpochMilli(finding.latestMillis());
     return finding.mode() == PoolMode.RAFT
         ? "writes after " + latest
-        : "writes that had not arrived; the newest is of " + latest;
+        : "writes not yet replicated (newest received: " + latest + ")";
   }
 
   private boolean isConfirmed() throws IOException {

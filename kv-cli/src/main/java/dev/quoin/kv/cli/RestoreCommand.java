@@ -31,50 +31,51 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code kv restore}: a whole store or cluster, or one keyspace, as it was at one moment. */
+/** {@code kv restore}: restores a store, a cluster or a single keyspace to a point in time. */
 @Command(
     name = "restore",
-    description =
-        "Restores one moment from backups: everything into the new directory --data, or one"
-            + " --keyspace into a running cluster or a store. Overwrites nothing.",
+    description = {
+      "Restore data from backups to a point in time.",
+      "Restores everything into the new directory --data, or one --keyspace into a running cluster"
+          + " or a local store. Existing data is never overwritten."
+    },
     sortOptions = false)
 final class RestoreCommand extends AdminCommand {
   @Option(
       names = "--from",
-      paramLabel = "PLACE",
+      paramLabel = "LOCATION",
       required = true,
-      description = "Where the backups are: a directory, or s3://BUCKET/PREFIX.")
+      description = "Backup location: a local directory or s3://BUCKET/PREFIX.")
   String from = "";
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      converter = Moment.class,
+      converter = InstantConverter.class,
       description =
-          "The moment, such as 2026-12-18T14:03:00Z, or how long ago, such as 5m (default: the"
-              + " latest).")
+          "Point in time: a timestamp such as 2026-12-18T14:03:00Z, or an age such as 5m (default:"
+              + " the latest).")
   @Nullable Instant at;
 
-  @Option(names = "--keyspace", paramLabel = "NAME", description = "Restores only this keyspace.")
+  @Option(names = "--keyspace", paramLabel = "NAME", description = "Restore only this keyspace.")
   @Nullable String keyspace;
 
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "The name it gets (default: the one it had).")
+      description = "New name for the restored keyspace (default: its original name).")
   @Nullable String as;
 
   @Option(
       names = "--nodes",
       paramLabel = "NAME",
       split = ",",
-      description = "The nodes of the restored cluster (default: those it had).")
+      description = "Node names of the restored cluster (default: the original names).")
   @Nullable List<String> nodes;
 
   @Option(
       names = "--skip-damaged",
-      description =
-          "Goes on past damaged files and names them; their keys are missing or out of date.")
+      description = "Report and skip damaged files. Their keys will be missing or out of date.")
   boolean skipDamaged;
 
   @Mixin StoreOptions store = new StoreOptions();
@@ -91,13 +92,13 @@ final class RestoreCommand extends AdminCommand {
     if (keyspace == null && (as != null || store.data == null)) {
       throw new UsageException(
           as != null
-              ? "--as without --keyspace (expected: both)"
-              : "nowhere to restore to (expected: --data with a new directory, or --keyspace)");
+              ? "--as requires --keyspace"
+              : "no restore target; use --data with a new directory, or --keyspace");
     }
     try (Backups backups = BackupCommand.open(from, terminal())) {
       Restore restore = at == null ? latest(backups, timeout) : backups.at(at);
       if (nodes != null && (keyspace != null || !restore.layout().isCluster())) {
-        throw new UsageException("--nodes (expected: only when a whole cluster is restored)");
+        throw new UsageException("--nodes applies only when restoring a whole cluster");
       }
       if (skipDamaged) {
         restore =
@@ -107,30 +108,30 @@ final class RestoreCommand extends AdminCommand {
                   terminal().err().println("kv: skipped: " + problem);
                 });
       }
-      String what =
+      String destination =
           keyspace == null
-              ? whole(restore, Objects.requireNonNull(store.data))
-              : one(restore, keyspace, as == null ? keyspace : as, timeout);
-      tellOfEventualPools(restore);
+              ? restoreAll(restore, Objects.requireNonNull(store.data))
+              : restoreKeyspace(restore, keyspace, as == null ? keyspace : as, timeout);
+      warnAboutEventualPools(restore);
       if (at == null) {
         terminal()
             .err()
             .printf(
-                "kv: the backups in %s end at %s. Later writes are not restored%n",
+                "kv: the backups in %s end at %s; later writes are not restored%n",
                 from, restore.moment());
       }
-      answers()
-          .done(
+      printer()
+          .result(
               "restored %s%s %s"
                   .formatted(
                       restore.moment(),
                       skipped == 0 ? "" : ", without " + skipped + " damaged files,",
-                      what),
+                      destination),
               new TreeMap<>(Map.of("moment", restore.moment().toString(), "skipped", skipped)));
     } catch (KvException e) {
       throw e.code() != ErrorCode.DAMAGED
           ? e
-          : new Failures.Advised(
+          : new Failures.WithAdvice(
               e, "choose another --at, or add --skip-damaged to restore the rest");
     }
   }
@@ -146,7 +147,7 @@ final class RestoreCommand extends AdminCommand {
     }
   }
 
-  private String whole(Restore restore, Path directory) {
+  private String restoreAll(Restore restore, Path directory) {
     Layout layout = restore.layout();
     List<String> names = nodes == null ? layout.nodes() : nodes;
     NodeStorage storage =
@@ -158,9 +159,11 @@ final class RestoreCommand extends AdminCommand {
     return layout.isCluster() ? describe(directory, names, storage) : "into " + directory;
   }
 
-  /** Says where the directories of a new cluster are, and what to do with them. */
+  /**
+   * Returns a message that lists the data directories of a new cluster and says how to start it.
+   */
   static String describe(Path directory, List<String> names, NodeStorage storage) {
-    return "into %s; start each node with the directory of its name as quoin.store.data, and engine %s"
+    return "into %s; start each node with quoin.store.data set to its directory and engine %s"
         .formatted(
             names.stream()
                 .map(name -> directory.resolve(name).toString())
@@ -168,7 +171,7 @@ final class RestoreCommand extends AdminCommand {
             storage.engine().name());
   }
 
-  private String one(Restore restore, String source, String name, Duration timeout) {
+  private String restoreKeyspace(Restore restore, String source, String name, Duration timeout) {
     KeyspaceRoute route = restore.keyspace(source);
     try (OpenStore opened = store.open(terminal(), false, timeout)) {
       Keyspace target = opened.kv().keyspace(name);
@@ -180,7 +183,7 @@ final class RestoreCommand extends AdminCommand {
         restore.into(target, source);
       } catch (KvException e) {
         if (e.code() == ErrorCode.CONDITION_FAILED) {
-          throw new Failures.Advised(e, "--as NAME does that");
+          throw new Failures.WithAdvice(e, "use --as NAME to restore under another name");
         }
         terminal()
             .err()
@@ -191,7 +194,9 @@ final class RestoreCommand extends AdminCommand {
     return "into keyspace " + name;
   }
 
-  /** In the pool it had, or in the first one where there is none of that name. */
+  /**
+   * Creates the keyspace in its original pool, or in the first pool if that pool does not exist.
+   */
   private static void create(ClusterAdmin admin, String name, KeyspaceRoute route) {
     boolean hasPool;
     try {
@@ -205,7 +210,7 @@ final class RestoreCommand extends AdminCommand {
     admin.createKeyspace(name, hasPool ? route.pool() : "", route.rule());
   }
 
-  private void tellOfEventualPools(Restore restore) {
+  private void warnAboutEventualPools(Restore restore) {
     Layout layout = restore.layout();
     for (KeyspaceRoute each : layout.routes().values()) {
       if (layout.pool(each).mode() == PoolMode.EVENTUAL
@@ -213,14 +218,16 @@ final class RestoreCommand extends AdminCommand {
         terminal()
             .err()
             .println(
-                "kv: keyspace %s is in an eventual pool, whose changes are not archived: it is as the backup of %s found it"
+                "kv: keyspace %s was restored from the backup of %s only, because changes to eventual pools are not archived"
                     .formatted(each.name(), restore.backup()));
       }
     }
   }
 
-  /** Reads a time with its zone, or how long ago. A time without a zone would be a guess. */
-  static final class Moment implements ITypeConverter<Instant> {
+  /**
+   * Parses a timestamp with a zone offset, or an age. A timestamp without an offset is rejected.
+   */
+  static final class InstantConverter implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
       try {
@@ -229,13 +236,13 @@ final class RestoreCommand extends AdminCommand {
         if (text.matches("[\\d.]+")) {
           throw new TypeConversionException(
               text
-                  + " could be a year, a timestamp or seconds ago (expected: a unit, as in 90s, or"
-                  + " a time with its zone, such as 2026-12-18T14:03:00Z)");
+                  + " is ambiguous (expected: an age with a unit, such as 90s, or a timestamp with"
+                  + " a time zone, such as 2026-12-18T14:03:00Z)");
         }
         Duration ago =
-            TimeLength.parse(
+            DurationConverter.parse(
                 text.replaceFirst("^-| ago$", ""),
-                ", or a time with its zone, such as 2026-12-18T14:03:00Z");
+                ", or a timestamp with a time zone, such as 2026-12-18T14:03:00Z");
         return Instant.ofEpochMilli(Platform.system().clock().wallMillis()).minus(ago);
       }
     }

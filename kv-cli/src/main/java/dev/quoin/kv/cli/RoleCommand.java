@@ -9,25 +9,26 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv role}: what users may do. */
+/** {@code kv role}: manages roles. */
 @Command(
     name = "role",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes, lists and removes roles, each a set of grants such as read,write:carts (all keys of"
-          + " one keyspace), read:users/eu- (those that begin so) and read:* (all there are). The"
-          + " role admin is always there, and may do everything."
+      "Create, list and remove roles.",
+      "A role is a set of grants, such as read,write:carts (all keys of a keyspace), read:users/eu-"
+          + " (keys with a prefix) or read:* (all keyspaces). The built-in admin role has all"
+          + " permissions."
     },
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {RoleCommand.Create.class, RoleCommand.All.class, RoleCommand.Remove.class})
+    subcommands = {RoleCommand.Create.class, RoleCommand.ListAll.class, RoleCommand.Remove.class})
 final class RoleCommand {
   /** {@code kv role create NAME GRANT…}. */
   @Command(
       name = "create",
-      description = "Makes a role, or has the one of this name grant something else.",
+      description = "Create a role, or replace the grants of an existing role.",
       sortOptions = false)
   static final class Create extends StoreAdminCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the role.")
     String name = "";
 
     @Parameters(
@@ -35,7 +36,8 @@ final class RoleCommand {
         arity = "1..*",
         paramLabel = "GRANT",
         description =
-            "read, write or admin, then the keyspace: read,write:carts or read:users/eu-.")
+            "Permissions (read, write, admin), a colon, and a keyspace with an optional key prefix,"
+                + " such as read,write:carts or read:users/eu-.")
     List<String> grants = List.of();
 
     Create(Terminal terminal) {
@@ -45,20 +47,20 @@ final class RoleCommand {
     @Override
     void run(OpenStore opened) throws IOException {
       new Accounts(opened.kv()).putRole(name, grants.stream().map(Grant::parse).toList());
-      answers().done("OK", Map.of("created", name));
+      printer().result("OK", Map.of("created", name));
     }
   }
 
   /** {@code kv role list}. */
-  @Command(name = "list", description = "Lists the roles with their grants.", sortOptions = false)
-  static final class All extends StoreAdminCommand {
-    All(Terminal terminal) {
+  @Command(name = "list", description = "List roles and their grants.", sortOptions = false)
+  static final class ListAll extends StoreAdminCommand {
+    ListAll(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     void run(OpenStore opened) throws IOException {
-      Rows rows = new Rows(form, terminal(), "role", "grants");
+      RowPrinter rows = new RowPrinter(format, terminal(), "role", "grants");
       for (Map.Entry<String, List<Grant>> role : new Accounts(opened.kv()).roles().entrySet()) {
         rows.add(
             role.getKey(),
@@ -71,10 +73,10 @@ final class RoleCommand {
   /** {@code kv role remove NAME}. */
   @Command(
       name = "remove",
-      description = "Removes a role; its users may do no more what only it has granted.",
+      description = "Remove a role. Its users lose the permissions that no other role grants them.",
       sortOptions = false)
   static final class Remove extends StoreAdminCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the role.")
     String name = "";
 
     Remove(Terminal terminal) {
@@ -84,9 +86,9 @@ final class RoleCommand {
     @Override
     void run(OpenStore opened) throws IOException {
       if (!new Accounts(opened.kv()).removeRole(name)) {
-        throw new UsageException("there is no role " + name + "; 'kv role list' shows them");
+        throw new UsageException("role " + name + " does not exist; see 'kv role list'");
       }
-      answers().done("OK", Map.of("removed", name));
+      printer().result("OK", Map.of("removed", name));
     }
   }
 }

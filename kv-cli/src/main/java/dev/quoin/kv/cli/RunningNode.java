@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Runs a node in this process until the process is told to end. */
+/** Runs a node in this process until the process receives a termination signal. */
 final class RunningNode {
   /**
-   * They tell each stranger at the port with a stack trace. Held, as levels of loggers are lost
-   * else.
+   * The gRPC loggers that print a stack trace for every non-gRPC connection. Strong references keep
+   * them, and the level set on them, from being garbage collected.
    */
-  private static final List<Logger> GRPC =
+  private static final List<Logger> GRPC_LOGGERS =
       List.of(
           Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler"),
           Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport"));
@@ -32,28 +32,28 @@ final class RunningNode {
     this(terminal, node -> {});
   }
 
-  /** Makes one that tells somebody else as well when the node listens. */
+  /** Creates an instance that calls {@code listening} once the node accepts connections. */
   RunningNode(Terminal terminal, Consumer<Node> listening) {
     this.terminal = terminal;
     this.listening = listening;
   }
 
   /**
-   * Returns the exit code once the node was stopped by a signal, or by itself as its device failed,
-   * and has closed its store.
+   * Runs the node until a signal or a disk failure stops it, closes its store, and returns the exit
+   * code.
    */
   int run(NodeConfig config) throws InterruptedException {
     Engines.check(config.store().engine());
     return run(
         config,
         NodeParts.discovered(
-                Platform.system(), List.of(), List.of(), List.of(), new Hints(terminal))
+                Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal))
             .tracer(OpenTelemetryTracer.ofProcess()));
   }
 
   int run(NodeConfig config, NodeParts parts) throws InterruptedException {
-    GRPC.forEach(logger -> logger.setLevel(Level.SEVERE));
-    CountDownLatch asked = new CountDownLatch(1);
+    GRPC_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
+    CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     AtomicBoolean clean = new AtomicBoolean();
     Node node = Node.start(config, parts);
@@ -62,10 +62,10 @@ final class RunningNode {
             new Thread(
                 () -> {
                   boolean isRunning = stopped.getCount() > 0;
-                  asked.countDown();
+                  stopRequested.countDown();
                   await(stopped);
                   if (isRunning && !clean.get()) {
-                    // The code of the signal would say that the store was closed well.
+                    // Override the signal's exit code, which would imply a clean shutdown.
                     Runtime.getRuntime().halt(Failures.UNAVAILABLE);
                   }
                 },
@@ -80,19 +80,21 @@ final class RunningNode {
       listening.accept(node);
       terminal.out().flush();
       CompletableFuture<KvException> failure = node.deviceFailure();
-      var unused = failure.thenRun(asked::countDown);
-      asked.await();
+      var unused = failure.thenRun(stopRequested::countDown);
+      stopRequested.await();
       boolean failedBefore = failure.isDone();
-      terminal.err().println(failedBefore ? sentence(failure) : "stopping");
-      boolean answered = node.stop(config.shutdownPatience());
+      terminal.err().println(failedBefore ? describe(failure) : "stopping");
+      boolean drained = node.stop(config.shutdownPatience());
       if (failure.isDone()) {
         if (!failedBefore) {
-          terminal.err().println(sentence(failure));
+          terminal.err().println(describe(failure));
         }
         return Failures.UNAVAILABLE;
       }
       clean.set(true);
-      terminal.err().println(answered ? "stopped" : "stopped; not all calls were answered");
+      terminal
+          .err()
+          .println(drained ? "stopped" : "stopped before all in-flight requests completed");
       return 0;
     } finally {
       try {
@@ -103,7 +105,7 @@ final class RunningNode {
     }
   }
 
-  private static String sentence(CompletableFuture<KvException> failure) {
+  private static String describe(CompletableFuture<KvException> failure) {
     return "kv: " + failure.join().getMessage() + "; check the disk";
   }
 

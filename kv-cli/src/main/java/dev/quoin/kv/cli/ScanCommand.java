@@ -9,17 +9,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kv scan}. */
-@Command(name = "scan", description = "Prints entries in order.", sortOptions = false)
+@Command(name = "scan", description = "Print entries in key order.", sortOptions = false)
 final class ScanCommand extends StoreCommand {
   @Mixin RangeOptions keys = new RangeOptions();
 
-  @Option(names = "--limit", paramLabel = "N", description = "At most N entries.")
+  @Option(names = "--limit", paramLabel = "N", description = "Print at most N entries.")
   long limit = Long.MAX_VALUE;
 
-  @Option(names = "--reverse", description = "From the last key to the first.")
+  @Option(names = "--reverse", description = "Scan in descending key order.")
   boolean reverse;
 
-  @Option(names = "--keys-only", description = "Without the values.")
+  @Option(names = "--keys-only", description = "Print keys without their values.")
   boolean keysOnly;
 
   ScanCommand(Terminal terminal) {
@@ -38,16 +38,16 @@ final class ScanCommand extends StoreCommand {
     Scan scan = Scan.range(keys.range()).limit(limit);
     scan = reverse ? scan.reversed() : scan;
     scan = keysOnly ? scan.keysOnly() : scan;
-    Answers answers = answers();
+    ResultPrinter printer = printer();
     ScanIterator entries = new ScanIterator(keyspace, scan);
     long printed = 0;
     while (entries.hasNext()) {
-      answers.entry(entries.next(), keysOnly);
-      if (++printed % 1024 == 0 && terminal().isBroken()) {
+      printer.entry(entries.next(), keysOnly);
+      if (++printed % 1024 == 0 && terminal().isOutputBroken()) {
         return 0;
       }
     }
-    answers.end();
+    printer.end();
     return 0;
   }
 }

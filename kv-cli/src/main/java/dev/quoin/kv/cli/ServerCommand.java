@@ -18,12 +18,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv server --config FILE}: one node, until it is told to stop. */
+/** {@code kv server --config FILE}: runs one node. */
 @Command(
     name = "server",
     description = {
-      "Runs one node until it is stopped (Ctrl-C, SIGTERM): it then answers what is under way and"
-          + " closes its store. docs/configuration.md has all settings."
+      "Run a node.",
+      "On Ctrl-C or SIGTERM, the node completes in-flight requests and closes its store. See"
+          + " docs/configuration.md for all settings."
     },
     sortOptions = false)
 final class ServerCommand extends TerminalCommand implements Callable<Integer> {
@@ -35,14 +36,14 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
       paramLabel = "FILE",
       required = true,
       description =
-          "The configuration, in HOCON; variables QUOIN_… of the environment go before it.")
+          "Configuration file in HOCON format. QUOIN_* environment variables override it.")
   Path config = Path.of("");
 
   @Option(
       names = "--check",
       description =
-          "Checks the settings, engine, wires, certificates and keys, and exits: with 0 if they are"
-              + " fine, else with 2. Opens neither the store nor a port.")
+          "Validate the settings, engine, transports, certificates and keys without opening the"
+              + " store or any port. Exits with 0 if they are valid and with 2 otherwise.")
   boolean check;
 
   ServerCommand(Terminal terminal) {
@@ -59,7 +60,9 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
     Path data = node.store().data();
     if (node.cluster() == null
         && EngineDirectory.engineAt(Platform.system().files(), data) == null) {
-      terminal().out().println(node.name() + " makes a new store in " + data.toAbsolutePath());
+      terminal()
+          .out()
+          .println(node.name() + " is creating a new store in " + data.toAbsolutePath());
     }
     return new RunningNode(terminal()).run(node);
   }
@@ -75,7 +78,7 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
                   problems.add(
                       KvException.notApplied(
                           ErrorCode.INVALID_ARGUMENT,
-                          "%s: %s is set, but quoin.backup.to is not, so no backup would be made; name a target"
+                          "%s: %s has no effect because quoin.backup.to is not set; set a backup location"
                               .formatted(setting.source(), setting.name()))));
     }
     if (!problems.isEmpty()) {
@@ -87,10 +90,10 @@ final class ServerCommand extends TerminalCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Reads the configuration of a node, as this process has it. */
+  /** Reads a node's configuration file and applies the overrides in this process's environment. */
   static NodeConfig read(Path config) throws NoSuchFileException {
     if (Files.isDirectory(config)) {
-      throw new UsageException("--config: " + config + " is a directory (expected: a file)");
+      throw new UsageException("--config " + config + " is a directory, not a file");
     }
     if (!Files.exists(config)) {
       throw new NoSuchFileException(config.toString());

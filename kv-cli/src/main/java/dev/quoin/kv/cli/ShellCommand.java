@@ -12,25 +12,28 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kv shell}: commands one after the other, on one store that stays open. */
+/** {@code kv shell}: runs a sequence of commands against one open store. */
 @Command(
     name = "shell",
     description = {
-      "Takes commands one after the other, on one store or connection that stays open: all others of"
-          + " 'kv', without the 'kv'. From a file or a pipe it stops at the first that fails, with"
-          + " its exit code."
+      "Run commands interactively or from a script.",
+      "Enter commands without the leading 'kv'. They share one open store or connection. When"
+          + " reading from a file or a pipe, the shell stops at the first failed command and exits"
+          + " with its code."
     },
     sortOptions = false)
 final class ShellCommand extends KeyspaceOptionsCommand {
-  /** What runs until it is stopped, and takes its process with it. */
-  private static final Set<String> ALONE =
+  /**
+   * Commands that cannot run in a shell, because they take over the process until it is stopped.
+   */
+  private static final Set<String> UNSUPPORTED =
       Set.of("shell", "watch", "dev", "server", "lock", "bench", "torture");
 
   private static final Set<String> INHERITED = Set.of("--keyspace", "--timeout", "-w");
 
   @Option(
       names = "--keep-going",
-      description = "Goes on after a command that fails; the exit code is that of the first.")
+      description = "Continue after a failed command, and exit with the code of the first failure.")
   boolean keepGoing;
 
   @Spec @Nullable CommandSpec spec;
@@ -51,11 +54,11 @@ final class ShellCommand extends KeyspaceOptionsCommand {
 
   private int run(ShellStore shared) throws IOException {
     Terminal inside = terminal().with(shared);
-    boolean typed = Terminal.isTyped();
+    boolean interactive = Terminal.isInteractive();
     int failure = 0;
     try (ShellInput input =
-        typed
-            ? TypedInput.ofProcess(() -> shared.open(true).kv())
+        interactive
+            ? InteractiveInput.ofProcess(() -> shared.open(true).kv())
             : ShellInput.of(terminal().in())) {
       for (List<String> words = input.next(); words != null; words = input.next()) {
         if (words.isEmpty()) {
@@ -65,20 +68,20 @@ final class ShellCommand extends KeyspaceOptionsCommand {
           break;
         }
         int code =
-            ALONE.contains(words.get(0))
-                ? refuse(words.get(0))
+            UNSUPPORTED.contains(words.get(0))
+                ? reject(words.get(0))
                 : Main.run(inside, this::inherited, words.toArray(String[]::new));
         failure = failure == 0 ? code : failure;
-        if (code != 0 && !input.place().isEmpty()) {
-          terminal().err().println("kv: " + input.place() + " ended with exit code " + code);
+        if (code != 0 && !input.location().isEmpty()) {
+          terminal().err().println("kv: " + input.location() + " failed with exit code " + code);
         }
-        if (code != 0 && !typed && !keepGoing) {
+        if (code != 0 && !interactive && !keepGoing) {
           break;
         }
       }
     }
-    // Whoever typed has seen what failed.
-    return typed ? 0 : failure;
+    // An interactive user has already seen the failures, so exit with 0.
+    return interactive ? 0 : failure;
   }
 
   /**
@@ -102,9 +105,10 @@ final class ShellCommand extends KeyspaceOptionsCommand {
     return given == null ? null : given.stringValues().get(0);
   }
 
-  private int refuse(String verb) {
+  private int reject(String commandName) {
     return Failures.report(
-        new UsageException(verb + " does not run in a shell (expected: a terminal of its own)"),
+        new UsageException(
+            commandName + " cannot run inside 'kv shell'; run it in a separate terminal"),
         terminal());
   }
 }

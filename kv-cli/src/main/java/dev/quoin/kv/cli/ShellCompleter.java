@@ -19,12 +19,12 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Proposes verbs, options, keyspaces and keys. */
+/** Completes commands, options, keyspaces and keys in the interactive shell. */
 final class ShellCompleter implements Completer {
-  /** So many keys help, and are read at once. */
+  /** The maximum number of keys to suggest. */
   private static final int MAX_KEYS = 50;
 
-  /** Somebody waits with a finger on the key. */
+  /** Kept short, because the prompt is blocked while keys are fetched. */
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private final CommandSpec commands = CommandTree.whole().getCommandSpec();
@@ -46,12 +46,12 @@ final class ShellCompleter implements Completer {
         addWords(line, candidates);
       }
     } catch (KvException | UsageException e) {
-      // Nothing is proposed; the command will say what is wrong.
+      // Suggest nothing. Running the command will report the error.
     }
   }
 
-  private boolean takesKey(String verb) {
-    CommandLine command = commands.subcommands().get(verb);
+  private boolean takesKey(String commandName) {
+    CommandLine command = commands.subcommands().get(commandName);
     return command != null
         && command.getCommandSpec().positionalParameters().stream()
             .anyMatch(parameter -> parameter.paramLabel().equals("KEY"));
@@ -73,17 +73,17 @@ final class ShellCompleter implements Completer {
   }
 
   private void addWords(ParsedLine line, List<Candidate> candidates) {
-    List<CharSequence> ends = new ArrayList<>();
+    List<CharSequence> suffixes = new ArrayList<>();
     AutoComplete.complete(
         commands,
         line.words().toArray(String[]::new),
         line.wordIndex(),
         line.wordCursor(),
         line.cursor(),
-        ends);
-    String begun = line.word().substring(0, line.wordCursor());
-    for (CharSequence end : ends) {
-      candidates.add(new Candidate(begun + end));
+        suffixes);
+    String prefix = line.word().substring(0, line.wordCursor());
+    for (CharSequence end : suffixes) {
+      candidates.add(new Candidate(prefix + end));
     }
   }
 }

@@ -6,20 +6,20 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where a shell has its commands from. */
+/** A source of commands for {@code kv shell}. */
 interface ShellInput extends AutoCloseable {
-  /** Returns the words of the next command, none for an empty line, or null if there is no more. */
+  /** Returns the words of the next command (none for a blank line), or null at the end of input. */
   @Nullable List<String> next() throws IOException;
 
-  /** Returns where that command began, such as "line 3"; empty for what somebody types. */
-  default String place() {
+  /** Returns where the last command started, such as "line 3", or "" for interactive input. */
+  default String location() {
     return "";
   }
 
   @Override
   void close() throws IOException;
 
-  /** Reads a file or a pipe. A command whose quotes are open goes on in the next line. */
+  /** Returns an input that reads from a file or a pipe. Quoted text may span lines. */
   static ShellInput of(InputStream in) {
     LineReader lines = new LineReader(in);
     return new ShellInput() {
@@ -29,16 +29,15 @@ interface ShellInput extends AutoCloseable {
       public @Nullable List<String> next() throws IOException {
         String text = line();
         first = lines.lines();
-        List<String> words = text == null ? null : ShellWords.of(text);
+        List<String> words = text == null ? null : ShellTokenizer.of(text);
         while (text != null && words == null) {
           String more = line();
           if (more == null) {
             throw new UsageException(
-                "the quotes that line %s opens are never closed (expected: a second one)"
-                    .formatted(first));
+                "unclosed quote in the command that starts on line %s".formatted(first));
           }
           text = text + '\n' + more;
-          words = ShellWords.of(text);
+          words = ShellTokenizer.of(text);
         }
         return words;
       }
@@ -49,7 +48,7 @@ interface ShellInput extends AutoCloseable {
       }
 
       @Override
-      public String place() {
+      public String location() {
         return "line " + first;
       }
 

@@ -3,8 +3,8 @@ package dev.quoin.kv.cli;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store that a shell keeps open for its commands. One that does not exist yet is made by the
- * first command that writes. For one thread.
+ * The store that a shell keeps open across commands. A local store that does not exist yet is
+ * created by the first command that writes. Not thread-safe.
  */
 final class ShellStore implements AutoCloseable {
   private final StoreOptions options;
@@ -17,15 +17,15 @@ final class ShellStore implements AutoCloseable {
   }
 
   /**
-   * Returns the store, which whoever closes it leaves open.
+   * Returns the shared store, opening it on first use. Closing the result has no effect.
    *
-   * @param mustExist whether a directory without a store is an error
+   * @param mustExist whether to fail if the directory contains no store
    */
   OpenStore open(boolean mustExist) {
     if (opened == null) {
       opened = options.open(terminal, mustExist);
     }
-    return opened.kept();
+    return opened.shared();
   }
 
   @Override

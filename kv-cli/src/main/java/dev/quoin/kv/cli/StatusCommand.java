@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code kv status}: how a cluster is doing, or what a node says that is its own store. */
+/** {@code kv status}: prints the status of a cluster or of a standalone node. */
 @Command(
     name = "status",
     description = {
-      "Shows the nodes of a cluster, who leads which group, and how far each replica is; with"
-          + " -w table a line for each replica. Of a node that is its own store: what it says.",
+      "Show the status of a cluster or a standalone node.",
+      "For a cluster, shows the nodes, the leader of each group and the lag of each replica. Use -w"
+          + " table for one row per replica.",
       "Exits with 3 if the cluster has no majority."
     },
     sortOptions = false)
@@ -37,36 +38,37 @@ final class StatusCommand extends NodeAdminCommand {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
-      alone(client.describe());
+      printStandalone(client.describe());
       return;
     }
     ClusterStatus status = ClusterStatus.of(map, admin.replicas());
-    NodeViews views = NodeViews.ask(admin, status);
-    new ClusterStatusReport(status, views, terminal()).print(form);
-    checkMajority(status, views);
+    NodeReports reports = NodeReports.collect(admin, status);
+    new ClusterStatusReport(status, reports, terminal()).print(format);
+    checkMajority(status, reports);
   }
 
-  private static void checkMajority(ClusterStatus status, NodeViews views) {
+  private static void checkMajority(ClusterStatus status, NodeReports reports) {
     List<String> members =
         status.map().nodes().keySet().stream()
-            .filter(node -> !views.state(node).equals(NodeViews.JOINING))
+            .filter(node -> !reports.state(node).equals(NodeReports.JOINING))
             .toList();
     long silent = members.stream().filter(status.silent()::contains).count();
     ClusterStatus.Group catalog = status.groups().get(CatalogState.CATALOG_GROUP);
-    boolean isLed = catalog != null && catalog.leader() != null;
-    // With one silent node of three or more, a missing leader is only an election.
+    boolean hasLeader = catalog != null && catalog.leader() != null;
+    // If only one node out of three or more is down, a missing leader just means that an election
+    // is in progress.
     boolean isElection = silent < 2 && 2 * silent < members.size();
-    if (2 * silent > members.size() || !(isLed || isElection)) {
+    if (2 * silent > members.size() || !(hasLeader || isElection)) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "no majority: %s of %s nodes do not answer; see entry 3 of docs/operations.md"
+          "no majority: %s of %s nodes are not responding; see entry 3 of docs/operations.md"
               .formatted(silent, members.size()));
     }
   }
 
-  private void alone(Map<String, String> facts) throws IOException {
+  private void printStandalone(Map<String, String> fields) throws IOException {
     StringBuilder text = new StringBuilder();
-    facts.forEach((name, value) -> text.append(name).append(": ").append(value).append('\n'));
-    answers().done(text.toString().strip(), new LinkedHashMap<>(facts));
+    fields.forEach((name, value) -> text.append(name).append(": ").append(value).append('\n'));
+    printer().result(text.toString().strip(), new LinkedHashMap<>(fields));
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
-/** A command for somebody who looks after a store, be it served by nodes or in a directory. */
+/** Base class of administrative commands that work on both local and remote stores. */
 abstract class StoreAdminCommand extends AdminCommand {
   @Mixin StoreOptions store = new StoreOptions();
 
@@ -20,6 +20,6 @@ abstract class StoreAdminCommand extends AdminCommand {
     }
   }
 
-  /** Does the work. */
+  /** Runs the command on the open store. */
   abstract void run(OpenStore opened) throws IOException;
 }

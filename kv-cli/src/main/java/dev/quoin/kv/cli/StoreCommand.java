@@ -5,7 +5,7 @@ import dev.quoin.kv.Keyspace;
 import java.io.IOException;
 import java.time.Duration;
 
-/** A command on one keyspace of a store that is open while the command runs. */
+/** Base class of commands that open a store and operate on one keyspace. */
 abstract class StoreCommand extends KeyspaceOptionsCommand {
   StoreCommand(Terminal terminal) {
     super(terminal);
@@ -20,24 +20,23 @@ abstract class StoreCommand extends KeyspaceOptionsCommand {
     }
   }
 
-  /** Returns how long one call may take. */
+  /** Returns the timeout for each request. */
   final Duration timeout() {
     return Duration.ofNanos((long) (timeoutSeconds * 1e9));
   }
 
-  /** Refuses what makes no sense before the store is opened, or made. */
+  /** Validates the arguments before the store is opened or created. */
   void check() throws IOException {}
 
-  /** Opens the store. */
   OpenStore open() {
-    return store.open(terminal(), readsOnly());
+    return store.open(terminal(), requiresExistingStore());
   }
 
-  /** Does the work and returns the exit code. */
+  /** Runs the command on the selected keyspace and returns its exit code. */
   abstract int run(OpenStore opened, Keyspace keyspace) throws IOException;
 
-  /** Returns whether the command makes no sense on a store that does not exist yet. */
-  boolean readsOnly() {
+  /** Returns whether the command should fail, rather than create a store, if none exists. */
+  boolean requiresExistingStore() {
     return true;
   }
 
@@ -46,7 +45,7 @@ abstract class StoreCommand extends KeyspaceOptionsCommand {
     return Failures.NOT_FOUND;
   }
 
-  final Answers answers() throws IOException {
-    return Answers.of(form, terminal().out());
+  final ResultPrinter printer() throws IOException {
+    return ResultPrinter.of(format, terminal().out());
   }
 }

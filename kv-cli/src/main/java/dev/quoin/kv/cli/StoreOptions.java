@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which store a command works on: one in this process, or one that nodes serve. */
+/** Options that select a store: a local directory opened in this process, or remote nodes. */
 final class StoreOptions {
-  /** As many records at once as a load has under way. */
+  /** Client batching that matches a load's concurrency of four chunks of 512 records. */
   private static final BatcherOptions LOAD = new BatcherOptions(512, 256 << 10, 4, Duration.ZERO);
 
   @Mixin NodeOptions nodes = new NodeOptions();
@@ -31,44 +31,45 @@ final class StoreOptions {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "The directory of a store that is opened in this process, without a node.")
+      description = "Open the store in DIR directly instead of connecting to a node.")
   @Nullable Path data;
 
   @Option(
       names = "--engine",
-      paramLabel = "E",
+      paramLabel = "ENGINE",
       description =
-          "The engine: rocks, lmdb or mmap (default: the one the directory was made with, else mmap).")
+          "Storage engine: rocks, lmdb or mmap (default: the engine of the existing store, or mmap"
+              + " for a new one).")
   @Nullable String engine;
 
   @Option(
       names = "--durability",
-      paramLabel = "D",
+      paramLabel = "LEVEL",
       description =
-          "What a write has survived when it is acknowledged: none, buffered (the end of the process)"
-              + " or sync (the loss of power) (default: buffered).")
+          "Durability of acknowledged writes: none, buffered (survives a process crash) or sync"
+              + " (survives power loss) (default: buffered).")
   @Nullable Durability durability;
 
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "A setting of the engine; may be given several times.")
+      description = "Storage engine setting; repeatable.")
   Map<String, String> settings = Map.of();
 
-  /** Refuses options that contradict each other. */
+  /** Rejects conflicting options. */
   void check() {
-    if (data != null && nodes.given() != null) {
+    if (data != null && nodes.connectionOption() != null) {
       throw new UsageException(
-          "--data and %s (expected: one of them: a store in this process, or nodes)"
-              .formatted(nodes.given()));
+          "--data and %s cannot be used together; either open a local store or connect to nodes"
+              .formatted(nodes.connectionOption()));
     }
     if (data != null && (nodes.user != null || nodes.passwordFile != null)) {
       throw new UsageException(
-          "--data and --user (expected: one of them: only nodes ask who calls)");
+          "--data and --user cannot be used together; a local store has no authentication");
     }
     if (data == null && (engine != null || durability != null || !settings.isEmpty())) {
       throw new UsageException(
-          "--%s without --data (expected: both; a node has its own configuration)"
+          "--%s requires --data; a node takes this setting from its configuration"
               .formatted(engine != null ? "engine" : durability != null ? "durability" : "set"));
     }
   }
@@ -76,7 +77,7 @@ final class StoreOptions {
   /**
    * Opens the store.
    *
-   * @param mustExist whether a directory without a store is an error
+   * @param mustExist whether to fail if the directory contains no store
    */
   OpenStore open(Terminal terminal, boolean mustExist) {
     OpenStore shared = shared(terminal, mustExist);
@@ -86,12 +87,12 @@ final class StoreOptions {
     return data == null ? new OpenStore(nodes.client(), null) : open(terminal, data, mustExist);
   }
 
-  /** Opens a store that there is, with a time that each call to nodes may take. */
+  /** Opens an existing store. The timeout applies to each request to a node. */
   OpenStore openExisting(Terminal terminal, Duration timeout) {
     return open(terminal, true, timeout);
   }
 
-  /** Opens the store, with a time that each call to nodes may take. */
+  /** Opens the store. The timeout applies to each request to a node. */
   OpenStore open(Terminal terminal, boolean mustExist, Duration timeout) {
     OpenStore shared = shared(terminal, mustExist);
     if (shared != null) {
@@ -103,8 +104,8 @@ final class StoreOptions {
   }
 
   /**
-   * Opens the store for a long row of writes. Of nodes one must be there now; later each call takes
-   * the time it has to find another one, or the same one again.
+   * Opens the store for a long-running command. Fails fast if no node is reachable now; later
+   * requests keep retrying until they time out, so that they survive a node restart.
    */
   OpenStore openForLoad(Terminal terminal) {
     if (data != null) {
@@ -114,32 +115,32 @@ final class StoreOptions {
     if (shared != null) {
       return shared;
     }
-    try (KvClient impatient = nodes.client()) {
-      impatient.ping();
+    try (KvClient probe = nodes.client()) {
+      probe.ping();
     }
     return new OpenStore(nodes.builder().batching(LOAD).build(), null);
   }
 
-  /** Returns the store of the shell that runs the command, unless it names one. */
+  /** Returns the enclosing shell's store, or null outside a shell or if options select a store. */
   @Nullable OpenStore shared(Terminal terminal, boolean mustExist) {
     ShellStore store = terminal.store();
-    return data == null && nodes.areDefault() && store != null ? store.open(mustExist) : null;
+    return data == null && nodes.isUnset() && store != null ? store.open(mustExist) : null;
   }
 
-  /** Returns whether the directory has no store yet. */
+  /** Returns whether {@code --data} names a directory that contains no store yet. */
   boolean isMissing() {
     return data != null && engineIn(Platform.system().files(), data) == null;
   }
 
   private static @Nullable String engineIn(FileStore files, Path directory) {
     if (files.exists(directory) && !Files.isDirectory(directory)) {
-      throw new UsageException(directory + " is a file (expected: the directory of a store)");
+      throw new UsageException(directory + " is a file, not a store directory");
     }
     if (files.exists(directory)
         && !(Files.isReadable(directory) && Files.isExecutable(directory))) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR,
-          "the directory " + directory + " may not be read",
+          "cannot read the directory " + directory,
           new AccessDeniedException(directory.toString()));
     }
     return files.exists(directory) ? EngineDirectory.engineAt(files, directory) : null;
@@ -150,20 +151,22 @@ final class StoreOptions {
     String found = engineIn(files, directory);
     if (found == null && mustExist && Files.isSymbolicLink(directory) && !files.exists(directory)) {
       throw new UsageException(
-          directory + " is a link to a directory that does not exist; mount its disk, or make it");
+          directory
+              + " is a link to a directory that does not exist; mount its disk or create the"
+              + " directory");
     }
     if (found == null && mustExist) {
       throw new UsageException(missing(files, directory));
     }
     if (found != null && engine != null && !found.equals(engine)) {
       throw new UsageException(
-          "%s holds the data of engine %s (expected: %s); leave out --engine, or choose another directory"
+          "%s was created with engine %s, not %s; omit --engine or choose another directory"
               .formatted(directory, found, engine));
     }
     String wanted = engine != null ? engine : found != null ? found : Engines.DEFAULT;
     StorageEngine opened =
         factory(wanted, directory)
-            .open(directory, Platform.system(), new Hints(terminal), settings);
+            .open(directory, Platform.system(), new HintPrinter(terminal), settings);
     EmbeddedOptions options = EmbeddedOptions.defaults();
     EmbeddedKv kv =
         EmbeddedKv.open(opened, durability == null ? options : options.durability(durability));
@@ -173,10 +176,9 @@ final class StoreOptions {
   private static String missing(FileStore files, Path directory) {
     if (files.exists(directory.resolve(DevCommand.LOCK))) {
       return directory
-          + " has the nodes of 'kv dev', and is no store itself (expected: --endpoints, or the"
-          + " directory of a store)";
+          + " contains a 'kv dev' cluster, not a store; connect to the cluster with --endpoints";
     }
-    return "no store at " + directory + "; 'kv load' or 'kv put' makes one in an empty directory";
+    return "no store at " + directory + "; 'kv put' or 'kv load' creates one in an empty directory";
   }
 
   private StorageEngineFactory factory(String name, Path directory) {
@@ -184,7 +186,7 @@ final class StoreOptions {
     StorageEngineFactory factory = Engines.named(name);
     if (factory == null && engine == null) {
       throw new UsageException(
-          "%s holds the data of a %s (expected: a store of %s); ask nodes by --endpoints"
+          "%s contains data of type %s (expected: a store of engine %s); use --endpoints to connect to a node"
               .formatted(directory, name, String.join(", ", Engines.names())));
     }
     if (factory == null) {

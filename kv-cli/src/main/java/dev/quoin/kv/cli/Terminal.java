@@ -13,102 +13,114 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a command reads and writes: standard input, output and error, and whether somebody watches.
+ * The standard streams of a command and their capabilities.
  *
  * @param in standard input
- * @param out standard output, buffered; as bytes, unless a terminal shows it
- * @param err standard error, flushed line by line
- * @param watched whether standard error is a terminal, so that a progress bar makes sense
- * @param coloured whether standard output is a terminal that has colours
- * @param store what a shell keeps open for the commands that it runs; null outside of one
+ * @param out standard output, buffered; control characters are escaped only on a terminal
+ * @param err standard error, flushed after each line
+ * @param errIsTerminal whether standard error is a terminal, and so can show a progress bar
+ * @param outHasColor whether standard output is a terminal that supports color
+ * @param store the store of the enclosing {@code kv shell}, or null outside a shell
  */
 record Terminal(
     InputStream in,
     PrintStream out,
     PrintStream err,
-    boolean watched,
-    boolean coloured,
+    boolean errIsTerminal,
+    boolean outHasColor,
     @Nullable ShellStore store) {
   private static final int OUT_BUFFER_BYTES = 1 << 16;
 
-  /** Set by the script that starts the command: the JVM cannot ask about one of the two alone. */
-  private static final String WATCHED = "quoin.kv.watched";
+  /**
+   * Set by the launcher script, like the next three properties, because the JVM cannot tell whether
+   * an individual stream is a terminal.
+   */
+  private static final String ERR_IS_TERMINAL = "quoin.kv.watched";
 
-  private static final String SHOWN = "quoin.kv.shown";
-  private static final String TYPED = "quoin.kv.typed";
-  private static final String COLOURED = "quoin.kv.coloured";
+  private static final String OUT_IS_TERMINAL = "quoin.kv.shown";
+  private static final String IN_IS_TERMINAL = "quoin.kv.typed";
+  private static final String OUT_HAS_COLOR = "quoin.kv.coloured";
 
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
 
-  /** The bits of a file's mode that say of what kind it is, and two kinds. */
-  private static final int KIND = 0xF000;
+  /** The file type mask of a Unix file mode ({@code S_IFMT}). */
+  private static final int FILE_TYPE_MASK = 0xF000;
 
   private static final int PIPE = 0x1000;
   private static final int SOCKET = 0xC000;
 
-  /** Makes one that is not a shell's. */
-  Terminal(InputStream in, PrintStream out, PrintStream err, boolean watched, boolean coloured) {
-    this(in, out, err, watched, coloured, null);
+  /** Creates a terminal for a command that runs outside a shell. */
+  Terminal(
+      InputStream in,
+      PrintStream out,
+      PrintStream err,
+      boolean errIsTerminal,
+      boolean outHasColor) {
+    this(in, out, err, errIsTerminal, outHasColor, null);
   }
 
-  /** Returns the same for the commands of a shell. */
+  /** Returns a copy of this terminal for commands that run inside a shell. */
   Terminal with(ShellStore shared) {
-    return new Terminal(in, out, err, watched, coloured, shared);
+    return new Terminal(in, out, err, errIsTerminal, outHasColor, shared);
   }
 
-  /** Returns whether somebody types at standard input of this process, and sees the answers. */
-  static boolean isTyped() {
-    return isInputTyped() && Boolean.getBoolean(SHOWN);
+  /** Returns whether both standard input and standard output of this process are terminals. */
+  static boolean isInteractive() {
+    return isInputTerminal() && Boolean.getBoolean(OUT_IS_TERMINAL);
   }
 
   /** Returns whether standard input of this process is a terminal. */
-  static boolean isInputTyped() {
-    return Boolean.getBoolean(TYPED);
+  static boolean isInputTerminal() {
+    return Boolean.getBoolean(IN_IS_TERMINAL);
   }
 
-  /** Returns how the user calls the command, which is {@code ./kv} in a checkout. */
-  static String command() {
+  /** Returns the name by which the user invoked the program, such as {@code ./kv} in a checkout. */
+  static String commandName() {
     return System.getProperty("quoin.kv.command", "kv");
   }
 
-  /** Returns that of this process. */
+  /** Returns a terminal for the standard streams of this process. */
   static Terminal ofProcess() {
     OutputStream buffered =
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), OUT_BUFFER_BYTES);
     PrintStream out =
-        Boolean.getBoolean(SHOWN)
-            ? new Screen(buffered, false)
+        Boolean.getBoolean(OUT_IS_TERMINAL)
+            ? new EscapingPrintStream(buffered, false)
             : new PrintStream(buffered, false, StandardCharsets.UTF_8);
-    PrintStream err = new Screen(new FileOutputStream(FileDescriptor.err), true);
+    PrintStream err = new EscapingPrintStream(new FileOutputStream(FileDescriptor.err), true);
     return new Terminal(
-        System.in, out, err, Boolean.getBoolean(WATCHED), Boolean.getBoolean(COLOURED));
+        System.in,
+        out,
+        err,
+        Boolean.getBoolean(ERR_IS_TERMINAL),
+        Boolean.getBoolean(OUT_HAS_COLOR));
   }
 
-  /** Prints on standard output what somebody should look at: in red, if it has colours. */
+  /** Prints a warning to standard output, in red if color is supported. */
   void alarm(String text) {
-    if (coloured) {
-      Screen.command(out, RED);
+    if (outHasColor) {
+      EscapingPrintStream.control(out, RED);
       out.print(text);
-      Screen.command(out, PLAIN);
+      EscapingPrintStream.control(out, PLAIN);
     } else {
       out.print(text);
     }
   }
 
-  /** Flushes standard output and returns whether it takes no more. */
-  boolean isBroken() {
+  /** Flushes standard output and returns whether a write to it has failed. */
+  boolean isOutputBroken() {
     return out.checkError();
   }
 
   /**
-   * Returns whether the standard output of this process has a reader, such as {@code head}, that
-   * may have seen enough; a file that takes no more is another matter.
+   * Returns whether standard output is a pipe or a socket. A write failure is then not an error,
+   * because a reader such as {@code head} may have exited early.
    */
-  static boolean isPiped() {
+  static boolean isOutputPiped() {
     try {
       int mode = (Integer) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode");
-      return (mode & KIND) == PIPE || (mode & KIND) == SOCKET;
+      return (mode & FILE_TYPE_MASK) == PIPE || (mode & FILE_TYPE_MASK) == SOCKET;
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
       return false;
     }

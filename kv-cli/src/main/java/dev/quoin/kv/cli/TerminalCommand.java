@@ -2,14 +2,17 @@ package dev.quoin.kv.cli;
 
 import picocli.CommandLine.Option;
 
-/** A command that writes to the terminal it is handed. */
+/**
+ * Base class of commands that use a {@link Terminal}. Each concrete subclass needs a constructor
+ * that takes only the terminal, which is called reflectively.
+ */
 abstract class TerminalCommand {
   private final Terminal terminal;
 
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
-      description = "Shows this text.")
+      description = "Show this help message and exit.")
   boolean help;
 
   TerminalCommand(Terminal terminal) {

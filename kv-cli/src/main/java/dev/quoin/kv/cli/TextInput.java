@@ -13,26 +13,26 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** The content of text files in UTF-8, where a byte-order mark says that it is something else. */
+/** Converts text input to UTF-8 according to its byte-order mark (BOM). */
 final class TextInput {
-  private static final int LONGEST_MARK = 3;
+  private static final int MAX_BOM_BYTES = 3;
 
   private TextInput() {}
 
-  /** Returns the content without its mark. */
+  /** Strips the BOM, if any, and transcodes UTF-16 to UTF-8. Other input is passed through. */
   static InputStream utf8(InputStream in) throws IOException {
-    PushbackInputStream file = new PushbackInputStream(in, LONGEST_MARK);
-    byte[] start = file.readNBytes(LONGEST_MARK);
-    int mark = markLength(start);
-    file.unread(start, mark, start.length - mark);
-    return mark == 2
+    PushbackInputStream file = new PushbackInputStream(in, MAX_BOM_BYTES);
+    byte[] start = file.readNBytes(MAX_BOM_BYTES);
+    int bom = bomLength(start);
+    file.unread(start, bom, start.length - bom);
+    return bom == 2
         ? new Decoded(
             file, start[0] == (byte) 0xFE ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE)
         : file;
   }
 
-  /** Returns how many bytes a file that starts with these has as its mark: 2 are one of UTF-16. */
-  static int markLength(byte[] start) {
+  /** Returns the length of the BOM in {@code start}: 3 for UTF-8, 2 for UTF-16, or 0 if absent. */
+  static int bomLength(byte[] start) {
     if (start.length >= 3
         && start[0] == (byte) 0xEF
         && start[1] == (byte) 0xBB
@@ -46,7 +46,7 @@ final class TextInput {
     return utf16 ? 2 : 0;
   }
 
-  /** Returns whether the first {@code length} bytes are text. */
+  /** Returns whether the first {@code length} bytes are valid UTF-8. */
   static boolean isUtf8(byte[] bytes, int length) {
     int ascii = 0;
     while (ascii < length && bytes[ascii] >= 0) {
@@ -69,7 +69,7 @@ final class TextInput {
     private InputStream decoded = InputStream.nullInputStream();
 
     Decoded(InputStream in, Charset charset) {
-      // A decoder of one's own reports what is malformed.
+      // An explicit decoder reports malformed input instead of replacing it.
       this.reader = new InputStreamReader(in, charset.newDecoder());
     }
 
@@ -87,7 +87,9 @@ final class TextInput {
         try {
           next = reader.read(characters);
         } catch (CharacterCodingException e) {
-          throw new UsageException("the file begins as UTF-16 and is not (expected: UTF-8)");
+          throw new UsageException(
+              "the file starts with a UTF-16 byte-order mark but is not valid UTF-16; save it as"
+                  + " UTF-8");
         }
         if (next < 0) {
           return -1;

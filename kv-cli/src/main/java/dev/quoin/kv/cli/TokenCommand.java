@@ -10,16 +10,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv token}: JSON web tokens, for those who have no other issuer of them. */
+/** {@code kv token}: issues JSON Web Tokens for deployments without an identity provider. */
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a key, and with it tokens (JWT) that say who somebody is, for nodes that have its public"
-          + " key in quoin.security.tokens.keys."
+      "Create a signing key and authentication tokens (JWT).",
+      "Nodes accept the tokens if quoin.security.tokens.keys contains the public key."
     },
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {TokenCommand.MakeKey.class, TokenCommand.Create.class})
+    subcommands = {TokenCommand.CreateKey.class, TokenCommand.Create.class})
 final class TokenCommand {
   private TokenCommand() {}
 
@@ -27,30 +27,32 @@ final class TokenCommand {
   @Command(
       name = "key",
       description =
-          "Makes token.key, which signs tokens, and token.pem, by which nodes check them (ES256).",
+          "Create an ES256 key pair: token.key to sign tokens and token.pem to verify them.",
       sortOptions = false)
-  static final class MakeKey extends TerminalCommand implements Callable<Integer> {
+  static final class CreateKey extends TerminalCommand implements Callable<Integer> {
     @Option(
         names = "--dir",
         paramLabel = "DIR",
         defaultValue = "certs",
-        description = "Where the files are (default: ${DEFAULT-VALUE}).")
+        description = "Directory for the key files (default: ${DEFAULT-VALUE}).")
     Path directory = Path.of("certs");
 
-    @Option(names = "--force", description = "Replace them: tokens of the old key are over then.")
+    @Option(
+        names = "--force",
+        description = "Overwrite an existing key pair. This invalidates the tokens signed with it.")
     boolean force;
 
-    MakeKey(Terminal terminal) {
+    CreateKey(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     public Integer call() throws IOException {
-      TokenSigner.makeKey(directory, force);
+      TokenSigner.createKey(directory, force);
       terminal()
           .out()
           .printf(
-              "%s signs tokens; nodes check them with %s%n",
+              "created the signing key %s; nodes verify tokens with %s%n",
               TokenSigner.keyIn(directory), TokenSigner.publicKeyIn(directory));
       return 0;
     }
@@ -59,10 +61,16 @@ final class TokenCommand {
   /** {@code kv token create NAME}. */
   @Command(
       name = "create",
-      description = "Prints a token that names somebody. Whoever has it is taken for him.",
+      description = {
+        "Print a signed token for a user.",
+        "Anyone who has the token can act as that user."
+      },
       sortOptions = false)
   static final class Create extends TerminalCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Whom it names.")
+    @Parameters(
+        index = "0",
+        paramLabel = "NAME",
+        description = "User name (the subject of the token).")
     String name = "";
 
     @Option(
@@ -70,7 +78,7 @@ final class TokenCommand {
         paramLabel = "FILE",
         defaultValue = "certs/token.key",
         description = {
-          "The private key: PKCS#8 in PEM of P-256, RSA or Ed25519, or a JSON web key"
+          "Signing key: a P-256, RSA or Ed25519 private key in PKCS#8 PEM format, or a JSON Web Key"
               + " (default: ${DEFAULT-VALUE})."
         })
     Path key = Path.of("certs/token.key");
@@ -79,7 +87,7 @@ final class TokenCommand {
         names = "--role",
         paramLabel = "ROLE",
         description = {
-          "A role that he has; may be given several times (default: those of the user of that name)."
+          "Role to include in the token; repeatable (default: the roles of the user NAME)."
         })
     List<String> roles = List.of();
 
@@ -87,22 +95,25 @@ final class TokenCommand {
         names = "--expires",
         paramLabel = "TIME",
         defaultValue = "12h",
-        converter = TimeLength.class,
-        description = "How long it is valid, as 90s, 5m, 12h, 7d (default: ${DEFAULT-VALUE}).")
+        converter = DurationConverter.class,
+        description =
+            "Lifetime of the token, such as 90s, 5m, 12h or 7d (default: ${DEFAULT-VALUE}).")
     Duration expires = Duration.ofHours(12);
 
     @Option(
         names = "--issuer",
         paramLabel = "ISS",
         defaultValue = "quoin",
-        description = "Who issues it, as the nodes want it (default: ${DEFAULT-VALUE}).")
+        description =
+            "Issuer claim; must match the nodes' configuration (default: ${DEFAULT-VALUE}).")
     String issuer = "quoin";
 
     @Option(
         names = "--audience",
         paramLabel = "AUD",
         defaultValue = "quoin",
-        description = "For whom it is, as the nodes want it (default: ${DEFAULT-VALUE}).")
+        description =
+            "Audience claim; must match the nodes' configuration (default: ${DEFAULT-VALUE}).")
     String audience = "quoin";
 
     Create(Terminal terminal) {

@@ -27,12 +27,12 @@ import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.NumericDate;
 import org.jose4j.lang.JoseException;
 
-/** Signs JSON web tokens. */
+/** Signs JSON Web Tokens. */
 final class TokenSigner {
   private static final Pattern PRIVATE_KEY =
       Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]*)-----END PRIVATE KEY-----");
 
-  private static final List<String> KINDS = List.of("EC", "RSA", "Ed25519");
+  private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "Ed25519");
 
   private final Key key;
 
@@ -40,34 +40,34 @@ final class TokenSigner {
     this.key = key;
   }
 
-  /** Returns the private key of a directory. */
+  /** Returns the path of the private key in {@code directory}. */
   static Path keyIn(Path directory) {
     return directory.resolve("token.key");
   }
 
-  /** Returns the public one. */
+  /** Returns the path of the public key in {@code directory}. */
   static Path publicKeyIn(Path directory) {
     return directory.resolve("token.pem");
   }
 
-  /** Makes both. */
-  static void makeKey(Path directory, boolean replace) throws IOException {
+  /** Generates a P-256 key pair and writes it to {@code directory}. */
+  static void createKey(Path directory, boolean replace) throws IOException {
     Files.createDirectories(directory);
-    KeyFiles.checkFree(replace, keyIn(directory), publicKeyIn(directory));
+    KeyFiles.checkAbsent(replace, keyIn(directory), publicKeyIn(directory));
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
-      KeyPair made = generator.generateKeyPair();
+      KeyPair generated = generator.generateKeyPair();
       KeyFiles.writeSecret(
-          keyIn(directory), KeyFiles.pem("PRIVATE KEY", made.getPrivate().getEncoded()));
-      KeyFiles.writeOpen(
-          publicKeyIn(directory), KeyFiles.pem("PUBLIC KEY", made.getPublic().getEncoded()));
+          keyIn(directory), KeyFiles.pem("PRIVATE KEY", generated.getPrivate().getEncoded()));
+      KeyFiles.writePublic(
+          publicKeyIn(directory), KeyFiles.pem("PUBLIC KEY", generated.getPublic().getEncoded()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has P-256", e);
+      throw new IllegalStateException("the JDK cannot generate a P-256 key pair", e);
     }
   }
 
-  /** Reads a private key in PEM (PKCS#8), or a JSON web key. */
+  /** Reads a private key in PKCS#8 PEM format or a JSON Web Key. */
   static TokenSigner read(Path file) throws IOException {
     String text = Files.readString(file, StandardCharsets.ISO_8859_1);
     try {
@@ -83,20 +83,20 @@ final class TokenSigner {
         return new TokenSigner(privateKey(Base64.getMimeDecoder().decode(found.group(1))));
       }
     } catch (JoseException | GeneralSecurityException | IllegalArgumentException e) {
-      throw refused(file, ": " + e.getMessage());
+      throw unreadable(file, ": " + e.getMessage());
     }
-    throw refused(file, "");
+    throw unreadable(file, "");
   }
 
-  private static UsageException refused(Path file, String why) {
+  private static UsageException unreadable(Path file, String reason) {
     return new UsageException(
-        "%s has no private key that can be read%s (expected: PKCS#8 in PEM without a password, or a JSON web key; 'kv token key' makes one)"
-            .formatted(file, why));
+        "cannot read a private key from %s%s; use an unencrypted PKCS#8 PEM file or a JSON Web Key, or create a key with 'kv token key'"
+            .formatted(file, reason));
   }
 
   private static Key privateKey(byte[] encoded) throws GeneralSecurityException {
-    GeneralSecurityException last = new GeneralSecurityException("no key");
-    for (String kind : KINDS) {
+    GeneralSecurityException last = new GeneralSecurityException("unsupported key type");
+    for (String kind : KEY_ALGORITHMS) {
       try {
         return KeyFactory.getInstance(kind).generatePrivate(new PKCS8EncodedKeySpec(encoded));
       } catch (GeneralSecurityException e) {
@@ -107,9 +107,9 @@ final class TokenSigner {
   }
 
   /**
-   * Returns a token that names somebody.
+   * Returns a signed token for the user {@code name}.
    *
-   * @param roles his roles; none to leave them to the user of that name
+   * @param roles the roles to include; if empty, nodes apply the roles stored for the user
    */
   String sign(String name, List<String> roles, Duration validity, String issuer, String audience) {
     JwtClaims claims = new JwtClaims();
@@ -131,7 +131,7 @@ final class TokenSigner {
     try {
       return signature.getCompactSerialization();
     } catch (JoseException e) {
-      throw new UsageException("this key signs no token: " + e.getMessage());
+      throw new UsageException("cannot sign a token with this key: " + e.getMessage());
     }
   }
 

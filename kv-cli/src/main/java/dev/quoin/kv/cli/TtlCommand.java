@@ -15,20 +15,23 @@ import picocli.CommandLine.Parameters;
 /** {@code kv ttl KEY [TIME]}. */
 @Command(
     name = "ttl",
-    description = "Tells how many seconds an entry has to live, or never; with TIME changes that.",
+    description = {
+      "Show or change the time to live of a key.",
+      "Without TIME, prints the remaining seconds, or 'never' if the key does not expire."
+    },
     sortOptions = false)
 final class TtlCommand extends StoreCommand {
   private static final long MILLIS = 1000;
 
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key to inspect or change.")
   Bytes key = Bytes.EMPTY;
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "TIME",
-      converter = TimeToLive.class,
-      description = "How long from now on: 500ms, 90s, 5m, 12h, 7d or never.")
+      converter = ExpiryConverter.class,
+      description = "New time to live, such as 500ms, 90s, 5m, 12h or 7d, or never.")
   @Nullable Expiry expiry;
 
   TtlCommand(Terminal terminal) {
@@ -41,20 +44,20 @@ final class TtlCommand extends StoreCommand {
       if (!keyspace.expire(key, expiry)) {
         return notFound(key);
       }
-      answers().done("OK", Map.of("changed", true));
+      printer().result("OK", Map.of("changed", true));
       return 0;
     }
     Optional<Instant> end = keyspace.expiry(key);
     if (end.isPresent()) {
       long left = end.get().toEpochMilli() - Platform.system().clock().wallMillis();
       long seconds = Math.max(0, (left + MILLIS - 1) / MILLIS);
-      answers().done(Long.toString(seconds), Map.of("seconds", seconds, "expires", end.get()));
+      printer().result(Long.toString(seconds), Map.of("seconds", seconds, "expires", end.get()));
       return 0;
     }
     if (keyspace.get(key).isEmpty()) {
       return notFound(key);
     }
-    answers().done("never", Map.of("expires", "never"));
+    printer().result("never", Map.of("expires", "never"));
     return 0;
   }
 }

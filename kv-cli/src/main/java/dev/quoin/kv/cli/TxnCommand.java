@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv txn FILE}: the same transaction, and the same answer, as over HTTP. */
+/** {@code kv txn FILE}: runs a transaction, using the JSON request and response of the HTTP API. */
 @Command(
     name = "txn",
     description = {
-      "Carries out a transaction, all of it or nothing:",
+      "Run an atomic transaction written in JSON.",
+      "Example:",
       "{\"if\":[{\"key\":\"a\",\"absent\":true}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"1\"}}],"
           + "\"else\":[{\"get\":{\"key\":\"a\"}}]}.",
-      "Prints what became of it as JSON; exit code 1 if what stands in \"if\" did not hold."
+      "Prints the result as JSON. Exits with 1 if an \"if\" condition is not met."
     },
     sortOptions = false)
 final class TxnCommand extends StoreCommand {
@@ -34,7 +35,7 @@ final class TxnCommand extends StoreCommand {
       index = "0",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The file; - is standard input, as is a pipe without it.")
+      description = "File that contains the transaction. If - or omitted, reads standard input.")
   @Nullable Path file;
 
   private @Nullable JsonTransaction transaction;
@@ -47,13 +48,15 @@ final class TxnCommand extends StoreCommand {
   void check() throws IOException {
     boolean isPiped = file == null || file.equals(STANDARD_INPUT);
     if (isPiped && terminal().store() != null) {
-      throw new UsageException("standard input has the commands of this shell (expected: a file)");
+      throw new UsageException(
+          "cannot read a transaction from standard input inside 'kv shell'; specify a file");
     }
-    if (file == null && Terminal.isInputTyped()) {
-      throw new UsageException("no file (expected: txn FILE, or the transaction in a pipe)");
+    if (file == null && Terminal.isInputTerminal()) {
+      throw new UsageException(
+          "missing transaction; use txn FILE, or pipe the transaction to standard input");
     }
     if (file != null && Files.isDirectory(file)) {
-      throw new UsageException(file + " is a directory (expected: a file with a transaction)");
+      throw new UsageException(file + " is a directory, not a file");
     }
     try (InputStream in = TextInput.utf8(isPiped ? terminal().in() : Files.newInputStream(file))) {
       transaction = JsonTransaction.read(in.readAllBytes(), keyspace);
@@ -64,16 +67,16 @@ final class TxnCommand extends StoreCommand {
 
   @Override
   OpenStore open() {
-    return store.open(terminal(), readsOnly(), timeout());
+    return store.open(terminal(), requiresExistingStore(), timeout());
   }
 
   @Override
   int run(OpenStore opened, Keyspace selected) throws IOException {
-    JsonTransaction asked = Objects.requireNonNull(transaction);
-    TransactionResult result = opened.kv().transact(asked.request());
+    JsonTransaction parsed = Objects.requireNonNull(transaction);
+    TransactionResult result = opened.kv().transact(parsed.request());
     try (JsonGenerator json = JsonText.generator(terminal().out())) {
       json.writeStartObject();
-      asked.write(json, result);
+      parsed.write(json, result);
       json.writeEndObject();
     }
     terminal().out().write('\n');
@@ -81,7 +84,7 @@ final class TxnCommand extends StoreCommand {
   }
 
   @Override
-  boolean readsOnly() {
+  boolean requiresExistingStore() {
     TransactionRequest request = Objects.requireNonNull(transaction).request();
     return Stream.concat(request.operations().stream(), request.alternative().stream())
         .allMatch(operation -> operation instanceof TransactionRequest.Get);

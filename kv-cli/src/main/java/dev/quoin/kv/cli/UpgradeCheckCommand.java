@@ -19,14 +19,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "check",
     description = {
-      "Shows the release and feature level of each node, and whether the next step of an upgrade is"
-          + " safe. Exits with 0 if it is and with 1 if it is not. Changes nothing."
+      "Check whether the next step of an upgrade is safe.",
+      "Shows the release and feature level of each node, and changes nothing. Exits with 0 if the"
+          + " step is safe and with 1 otherwise."
     },
     sortOptions = false)
 final class UpgradeCheckCommand extends NodeAdminCommand {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** What the operator wants to do next. */
+  /** The upgrade step to check. */
   enum Step {
     STOP,
     FINISH
@@ -35,14 +36,14 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
   @Option(
       names = "--for",
       paramLabel = "STEP",
-      description = "The next step: stop (one node) or finish (default: stop).")
+      description = "Step to check: stop (stopping one node) or finish (default: stop).")
   Step step = Step.STOP;
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
-      converter = TimeLength.Seconds.class,
-      description = "How long to wait for that step to become safe (default: 0).")
+      converter = DurationConverter.Seconds.class,
+      description = "Maximum time to wait for the step to become safe (default: 0).")
   double waitSeconds;
 
   UpgradeCheckCommand(Terminal terminal) {
@@ -55,7 +56,7 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
       throw new UsageException("--wait: " + waitSeconds + " (expected: >= 0)");
     }
     UpgradeStatus status = await(client);
-    if (form == OutputForm.JSON) {
+    if (format == OutputFormat.JSON) {
       json(status);
     } else {
       text(status);
@@ -64,10 +65,10 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
           step == Step.STOP
-              ? "stopping a node is not safe now (expected: three up-to-date copies of every group); start"
+              ? "stopping a node is not safe until every group has three up-to-date replicas; start"
                   + " any node that is down, then check again with --wait"
-              : "the upgrade cannot be finished now (expected: all nodes running the new release);"
-                  + " upgrade or start the others, then check again with --wait");
+              : "the upgrade cannot be finished until all nodes run the new release;"
+                  + " upgrade or start the remaining nodes, then check again with --wait");
     }
   }
 
@@ -99,12 +100,13 @@ final class UpgradeCheckCommand extends NodeAdminCommand {
   }
 
   private void text(UpgradeStatus status) throws IOException {
-    Rows rows = new Rows(OutputForm.TABLE, terminal(), "node", "release", "feature level");
+    RowPrinter rows =
+        new RowPrinter(OutputFormat.TABLE, terminal(), "node", "release", "feature level");
     for (UpgradeStatus.Member node : status.nodes()) {
       String release = node.release();
       rows.add(
           node.name(),
-          release == null ? new Rows.Alarm("no answer") : release,
+          release == null ? new RowPrinter.Alarm("no response") : release,
           level(node.featureLevel()));
     }
     rows.end();

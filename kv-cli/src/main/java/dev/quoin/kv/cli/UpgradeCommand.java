@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code kv upgrade}: how a cluster goes over to a new release. */
+/** {@code kv upgrade}: checks and finishes a rolling upgrade. */
 @Command(
     name = "upgrade",
     mixinStandardHelpOptions = true,
-    description = "Checks and finishes an upgrade that replaces the nodes one at a time.",
+    description = "Check and finish a rolling upgrade.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {UpgradeCheckCommand.class, UpgradeCommand.Finish.class})
 final class UpgradeCommand {
@@ -17,8 +17,8 @@ final class UpgradeCommand {
   @Command(
       name = "finish",
       description = {
-        "Has the cluster use what only its newest nodes understand, when all of them run the new"
-            + " release. No older node can join any more."
+        "Enable the features of the new release.",
+        "All nodes must run the new release. Afterwards, nodes with an older release cannot join."
       },
       sortOptions = false)
   static final class Finish extends NodeAdminCommand {
@@ -29,7 +29,7 @@ final class UpgradeCommand {
     @Override
     void run(KvClient client) throws IOException {
       client.admin().finishUpgrade();
-      answers().done("OK", Map.of("finished", true));
+      printer().result("OK", Map.of("finished", true));
     }
   }
 }

@@ -8,29 +8,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv user}: who may call nodes that ask for that. */
+/** {@code kv user}: manages user accounts. */
 @Command(
     name = "user",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes, lists and removes the users of nodes that ask who calls (quoin.security.enabled)."
-          + " What is changed counts within a second."
+      "Create, list, change and remove users.",
+      "Users apply to nodes with authentication enabled (quoin.security.enabled). Changes take"
+          + " effect within a second."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       UserCommand.Create.class,
-      UserCommand.All.class,
+      UserCommand.ListAll.class,
       UserCommand.Roles.class,
       UserCommand.Password.class,
       UserCommand.Remove.class
     })
 final class UserCommand {
-  /** A command about one user. */
-  abstract static class Named extends StoreAdminCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "His name.")
+  /** Base class of the commands that take a user name. */
+  abstract static class SingleUserCommand extends StoreAdminCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
     String name = "";
 
-    Named(Terminal terminal) {
+    SingleUserCommand(Terminal terminal) {
       super(terminal);
     }
   }
@@ -38,13 +39,16 @@ final class UserCommand {
   /** {@code kv user create NAME}. */
   @Command(
       name = "create",
-      description = "Makes a user. His password is asked for, or is the first line of the input.",
+      description = {
+        "Create a user.",
+        "Prompts for the password, or reads it from the first line of standard input."
+      },
       sortOptions = false)
-  static final class Create extends Named {
+  static final class Create extends SingleUserCommand {
     @Option(
         names = "--role",
         paramLabel = "ROLE",
-        description = "A role that he has; may be given several times. admin may do everything.")
+        description = "Role to assign; repeatable. The admin role has all permissions.")
     List<String> roles = List.of();
 
     Create(Terminal terminal) {
@@ -56,23 +60,25 @@ final class UserCommand {
       Accounts accounts = new Accounts(opened.kv());
       if (accounts.users().containsKey(name)) {
         throw new UsageException(
-            "there is a user " + name + "; 'kv user roles' and 'kv user password' change him");
+            "user "
+                + name
+                + " already exists; use 'kv user roles' or 'kv user password' to change it");
       }
-      accounts.putUser(name, Passwords.fresh(terminal(), name), roles);
-      answers().done("OK", Map.of("created", name));
+      accounts.putUser(name, Passwords.readNew(terminal(), name), roles);
+      printer().result("OK", Map.of("created", name));
     }
   }
 
   /** {@code kv user list}. */
-  @Command(name = "list", description = "Lists the users with their roles.", sortOptions = false)
-  static final class All extends StoreAdminCommand {
-    All(Terminal terminal) {
+  @Command(name = "list", description = "List users and their roles.", sortOptions = false)
+  static final class ListAll extends StoreAdminCommand {
+    ListAll(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     void run(OpenStore opened) throws IOException {
-      Rows rows = new Rows(form, terminal(), "user", "roles");
+      RowPrinter rows = new RowPrinter(format, terminal(), "user", "roles");
       for (Map.Entry<String, List<String>> user : new Accounts(opened.kv()).users().entrySet()) {
         rows.add(user.getKey(), String.join(",", user.getValue()));
       }
@@ -81,9 +87,12 @@ final class UserCommand {
   }
 
   /** {@code kv user roles NAME ROLE…}. */
-  @Command(name = "roles", description = "Gives a user other roles.", sortOptions = false)
-  static final class Roles extends Named {
-    @Parameters(index = "1..*", paramLabel = "ROLE", description = "All roles that he is to have.")
+  @Command(name = "roles", description = "Replace the roles of a user.", sortOptions = false)
+  static final class Roles extends SingleUserCommand {
+    @Parameters(
+        index = "1..*",
+        paramLabel = "ROLE",
+        description = "Complete list of the user's new roles.")
     List<String> roles = List.of();
 
     Roles(Terminal terminal) {
@@ -93,7 +102,7 @@ final class UserCommand {
     @Override
     void run(OpenStore opened) throws IOException {
       new Accounts(opened.kv()).changeRoles(name, roles);
-      answers().done("OK", Map.of("changed", name));
+      printer().result("OK", Map.of("changed", name));
     }
   }
 
@@ -101,25 +110,26 @@ final class UserCommand {
   @Command(
       name = "password",
       description = {
-        "Gives a user another password, which is asked for, or is the first line of the input."
-            + " Connections that he has with the old one may do nothing more."
+        "Change the password of a user.",
+        "Prompts for the password, or reads it from the first line of standard input. Connections"
+            + " authenticated with the old password lose access."
       },
       sortOptions = false)
-  static final class Password extends Named {
+  static final class Password extends SingleUserCommand {
     Password(Terminal terminal) {
       super(terminal);
     }
 
     @Override
     void run(OpenStore opened) throws IOException {
-      new Accounts(opened.kv()).changePassword(name, Passwords.fresh(terminal(), name));
-      answers().done("OK", Map.of("changed", name));
+      new Accounts(opened.kv()).changePassword(name, Passwords.readNew(terminal(), name));
+      printer().result("OK", Map.of("changed", name));
     }
   }
 
   /** {@code kv user remove NAME}. */
-  @Command(name = "remove", description = "Removes a user.", sortOptions = false)
-  static final class Remove extends Named {
+  @Command(name = "remove", description = "Remove a user.", sortOptions = false)
+  static final class Remove extends SingleUserCommand {
     Remove(Terminal terminal) {
       super(terminal);
     }
@@ -127,9 +137,9 @@ final class UserCommand {
     @Override
     void run(OpenStore opened) throws IOException {
       if (!new Accounts(opened.kv()).removeUser(name)) {
-        throw new UsageException("there is no user " + name + "; 'kv user list' shows them");
+        throw new UsageException("user " + name + " does not exist; see 'kv user list'");
       }
-      answers().done("OK", Map.of("removed", name));
+      printer().result("OK", Map.of("removed", name));
     }
   }
 }

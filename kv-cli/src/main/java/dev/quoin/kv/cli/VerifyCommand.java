@@ -10,10 +10,13 @@ import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 
-/** {@code kv verify}: reads everything and checks every checksum there is. */
+/** {@code kv verify}: checks all checksums of a local store. */
 @Command(
     name = "verify",
-    description = "Reads all keyspaces and checks every checksum; exit code 5 where one fails.",
+    description = {
+      "Verify the checksums of all data in a local store.",
+      "Exits with 5 if any data is damaged."
+    },
     sortOptions = false)
 final class VerifyCommand extends StoreCommand {
   VerifyCommand(Terminal terminal) {
@@ -24,7 +27,8 @@ final class VerifyCommand extends StoreCommand {
   void check() {
     OpenStore shared = store.shared(terminal(), true);
     if (store.data == null && (shared == null || shared.embedded() == null)) {
-      throw new UsageException("verify reads the files themselves: name their directory by --data");
+      throw new UsageException(
+          "verify works only on a local store; specify its directory with --data");
     }
   }
 
@@ -34,8 +38,8 @@ final class VerifyCommand extends StoreCommand {
     VerifyReport report =
         Objects.requireNonNull(opened.embedded()).verify(new Watcher(terminal(), progress));
     progress.end(report.entries());
-    answers()
-        .done(
+    printer()
+        .result(
             "%s entries in %s keyspaces, %s damaged"
                 .formatted(report.entries(), report.keyspaces(), report.damaged()),
             Map.of(

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 /** {@code kv version}. */
 @Command(
     name = "version",
-    description = "Tells the version of this command, and of a node that is named by --endpoints.",
+    description = "Print the version of kv and, with --endpoints, the version of a node.",
     sortOptions = false)
 final class VersionCommand extends AdminCommand {
   @Mixin NodeOptions nodes = new NodeOptions();
@@ -22,17 +22,17 @@ final class VersionCommand extends AdminCommand {
 
   @Override
   void run(Duration timeout) throws IOException {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("version", KvCommand.VERSION);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("version", KvCommand.VERSION);
     String text = "quoin " + KvCommand.VERSION;
-    if (!nodes.areDefault()) {
+    if (!nodes.isUnset()) {
       try (KvClient client = nodes.client(timeout)) {
         Map<String, String> node = client.describe();
-        facts.put("node", String.valueOf(node.get("node")));
-        facts.put("nodeVersion", String.valueOf(node.get("version")));
+        fields.put("node", String.valueOf(node.get("node")));
+        fields.put("nodeVersion", String.valueOf(node.get("version")));
         text += "\nnode %s: quoin %s".formatted(node.get("node"), node.get("version"));
       }
     }
-    answers().done(text, facts);
+    printer().result(text, fields);
   }
 }

@@ -18,27 +18,35 @@ import picocli.CommandLine.Option;
 /** {@code kv watch}. */
 @Command(
     name = "watch",
-    description = "Prints what changes, as it happens, until it is stopped.",
+    description = "Stream changes to keys until interrupted.",
     modelTransformer = WatchCommand.NodesOnly.class,
     sortOptions = false)
 final class WatchCommand extends StoreCommand {
-  @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Watch only keys that start with PREFIX.")
   Bytes prefix = Bytes.EMPTY;
 
   @Option(
       names = "--from",
       paramLabel = "TOKEN",
       defaultValue = "",
-      description = "What has changed after that, as -w json has told it, instead of from now on.")
+      description =
+          "Resume after the change with this token, as printed by -w json (default: watch new"
+              + " changes only).")
   String token = "";
 
-  @Option(names = "--previous", description = "With -w json: the value there was before as well.")
+  @Option(names = "--previous", description = "Include the previous value in -w json output.")
   boolean previous;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Ends after N changes.")
+  @Option(names = "--limit", paramLabel = "N", description = "Exit after N changes.")
   long limit = Long.MAX_VALUE;
 
-  /** Hides the options of a local store. They are still parsed, so that the refusal can say why. */
+  /**
+   * Hides the local store options from the help. They are still parsed, so that the error message
+   * can explain why they do not apply.
+   */
   static final class NodesOnly implements IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec command) {
@@ -61,19 +69,20 @@ final class WatchCommand extends StoreCommand {
     }
     if (store.data != null) {
       throw new UsageException(
-          "--data (expected: nodes: nobody else can write to a store that is open here)");
+          "watch does not support --data, because no other process can write to a store that is"
+              + " open here; use --endpoints");
     }
   }
 
   @Override
   int run(OpenStore opened, Keyspace keyspace) throws IOException {
     WatchOptions options = WatchOptions.DEFAULT.from(token);
-    Answers answers = answers();
+    ResultPrinter printer = printer();
     try (Watch watch =
         keyspace.watch(KeyRange.prefix(prefix), previous ? options.withPrevious() : options)) {
       Iterator<Change> changes = watch.iterator();
-      for (long left = limit; left > 0 && !terminal().isBroken(); left--) {
-        answers.change(changes.next());
+      for (long left = limit; left > 0 && !terminal().isOutputBroken(); left--) {
+        printer.change(changes.next());
       }
     }
     return 0;

@@ -97,8 +97,8 @@ class AccessTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void aVerbIsForThoseWhoseRolesGrantIt(Wire wire) {
+  @EnumSource(TransportKind.class)
+  void aVerbIsForThoseWhoseRolesGrantIt(TransportKind wire) {
     SecureNode.USERS.forEach(
         (user, rights) -> {
           Credentials token = Credentials.ofToken(node.token(user, Duration.ofHours(1)));
@@ -118,8 +118,8 @@ class AccessTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void nobodyElseDoesAnything(Wire wire) {
+  @EnumSource(TransportKind.class)
+  void nobodyElseDoesAnything(TransportKind wire) {
     for (Credentials stranger : node.strangers()) {
       try (KvClient client = node.client(wire, stranger)) {
         VERBS
@@ -134,9 +134,9 @@ class AccessTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void whatIsTakenAwayIsGoneOnOpenConnectionsToo(Wire wire) throws Exception {
-    try (KvClient admin = node.client(Wire.NETTY, user("admin"))) {
+  @EnumSource(TransportKind.class)
+  void whatIsTakenAwayIsGoneOnOpenConnectionsToo(TransportKind wire) throws Exception {
+    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"))) {
       Accounts accounts = new Accounts(admin);
       accounts.putUser("guest", SecureNode.PASSWORD, List.of("r"));
       try (KvClient guest = node.client(wire, user("guest"))) {
@@ -152,14 +152,14 @@ class AccessTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void aClientGoesOnWithItsNextPassword(Wire wire) throws Exception {
+  @EnumSource(TransportKind.class)
+  void aClientGoesOnWithItsNextPassword(TransportKind wire) throws Exception {
     AtomicReference<Credentials> now = new AtomicReference<>(user("temp"));
-    try (KvClient admin = node.client(Wire.NETTY, user("admin"));
+    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"));
         KvClient client =
             KvClient.builder()
                 .transport(wire.client(null))
-                .endpoints("localhost:" + node.port(wire == Wire.NETTY ? "netty" : "grpc"))
+                .endpoints("localhost:" + node.port(wire == TransportKind.NETTY ? "netty" : "grpc"))
                 .credentials(now::get)
                 .build()) {
       Accounts accounts = new Accounts(admin);
@@ -184,24 +184,24 @@ class AccessTest {
   void usersOutliveTheData() throws Exception {
     assertThat(node.talk("AUTH admin \"" + SecureNode.PASSWORD + "\"", "FLUSHALL"))
         .containsExactly("+OK", "+OK");
-    try (KvClient admin = node.client(Wire.NETTY, user("admin"))) {
+    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"))) {
       assertThat(new Accounts(admin).users()).containsKeys("admin", "chief");
     }
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void aTokenWith200GroupsIsAccepted(Wire wire) {
+  @EnumSource(TransportKind.class)
+  void aTokenWith200GroupsIsAccepted(TransportKind wire) {
     try (KvClient client = node.client(wire, Credentials.ofToken(node.tokenWithManyGroups()))) {
       assertThat(failure(client, "r get")).isNull();
     }
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void aWatchEndsWithTheRightToRead(Wire wire) throws Exception {
+  @EnumSource(TransportKind.class)
+  void aWatchEndsWithTheRightToRead(TransportKind wire) throws Exception {
     String name = "watcher" + wire.name().toLowerCase(Locale.ROOT);
-    try (KvClient admin = node.client(Wire.NETTY, user("admin"));
+    try (KvClient admin = node.client(TransportKind.NETTY, user("admin"));
         KvClient watcher = node.client(wire, user(name))) {
       Accounts accounts = new Accounts(admin);
       accounts.putUser(name, SecureNode.PASSWORD, List.of("r"));

@@ -61,7 +61,7 @@ class AccessUnderLoadTest {
 
   private static KvClient client(Node node, Tls tls, String user) {
     return KvClient.builder()
-        .transport(Wire.NETTY.client(tls))
+        .transport(TransportKind.NETTY.client(tls))
         .endpoints("localhost:" + node.endpoints().get("main").port())
         .pool(PoolOptions.defaults().connections(1, 4))
         .credentials(user, "sesame")

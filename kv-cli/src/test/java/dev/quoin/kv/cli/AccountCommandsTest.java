@@ -62,25 +62,25 @@ class AccountCommandsTest {
     refused("whole keyspaces", "role", "create", "r", "admin:carts/x");
     refused("hexadecimal", "role", "create", "r", "read:carts/%4");
     refused("another one", "role", "create", "admin", "read:*");
-    refused("there is no role r", "role", "remove", "r");
-    refused("there is no user ann", "user", "remove", "ann");
+    refused("role r does not exist", "role", "remove", "r");
+    refused("user ann does not exist", "user", "remove", "ann");
     refused("user: ann", "user", "roles", "ann", "admin");
-    refused("has nothing in its first line", "user", "create", "ann");
+    refused("is empty; it must contain the password", "user", "create", "ann");
     kv.typing("secret\n");
     refused("role: r (expected: admin", "user", "create", "ann", "--role", "r");
     kv.typing("secret\n");
     done("user", "create", "ann");
-    refused("there is a user ann", "user", "create", "ann");
+    refused("user ann already exists", "user", "create", "ann");
   }
 
   @Test
   void whoCallsIsSaidWithAPasswordAndToNodesOnly() throws Exception {
     Path empty = Files.createFile(directory.resolve("empty"));
-    refused("only nodes ask", "get", "k", "--user", "ann");
+    refused("a local store has no authentication", "get", "k", "--user", "ann");
     String[] nowhere = {"get", "k", "--endpoints", "localhost:1", "--user", "ann"};
-    assertThat(kv.run((Object[]) nowhere).err()).contains("no password of ann");
+    assertThat(kv.run((Object[]) nowhere).err()).contains("no password for user ann");
     assertThat(kv.run("get", "k", "--user", "ann", "--password-file", empty).err())
-        .contains("has nothing in its first line");
+        .contains("is empty; it must contain the password");
     assertThat(kv.run("get", "k", "--user", "ann", "--password-file", "none").err())
         .contains("none does not exist");
   }

@@ -104,8 +104,8 @@ class CertifiedUserTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void theClientOfAUserIsHe(Wire wire) throws Exception {
+  @EnumSource(TransportKind.class)
+  void theClientOfAUserIsHe(TransportKind wire) throws Exception {
     String name = wire.name().toLowerCase(Locale.ROOT);
     Awaits.until("alice is known", () -> run("alice", name, "put", "k", "v") == 0);
     assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v\n");

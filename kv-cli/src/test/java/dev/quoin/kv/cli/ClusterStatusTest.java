@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 class ClusterStatusTest {
   private final Map<String, Optional<List<ReplicaStatus>>> answers = new TreeMap<>();
 
-  private final NodeViews views =
-      new NodeViews(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
+  private final NodeReports views =
+      new NodeReports(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
 
   private static ShardMap map() {
     Map<String, ShardMap.Node> nodes = new TreeMap<>();
@@ -52,7 +52,7 @@ class ClusterStatusTest {
         group, "default", role, leader, term, 100, 100, applied, 40, 3 << 20, false);
   }
 
-  private String print(OutputForm form, boolean coloured) throws IOException {
+  private String print(OutputFormat form, boolean coloured) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(out, true, UTF_8);
     Terminal terminal =
@@ -85,15 +85,15 @@ class ClusterStatusTest {
     ClusterStatus status = ClusterStatus.of(map(), answers);
     assertThat(status.isReady()).isTrue();
     assertThat(status.alarms()).isEmpty();
-    assertThat(print(OutputForm.SIMPLE, true))
+    assertThat(print(OutputFormat.SIMPLE, true))
         .contains("cluster quoin, epoch 7: keyspaces default")
         .containsPattern("n1 +1 +2 +6.0 +localhost:7400 \\(netty\\)")
         .containsPattern("1 +default +2 +100 +40 +leads +10 behind +follows")
         .containsPattern("2 +default +3 +100 +40 +follows +leads +follows")
         .doesNotContain("\u001b[31m");
-    assertThat(print(OutputForm.TABLE, false))
+    assertThat(print(OutputFormat.TABLE, false))
         .containsPattern("1 +default +n2 +follower +2 +100 +100 +90 +10 +40 +3.0");
-    assertThat(print(OutputForm.JSON, false))
+    assertThat(print(OutputFormat.JSON, false))
         .contains("\"node\":\"n3\",\"answers\":true", "\"leader\":\"n2\"", "\"lag\":10")
         .endsWith("\"alarms\":[],\"moves\":{},\"warnings\":[]}\n");
   }
@@ -116,10 +116,10 @@ class ClusterStatusTest {
             "node n2 does not answer",
             "1 of 2 groups has no leader",
             "1 of 2 groups lacks a replica that a node should have");
-    assertThat(print(OutputForm.SIMPLE, true))
+    assertThat(print(OutputFormat.SIMPLE, true))
         .contains("\u001b[31mnode n2 does not answer\u001b[0m", "\u001b[31mmissing\u001b[0m");
-    assertThat(print(OutputForm.SIMPLE, false)).doesNotContain("\u001b[31m");
-    assertThat(print(OutputForm.JSON, false)).contains("\"leader\":null");
+    assertThat(print(OutputFormat.SIMPLE, false)).doesNotContain("\u001b[31m");
+    assertThat(print(OutputFormat.JSON, false)).contains("\"leader\":null");
   }
 
   @Test
@@ -128,13 +128,13 @@ class ClusterStatusTest {
     views.states().putAll(Map.of("n3", "draining", "n4", "joining"));
     views.moves().put("2", "n3 to n4");
     views.warnings().add("the clock of n2 is 5 s ahead");
-    assertThat(print(OutputForm.SIMPLE, false))
+    assertThat(print(OutputFormat.SIMPLE, false))
         .contains(
             "node n3 is draining",
             "node n4 is joining; admit it with: kv node add n4",
             "group 2 is moving: n3 to n4",
             "the clock of n2 is 5 s ahead");
-    assertThat(print(OutputForm.JSON, false))
+    assertThat(print(OutputFormat.JSON, false))
         .contains(
             "\"node\":\"n3\",\"answers\":true,\"state\":\"draining\"",
             "\"moves\":{\"2\":\"n3 to n4\"}");

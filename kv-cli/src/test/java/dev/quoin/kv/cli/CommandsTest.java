@@ -100,7 +100,7 @@ class CommandsTest {
     kv.typing("");
     Answer nothing = run(data, "mmap", "put", "k");
     assertThat(nothing.code()).isEqualTo(2);
-    assertThat(nothing.err()).contains("no value (expected: put KEY VALUE");
+    assertThat(nothing.err()).contains("missing value; use put KEY VALUE");
     assertThat(run(data, "mmap", "get", "k").out()).isEqualTo("\n\n");
   }
 
@@ -109,7 +109,7 @@ class CommandsTest {
     Path file = Files.writeString(directory.resolve("bad.tsv"), "a\t1\nbroken\n");
     Answer load = run(directory.resolve("store"), "mmap", "load", file);
     assertThat(load.code()).isEqualTo(2);
-    assertThat(load.err()).contains("line 2: no tab (expected: key<TAB>value)");
+    assertThat(load.err()).contains("line 2: no tab between key and value");
     assertThat(load.err()).contains("acknowledged 0");
   }
 
@@ -162,7 +162,7 @@ class CommandsTest {
     }
     assertThat(kv.run("get", "k", "--endpoint", "localhost:1").err())
         .contains("did you mean", "--endpoints");
-    assertThat(kv.run("put", "k", "-x", "--data", data).err()).contains("-- goes before");
+    assertThat(kv.run("put", "k", "-x", "--data", data).err()).contains("put -- before");
     Answer missing = kv.run("load", directory.resolve("missing.tsv"), "--data", data);
     assertThat(missing.code()).isEqualTo(3);
     assertThat(missing.err()).contains("missing.tsv does not exist");

@@ -132,6 +132,6 @@ class ConfigCommandsTest {
     assertThat(kv.run("put", "a", "1", "--timeout", "5s", "--ttl", "60", "--data", data).code())
         .isZero();
     assertThat(kv.run("restore", "--from", directory, "--at", "2026", "--data", data).err())
-        .contains("could be a year");
+        .contains("is ambiguous");
   }
 }

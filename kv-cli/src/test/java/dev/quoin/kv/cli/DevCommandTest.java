@@ -36,7 +36,7 @@ class DevCommandTest {
     try (AutoCloseable running = Platform.system().files().lock(directory.resolve("dev.lock"))) {
       Answer second = kv.run("dev", "--data", directory, "--port", port);
       assertThat(second.code()).isEqualTo(3);
-      assertThat(second.err()).contains("another cluster runs in " + directory);
+      assertThat(second.err()).contains("another cluster is running in " + directory);
       // Scripts wait for this word.
       assertThat(second.out() + second.err()).doesNotContain("ready");
     }
@@ -60,7 +60,9 @@ class DevCommandTest {
       killed.destroyForcibly();
       Awaits.until(
           "its end is told, and how it is started again",
-          () -> Files.readString(err).contains("n2 ended with exit code 137; 'kv server --config"));
+          () ->
+              Files.readString(err)
+                  .contains("n2 exited with code 137; restart it with 'kv server --config"));
       assertThat(kv.run("get", "k", "--endpoints", endpoints).out()).isEqualTo("v\n");
 
       Answer created = kv.run("keyspace", "create", "users", "--endpoints", endpoints);
@@ -78,7 +80,7 @@ class DevCommandTest {
     }
     Answer others = kv.run("dev", "--data", directory, "--nodes", "2", "--port", "0");
     assertThat(others.code()).isEqualTo(2);
-    assertThat(others.err()).contains("was made by 'kv dev --nodes 3");
+    assertThat(others.err()).contains("was created by 'kv dev --nodes 3");
   }
 
   @Test
@@ -87,7 +89,7 @@ class DevCommandTest {
     for (int nodes : new int[] {1, 3}) {
       Answer dev = kv.run("dev", "--data", directory, "--nodes", nodes, "--port", "0");
       assertThat(dev.code()).isEqualTo(2);
-      assertThat(dev.err()).contains("is a store of its own", "another --data");
+      assertThat(dev.err()).contains("contains a standalone store", "another --data");
     }
     assertThat(kv.run("get", "k", "--data", directory).out()).isEqualTo("v\n");
   }
@@ -178,7 +180,7 @@ class DevCommandTest {
       Answer dev = kv.run("dev", "--data", directory, "--port", first);
       assertThat(dev.code()).isEqualTo(3);
       assertThat(dev.err())
-          .contains("n2 cannot listen at localhost:" + other.getLocalPort())
+          .contains("n2 cannot listen on localhost:" + other.getLocalPort())
           .contains("the port is in use");
     }
   }

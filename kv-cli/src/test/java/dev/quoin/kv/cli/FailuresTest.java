@@ -38,7 +38,7 @@ class FailuresTest {
 
   @Test
   void eachFailureSaysWhatToDo() {
-    assertTold(refusal(ErrorCode.NO_SPACE), 3, "make room");
+    assertTold(refusal(ErrorCode.NO_SPACE), 3, "free some disk space");
     assertTold(refusal(ErrorCode.DEADLINE_EXCEEDED), 3, "a longer --timeout");
     assertTold(refusal(ErrorCode.SESSION_EXPIRED), 3, "run the command again");
     assertTold(refusal(ErrorCode.DAMAGED), 5, "restore the data");
@@ -47,14 +47,14 @@ class FailuresTest {
     assertTold(
         KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody there", new ConnectException()),
         3,
-        "'kv dev' starts nodes");
+        "start a local cluster with 'kv dev'");
     assertTold(
         KvException.inDoubt(ErrorCode.UNAVAILABLE, "gone", new IOException()),
         4,
-        "read before you repeat it");
-    assertTold(new AccessDeniedException("f"), 3, "f may not be read", "permissions");
+        "check before retrying");
+    assertTold(new AccessDeniedException("f"), 3, "cannot access f", "permissions");
     assertTold(new FileSystemException("f", null, "odd"), 3, "f: odd");
-    assertTold(new IOException("broken\npipe"), 3, "broken pipe", "check its disk");
+    assertTold(new IOException("broken\npipe"), 3, "broken pipe", "check the disk");
     assertTold(new OutOfMemoryError(), 3, "KV_JAVA_OPTS=-Xmx4g");
     assertTold(new UnsatisfiedLinkError("no x"), 3, "no x", "-Djava.io.tmpdir=DIR");
     assertTold(new IllegalStateException("odd"), 3, "KV_STACKTRACE=1");
@@ -68,14 +68,15 @@ class FailuresTest {
     progress.end(100);
     assertThat(err.toString(UTF_8)).contains("100 %", "acknowledged 100");
     err.reset();
-    Hints hints = new Hints(watched);
+    HintPrinter hints = new HintPrinter(watched);
     hints.hint("something odd");
     hints.tailCut("log", 7);
     hints.indexMemoryLow(1_500, 2_000);
     assertThat(err.toString(UTF_8).lines())
         .containsExactly(
             "kv: hint: something odd",
-            "kv: hint: 7 bytes that were never acknowledged were cut from log",
-            "kv: hint: the index takes 1,500 of 2,000 bytes; give the JVM more heap with KV_JAVA_OPTS");
+            "kv: hint: truncated 7 unacknowledged bytes from log",
+            "kv: hint: the index uses 1,500 of 2,000 available bytes; increase the heap with"
+                + " KV_JAVA_OPTS");
   }
 }

@@ -82,7 +82,7 @@ class GrowingStoreTest {
     int port = FreePorts.next(3);
     Path first = config("n1", port, port);
     assertThat(kv.run("cluster", "create", "--from", store, "--config", first).out())
-        .contains("n1 has the keyspaces users")
+        .contains("created n1 with keyspaces users")
         .contains("kv server --config");
     try (Node n1 = start(first);
         Node n2 = start(config("n2", port + 1, port));

@@ -40,7 +40,7 @@ final class LocalNodes implements AutoCloseable {
    */
   LocalNodes(Path directory, int count, long skewMillis, Map<String, String> settings)
       throws Exception {
-    this.layout = DevNode.layOut(directory, count, "mmap", 0, DevSecurity.NONE);
+    this.layout = DevNode.writeConfigs(directory, count, "mmap", 0, DevSecurity.NONE);
     this.skewMillis = skewMillis;
     environment.putAll(settings);
     IntStream.range(0, count).forEach(this::start);

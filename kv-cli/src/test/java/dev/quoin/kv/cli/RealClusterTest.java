@@ -125,7 +125,7 @@ final class RealClusterTest {
 
   @Test
   void rocksWithoutALogOfItsOwnKeepsAcknowledgedWritesThroughKills() throws Exception {
-    List<DevNode> layout = DevNode.layOut(directory, 3, "rocks", 0, DevSecurity.NONE);
+    List<DevNode> layout = DevNode.writeConfigs(directory, 3, "rocks", 0, DevSecurity.NONE);
     Map<String, String> settings = Map.of("QUOIN_CLUSTER_SHARDS", "2");
     for (DevNode node : layout) {
       Files.writeString(
@@ -272,8 +272,8 @@ final class RealClusterTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Wire.class)
-  void stampsAndLeasesTravelOverEachTransport(Wire wire) throws Exception {
+  @EnumSource(TransportKind.class)
+  void stampsAndLeasesTravelOverEachTransport(TransportKind wire) throws Exception {
     try (LocalNodes nodes = new LocalNodes(directory, 1, 0, Map.of());
         ClientTransport transport = wire.client(null)) {
       nodes.client.admin().createPool("loose", PoolMode.EVENTUAL, 1, "");

@@ -102,6 +102,8 @@ class RemoteCommandsTest {
   void whereNobodyListensItSaysSoSoon() throws IOException {
     Answer answer = kv.run("get", "a", "--endpoints", "localhost:" + FreePorts.next(1));
     assertThat(answer.code()).isEqualTo(3);
-    assertThat(answer.err()).contains("connection refused").contains("'kv dev' starts nodes");
+    assertThat(answer.err())
+        .contains("connection refused")
+        .contains("start a local cluster with 'kv dev'");
   }
 }

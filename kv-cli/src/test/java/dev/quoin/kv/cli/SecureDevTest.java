@@ -56,10 +56,12 @@ class SecureDevTest {
         Kv kv = security.client().endpoints("" + node.endpoints().get("main")).build()) {
       Awaits.until("there is an administrator", () -> isServed(kv));
       Awaits.until(
-          "his password is known", () -> security.knowsPassword("" + node.endpoints().get("main")));
+          "his password is known",
+          () -> security.acceptsPassword("" + node.endpoints().get("main")));
       ByteArrayOutputStream told = new ByteArrayOutputStream();
       int main = node.endpoints().get("main").port();
-      security.tell(new PrintStream(told, true, UTF_8), main, node.endpoints().get("web").port());
+      security.printUsage(
+          new PrintStream(told, true, UTF_8), main, node.endpoints().get("web").port());
       assertThat(told.toString(UTF_8))
           .contains("ca: " + directory.resolve("certs/ca.pem"), "user: admin", "password: ")
           .contains("token: eyJ", "status --endpoints localhost:" + main);
@@ -127,10 +129,11 @@ class SecureDevTest {
   @Test
   void aFileWithoutAKeySignsNothing() throws Exception {
     Path file = Files.writeString(directory.resolve("key"), "{\"kty\":\"oct\",\"k\":\"AAAA\"}");
-    assertThat(KV.run("token", "create", "ann", "--key", file).err()).contains("signs no token");
+    assertThat(KV.run("token", "create", "ann", "--key", file).err())
+        .contains("cannot sign a token");
     Files.writeString(file, "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
     assertThat(KV.run("token", "create", "ann", "--key", file).err())
-        .contains("no private key that can be read");
+        .contains("cannot read a private key");
     Files.writeString(file, "nothing");
     assertThat(KV.run("token", "create", "ann", "--key", file).code()).isEqualTo(2);
   }

@@ -42,7 +42,7 @@ final class SecureNode implements AutoCloseable {
   }
 
   static SecureNode start(Path directory) throws Exception {
-    TokenSigner.makeKey(directory, false);
+    TokenSigner.createKey(directory, false);
     String text =
         """
         quoin.store.data = "%1$s/store"
@@ -65,7 +65,7 @@ final class SecureNode implements AutoCloseable {
     Awaits.until(
         "there is an administrator",
         () -> secure.talk("AUTH admin \"" + PASSWORD + "\"").get(0).equals("+OK"));
-    try (KvClient admin = secure.client(Wire.NETTY, new Credentials("admin", PASSWORD))) {
+    try (KvClient admin = secure.client(TransportKind.NETTY, new Credentials("admin", PASSWORD))) {
       Accounts accounts = new Accounts(admin);
       accounts.putRole("r", List.of(Grant.parse("read:default")));
       accounts.putRole("w", List.of(Grant.parse("write:default")));
@@ -84,7 +84,7 @@ final class SecureNode implements AutoCloseable {
     return node.endpoints().get(listener).port();
   }
 
-  KvClient client(Wire wire, Credentials caller) {
+  KvClient client(TransportKind wire, Credentials caller) {
     String endpoint = String.valueOf(node.endpoints().get(wire.name().toLowerCase(Locale.ROOT)));
     return KvClient.builder()
         .transport(wire.client(null))

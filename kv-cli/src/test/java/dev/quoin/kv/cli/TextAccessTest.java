@@ -198,7 +198,12 @@ class TextAccessTest {
   @Test
   void whatComesBehindALoginInOnePipelineIsHis() throws Exception {
     String pipeline =
-        "GET p\r\nAUTH reader \"%1$s\"\r\nSET p 1\r\nHELLO 2 AUTH editor \"%1$s\"\r\nSET p 1\r\nQUIT\r\n";
+        "GET p\r\n"
+            + "AUTH reader \"%1$s\"\r\n"
+            + "SET p 1\r\n"
+            + "HELLO 2 AUTH editor \"%1$s\"\r\n"
+            + "SET p 1\r\n"
+            + "QUIT\r\n";
     try (Socket socket = new Socket("localhost", node.port("netty"))) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(pipeline.formatted(SecureNode.PASSWORD).getBytes(UTF_8));
@@ -242,7 +247,8 @@ class TextAccessTest {
 
   @Test
   void aRejectedCommandOnSeveralKeysChangesNothingAndIsAudited() throws Exception {
-    try (KvClient admin = node.client(Wire.NETTY, new Credentials("admin", SecureNode.PASSWORD))) {
+    try (KvClient admin =
+        node.client(TransportKind.NETTY, new Credentials("admin", SecureNode.PASSWORD))) {
       Accounts accounts = new Accounts(admin);
       accounts.putRole(
           "mine", List.of(Grant.parse("read:default/mine"), Grant.parse("write:default/mine")));
@@ -271,8 +277,10 @@ class TextAccessTest {
 
   @Test
   void aUserWhoMayOnlyWriteKeepsALease() throws Exception {
-    try (KvClient writer = node.client(Wire.NETTY, new Credentials("writer", SecureNode.PASSWORD));
-        KvClient reader = node.client(Wire.GRPC, new Credentials("reader", SecureNode.PASSWORD));
+    try (KvClient writer =
+            node.client(TransportKind.NETTY, new Credentials("writer", SecureNode.PASSWORD));
+        KvClient reader =
+            node.client(TransportKind.GRPC, new Credentials("reader", SecureNode.PASSWORD));
         Watch watch = reader.keyspace("default").watch(KeyRange.single(Bytes.utf8("leased")))) {
       try (Lease lease = writer.lease(Duration.ofSeconds(2))) {
         lease.put("default", Bytes.utf8("leased"), Bytes.utf8("1"));

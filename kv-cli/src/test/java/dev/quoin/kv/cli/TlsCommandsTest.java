@@ -137,10 +137,11 @@ class TlsCommandsTest {
     byte[] authority = Files.readAllBytes(others.resolve("ca.pem"));
     Answer again = KV.run("certs", "create", "--dir", others);
     assertThat(again.code()).isEqualTo(Failures.USAGE);
-    assertThat(again.err()).contains("node.pem exists (expected: another --dir, or --force");
+    assertThat(again.err())
+        .contains("node.pem already exists; use --force to overwrite it, or choose another --dir");
     assertThat(others.resolve("node.key")).hasBinaryContent(key);
     assertThat(KV.run("certs", "create", "--dir", others, "--host", "a,b c").err())
-        .contains("--host: b c (expected: a host name or an address)");
+        .contains("--host: b c (expected: a host name or an IP address)");
     done("certs", "create", "--dir", others, "--host", "elsewhere.example", "--force");
     assertThat(Files.readAllBytes(others.resolve("node.key"))).isNotEqualTo(key);
     assertThat(others.resolve("ca.pem")).hasBinaryContent(authority);
@@ -152,9 +153,9 @@ class TlsCommandsTest {
   @Test
   void optionsThatMakeNoSenseAreRefused() {
     Path cert = certs.resolve("alice.pem");
-    assertThat(KV.run("get", "a", "--cert", cert).err()).contains("--cert without --ca");
+    assertThat(KV.run("get", "a", "--cert", cert).err()).contains("--cert requires --ca");
     assertThat(KV.run("get", "a", "--ca", cert, "--data", directory).err())
-        .contains("--data and --ca (expected: one of them");
+        .contains("--data and --ca cannot be used together");
     assertThat(KV.run("get", "a", "--ca", directory.resolve("none")).err())
         .contains("there is no such file");
     assertThatThrownBy(() -> node("netty", "key = \"a\""))

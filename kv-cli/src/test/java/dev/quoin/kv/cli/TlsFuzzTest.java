@@ -71,7 +71,7 @@ class TlsFuzzTest {
     try (Node node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
         KvClient healthy =
             KvClient.builder()
-                .transport(Wire.NETTY.client(tls))
+                .transport(TransportKind.NETTY.client(tls))
                 .endpoints("localhost:" + node.endpoints().get("netty").port())
                 .build()) {
       List<String> listeners = List.of("netty", "grpc", "http");

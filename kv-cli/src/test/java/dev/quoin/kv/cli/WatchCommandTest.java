@@ -143,7 +143,7 @@ class WatchCommandTest {
     }
     Answer local = kv.run("watch", "--data", directory.resolve("data"));
     assertThat(local.code()).isEqualTo(2);
-    assertThat(local.err()).contains("expected: nodes");
+    assertThat(local.err()).contains("watch does not support --data");
   }
 
   @Test

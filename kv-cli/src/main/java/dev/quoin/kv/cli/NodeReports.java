@@ -12,50 +12,51 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the nodes of a cluster report beyond their replicas.
+ * The status that the nodes of a cluster report in addition to the status of their replicas.
  *
- * @param states the nodes that are joining or draining
- * @param moves the moves in progress, by group
- * @param notes how each node sees the eventual pools, and the state of backups
+ * @param states the state of each node that is joining or draining
+ * @param moves the replica moves in progress, by group
+ * @param notes each node's view of the eventual pools, and the status of backups
  */
-record NodeViews(
+record NodeReports(
     Map<String, String> states,
     Map<String, String> moves,
     Set<String> warnings,
     Map<String, String> notes) {
   static final String JOINING = "joining";
 
-  /** Asks every node that has answered before. */
-  static NodeViews ask(ClusterAdmin admin, ClusterStatus status) {
-    NodeViews views =
-        new NodeViews(
+  /** Collects the reports of all nodes that were reachable according to {@code status}. */
+  static NodeReports collect(ClusterAdmin admin, ClusterStatus status) {
+    NodeReports reports =
+        new NodeReports(
             new TreeMap<>(), new TreeMap<>(), new LinkedHashSet<>(), new LinkedHashMap<>());
     for (String node : status.map().nodes().keySet()) {
       if (!status.silent().contains(node)) {
         try {
-          admin.describe(node).forEach((name, fact) -> views.add(node, name, fact));
+          admin.describe(node).forEach((name, value) -> reports.add(node, name, value));
         } catch (KvException e) {
-          views.warnings.add("node %s did not describe itself: %s".formatted(node, e.getMessage()));
+          reports.warnings.add(
+              "cannot get details from node %s: %s".formatted(node, e.getMessage()));
         }
       }
     }
-    return views;
+    return reports;
   }
 
-  private void add(String node, String name, String fact) {
+  private void add(String node, String name, String value) {
     if (name.equals(ClusterStatus.NODE_STATES_FACT)) {
-      for (String pair : fact.split(",", -1)) {
+      for (String pair : value.split(",", -1)) {
         states.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
       }
     } else if (name.startsWith(ClusterStatus.MOVE_FACT)) {
-      moves.put(name.substring(ClusterStatus.MOVE_FACT.length()), fact);
+      moves.put(name.substring(ClusterStatus.MOVE_FACT.length()), value);
     } else if (name.startsWith(ClusterStatus.WARNING_FACT)) {
-      warnings.add(fact);
+      warnings.add(value);
     } else if (name.startsWith(PoolMode.FACT)) {
       notes.put(
-          "pool %s, as %s sees it".formatted(name.substring(PoolMode.FACT.length()), node), fact);
+          "pool %s, as seen by %s".formatted(name.substring(PoolMode.FACT.length()), node), value);
     } else if (name.startsWith(NodeBackups.FACT)) {
-      notes.put("%s (%s)".formatted(name.replace('_', ' '), node), fact);
+      notes.put("%s (%s)".formatted(name.replace('_', ' '), node), value);
     }
   }
 

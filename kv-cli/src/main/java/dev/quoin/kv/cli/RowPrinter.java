@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Rows of the same columns in the chosen form: values with tabs between them, a JSON object each,
- * or aligned below a heading. Those aligned are printed at the end.
+ * Prints rows as tab-separated values, as JSON objects or as an aligned table. Table rows are
+ * buffered until {@link #end}.
  */
-final class Rows {
-  private final OutputForm form;
+final class RowPrinter {
+  private final OutputFormat format;
   private final Terminal terminal;
   private final List<String> columns;
   private final List<List<Object>> rows = new ArrayList<>();
 
-  /** A value that somebody should look at: red on a terminal. */
+  /** A value that needs attention. It is printed in red on a terminal. */
   record Alarm(Object value) {
     @Override
     public String toString() {
@@ -25,30 +25,30 @@ final class Rows {
     }
   }
 
-  Rows(OutputForm form, Terminal terminal, String... columns) {
-    this.form = form;
+  RowPrinter(OutputFormat format, Terminal terminal, String... columns) {
+    this.format = format;
     this.terminal = terminal;
     this.columns = List.of(columns);
   }
 
-  /** Adds a row: a value for each column. */
+  /** Adds a row with one value per column. */
   void add(Object... values) throws IOException {
-    if (form == OutputForm.JSON) {
-      Map<String, Object> facts = new LinkedHashMap<>();
+    if (format == OutputFormat.JSON) {
+      Map<String, Object> fields = new LinkedHashMap<>();
       for (int i = 0; i < values.length; i++) {
-        facts.put(columns.get(i), values[i]);
+        fields.put(columns.get(i), values[i]);
       }
-      Answers.of(form, terminal.out()).done("", facts);
-    } else if (form == OutputForm.SIMPLE) {
+      ResultPrinter.of(format, terminal.out()).result("", fields);
+    } else if (format == OutputFormat.SIMPLE) {
       terminal.out().println(String.join("\t", texts(List.of(values))));
     } else {
       rows.add(List.of(values));
     }
   }
 
-  /** Prints what is left to print. */
+  /** Prints the buffered table. Does nothing for the other formats. */
   void end() {
-    if (form != OutputForm.TABLE) {
+    if (format != OutputFormat.TABLE) {
       return;
     }
     int[] widths = columns.stream().mapToInt(String::length).toArray();
@@ -61,7 +61,7 @@ final class Rows {
     rows.forEach(row -> print(row, widths));
   }
 
-  /** Numbers to the right, words to the left. */
+  /** Prints a row, aligning numbers to the right and text to the left. */
   private void print(List<?> row, int[] widths) {
     PrintStream out = terminal.out();
     for (int i = 0; i < widths.length; i++) {

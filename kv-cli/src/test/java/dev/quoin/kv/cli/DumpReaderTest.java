@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DumpedRecordsTest {
+class DumpReaderTest {
   private static final Expiry LATER = Expiry.at(Instant.parse("2900-01-31T12:00:00.123Z"));
 
   @TempDir Path directory;
@@ -90,7 +90,7 @@ class DumpedRecordsTest {
 
   private List<FileRecord> read(
       @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
-    DumpedRecords dumped = new DumpedRecords(keyspace, KeyRange.all(), expiry);
+    DumpReader dumped = new DumpReader(keyspace, KeyRange.all(), expiry);
     List<FileRecord> records = new ArrayList<>();
     for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
       records.addAll(page);

@@ -8,9 +8,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
-class ScreenTest {
+class EscapingPrintStreamTest {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
-  private final Screen screen = new Screen(shown, true);
+  private final EscapingPrintStream screen = new EscapingPrintStream(shown, true);
 
   @Test
   void textIsShownAsItIs() {

@@ -16,17 +16,15 @@ import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that somebody types, with history, line editing and completion. */
-final class TypedInput implements ShellInput {
+/** Reads commands from a terminal, with history, line editing and completion. */
+final class InteractiveInput implements ShellInput {
   private static final String PROMPT = "kv> ";
 
   private final org.jline.terminal.Terminal terminal;
   private final LineReader lines;
 
-  /**
-   * @param history the file that keeps what was typed from one session to the next
-   */
-  TypedInput(org.jline.terminal.Terminal terminal, Supplier<Kv> store, Path history) {
+  /** Creates an input that saves its command history in the file {@code history}. */
+  InteractiveInput(org.jline.terminal.Terminal terminal, Supplier<Kv> store, Path history) {
     this.terminal = terminal;
     lines =
         LineReaderBuilder.builder()
@@ -36,30 +34,34 @@ final class TypedInput implements ShellInput {
             .variable(LineReader.SECONDARY_PROMPT_PATTERN, "  > ")
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .build();
-    if (isPrivate(history)) {
+    if (prepareHistory(history)) {
       lines.setVariable(LineReader.HISTORY_FILE, history);
     }
   }
 
-  /** Returns that of this process. */
-  static TypedInput ofProcess(Supplier<Kv> store) throws IOException {
+  /** Returns an input for this process's terminal, with its history in {@code ~/.kv_history}. */
+  static InteractiveInput ofProcess(Supplier<Kv> store) throws IOException {
     String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
-    return new TypedInput(
+    return new InteractiveInput(
         TerminalBuilder.builder().system(true).build(), store, Path.of(home, ".kv_history"));
   }
 
-  /** Values are typed too: the file is for its owner alone. */
-  private static boolean isPrivate(Path history) {
+  /**
+   * Creates the history file if necessary and returns whether it is usable. A new file is readable
+   * only by its owner, because commands contain values.
+   */
+  private static boolean prepareHistory(Path history) {
     try {
       Files.createFile(
           history,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       return true;
     } catch (FileAlreadyExistsException e) {
-      // Another user may have made it, as with sudo: it would be complained of at each line.
+      // The file may belong to another user, for example after sudo. JLine would then warn on every
+      // line.
       return Files.isRegularFile(history) && Files.isReadable(history) && Files.isWritable(history);
     } catch (IOException | UnsupportedOperationException e) {
-      // What is typed is remembered for this session only.
+      // Keep the history in memory for this session only.
       return false;
     }
   }
@@ -68,12 +70,12 @@ final class TypedInput implements ShellInput {
   public @Nullable List<String> next() {
     while (true) {
       try {
-        List<String> words = ShellWords.of(lines.readLine(PROMPT));
+        List<String> words = ShellTokenizer.of(lines.readLine(PROMPT));
         if (words != null) {
           return words;
         }
       } catch (UserInterruptException e) {
-        // Ctrl-C drops the line.
+        // Ctrl-C discards the current line.
       } catch (EndOfFileException e) {
         return null;
       }

@@ -12,42 +12,44 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Writes the answers of a command in the chosen form. */
-abstract class Answers {
+/** Prints the results of a command in the selected {@link OutputFormat}. */
+abstract class ResultPrinter {
   final PrintStream out;
 
-  private Answers(PrintStream out) {
+  private ResultPrinter(PrintStream out) {
     this.out = out;
   }
 
-  static Answers of(OutputForm form, PrintStream out) throws IOException {
-    return switch (form) {
+  static ResultPrinter of(OutputFormat format, PrintStream out) throws IOException {
+    return switch (format) {
       case SIMPLE -> new Simple(out);
       case JSON -> new Json(out);
       case TABLE -> new Table(out);
     };
   }
 
-  /** Writes what a single read found. */
+  /** Prints the result of reading a single key. */
   abstract void value(Entry entry) throws IOException;
 
-  /** Writes one of many entries. */
+  /** Prints one entry of a scan. */
   abstract void entry(Entry entry, boolean keyOnly) throws IOException;
 
-  /** Writes what has become of an entry. */
+  /** Prints a change reported by a watch. */
   abstract void change(Change change) throws IOException;
 
-  /** Writes the end of many entries. */
+  /** Prints the footer of a scan, if the format has one. */
   void end() throws IOException {}
 
-  /** Writes what was done: in the bare form {@code plain}, else the named facts. */
-  abstract void done(String plain, Map<String, Object> facts) throws IOException;
+  /**
+   * Prints the outcome of a command: {@code plain} in the simple format, otherwise {@code fields}.
+   */
+  abstract void result(String plain, Map<String, Object> fields) throws IOException;
 
   final void raw(Bytes bytes) {
     out.write(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
   }
 
-  private static final class Simple extends Answers {
+  private static final class Simple extends ResultPrinter {
     Simple(PrintStream out) {
       super(out);
     }
@@ -68,7 +70,7 @@ abstract class Answers {
       out.write('\n');
     }
 
-    /** A key without a value was removed; an empty value has its tab. */
+    /** Prints only the key for a deletion. An empty value is distinguished by its tab. */
     @Override
     void change(Change change) {
       raw(change.key());
@@ -83,13 +85,13 @@ abstract class Answers {
     }
 
     @Override
-    void done(String plain, Map<String, Object> facts) {
+    void result(String plain, Map<String, Object> fields) {
       out.print(plain);
       out.write('\n');
     }
   }
 
-  private static final class Json extends Answers {
+  private static final class Json extends ResultPrinter {
     private final JsonGenerator json;
 
     Json(PrintStream out) throws IOException {
@@ -137,16 +139,16 @@ abstract class Answers {
     }
 
     @Override
-    void done(String plain, Map<String, Object> facts) throws IOException {
+    void result(String plain, Map<String, Object> fields) throws IOException {
       json.writeStartObject();
-      for (Map.Entry<String, Object> fact : facts.entrySet()) {
-        json.writeFieldName(fact.getKey());
-        if (fact.getValue() instanceof Number number) {
+      for (Map.Entry<String, Object> field : fields.entrySet()) {
+        json.writeFieldName(field.getKey());
+        if (field.getValue() instanceof Number number) {
           json.writeNumber(number.longValue());
-        } else if (fact.getValue() instanceof Boolean flag) {
+        } else if (field.getValue() instanceof Boolean flag) {
           json.writeBoolean(flag);
         } else {
-          json.writeString(fact.getValue().toString());
+          json.writeString(field.getValue().toString());
         }
       }
       endLine();
@@ -159,8 +161,8 @@ abstract class Answers {
     }
   }
 
-  /** Columns of a fixed width, so that a long scan is printed as it is read. */
-  private static final class Table extends Answers {
+  /** Uses fixed-width columns, so that a long scan can be printed without buffering. */
+  private static final class Table extends ResultPrinter {
     private static final int KEY_WIDTH = 32;
     private static final String ROW = "%-" + KEY_WIDTH + "s  %-24s  %s%n";
     private long rows;
@@ -197,8 +199,8 @@ abstract class Answers {
     }
 
     @Override
-    void done(String plain, Map<String, Object> facts) {
-      facts.forEach((name, fact) -> out.printf("%-12s  %s%n", name, fact));
+    void result(String plain, Map<String, Object> fields) {
+      fields.forEach((name, field) -> out.printf("%-12s  %s%n", name, field));
     }
   }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client promises, over the wires that there are, whose event loops are few. */
 @Timeout(120)
-class WiresTest {
+class TransportsTest {
   private static final int CALLS = 20;
 
   @TempDir Path directory;

@@ -13,37 +13,40 @@ import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The words of a command as the shell handed them over. The JVM decodes them by the locale and puts
- * U+FFFD for what that has no character for: with {@code LC_ALL=C} everything but ASCII. Two keys
- * would become one; so their bytes are read from the system, and a word that cannot be what it is
- * to be is refused.
+ * Recovers the original bytes of the command-line arguments. The JVM decodes arguments in the
+ * locale's encoding and replaces undecodable bytes with U+FFFD (under {@code LC_ALL=C}, every
+ * non-ASCII byte), which could turn two different keys into the same key. This class reads such
+ * arguments again from {@code /proc}, and rejects names and paths that are not valid text.
  */
-final class CommandWords {
+final class ProcessArguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
-  private static final char LOST = '\uFFFD';
+  private static final char REPLACEMENT = '\uFFFD';
 
-  private CommandWords() {}
+  private ProcessArguments() {}
 
   /**
-   * Returns the arguments of this process as {@link LosslessText}.
+   * Returns the arguments of this process, encoded as {@link LosslessText}.
    *
-   * @throws UsageException if something of them is lost
+   * @throws UsageException if the original bytes of an argument cannot be recovered
    */
   static String[] ofProcess(String[] decoded) {
-    if (String.join("", decoded).indexOf(LOST) < 0) {
+    if (String.join("", decoded).indexOf(REPLACEMENT) < 0) {
       return decoded;
     }
     byte[] commandLine;
     try {
       commandLine = Files.readAllBytes(COMMAND_LINE);
     } catch (IOException e) {
-      // Not Linux.
+      // The file exists only on Linux.
       commandLine = new byte[0];
     }
     return restored(decoded, commandLine, encoding());
   }
 
-  /** Restores words from a command line that ends with them, a zero byte behind each. */
+  /**
+   * Recovers undecodable arguments from the raw command line, which is a sequence of NUL-terminated
+   * strings that ends with the arguments.
+   */
   static String[] restored(String[] decoded, byte[] commandLine, Charset encoding) {
     List<byte[]> raw = new ArrayList<>();
     int start = 0;
@@ -56,12 +59,12 @@ final class CommandWords {
     int before = raw.size() - decoded.length;
     String[] words = decoded.clone();
     for (int i = 0; i < words.length; i++) {
-      if (words[i].indexOf(LOST) < 0) {
+      if (words[i].indexOf(REPLACEMENT) < 0) {
         continue;
       }
       if (before < 0 || !new String(raw.get(before + i), encoding).equals(words[i])) {
         throw new UsageException(
-            "argument %s is not text in %s, the encoding of the locale; %s"
+            "argument %s is not valid in the locale's encoding (%s); %s"
                 .formatted(i + 1, encoding, remedy()));
       }
       words[i] = LosslessText.of(raw.get(before + i));
@@ -69,17 +72,17 @@ final class CommandWords {
     return words;
   }
 
-  /** Has a command take keys and values as bytes, and refuse names that are not what they seem. */
+  /** Registers converters that pass keys and values as bytes and reject invalid names and paths. */
   static void register(CommandLine line) {
     line.registerConverter(Bytes.class, LosslessText::bytes);
-    line.registerConverter(String.class, CommandWords::text);
-    line.registerConverter(Path.class, CommandWords::path);
+    line.registerConverter(String.class, ProcessArguments::text);
+    line.registerConverter(Path.class, ProcessArguments::path);
   }
 
   private static String text(String word) {
     if (!LosslessText.isText(word)) {
       throw new TypeConversionException(
-          "%s is not UTF-8 (expected: text)".formatted(LosslessText.bytes(word)));
+          "%s is not valid UTF-8".formatted(LosslessText.bytes(word)));
     }
     return word;
   }
@@ -90,15 +93,16 @@ final class CommandWords {
       path = Path.of(word);
     } catch (InvalidPathException e) {
       throw new TypeConversionException(
-          "%s cannot be the name of a file in %s, the encoding of the locale; %s"
+          "%s is not a valid file name in the locale's encoding (%s); %s"
               .formatted(LosslessText.bytes(word), encoding(), remedy()));
     }
-    // Where the locale cannot say the name of the working directory, Java takes another one.
+    // If the JVM cannot decode the working directory's name, it resolves relative paths against the
+    // wrong directory.
     if (!path.isAbsolute()
         && !word.equals("-")
-        && System.getProperty("user.dir").indexOf(LOST) >= 0) {
+        && System.getProperty("user.dir").indexOf(REPLACEMENT) >= 0) {
       throw new TypeConversionException(
-          "%s stands in a directory whose name is not text in %s, the encoding of the locale; %s"
+          "cannot resolve %s because the name of the working directory is not valid in the locale's encoding (%s); %s"
               .formatted(word, encoding(), remedy()));
     }
     return path;

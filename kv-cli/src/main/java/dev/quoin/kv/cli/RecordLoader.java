@@ -10,47 +10,46 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of a file in chunks, some of them at once, and counts as acknowledged those
- * before which nothing is missing. For one thread, once.
+ * Writes the records of a file in chunks, with several chunks in flight. A record counts as
+ * acknowledged once it and all earlier records have been written. Single-use and not thread-safe.
  */
-final class RecordLoad {
-  /** Chunks have about this many bytes, and at most so many records. */
+final class RecordLoader {
+  /** A chunk ends when it reaches this many bytes or {@link #CHUNK_RECORDS} records. */
   private static final int CHUNK_BYTES = 1 << 18;
 
   private static final int CHUNK_RECORDS = 512;
 
-  /** How often the place to go on from is written down. */
-  private static final int RECORDS_BETWEEN_BOOKMARKS = 16 * CHUNK_RECORDS;
+  private static final int RECORDS_BETWEEN_CHECKPOINTS = 16 * CHUNK_RECORDS;
 
-  /** Records under way, and the place behind them. */
-  private record Chunk(CompletableFuture<?> written, LoadBookmark.Place end) {}
+  /** A write in flight, and the file position after its last record. */
+  private record Chunk(CompletableFuture<?> written, LoadCheckpoint.Position end) {}
 
   private final RecordReader reader;
   private final LoadTarget target;
-  private final @Nullable LoadBookmark bookmark;
+  private final @Nullable LoadCheckpoint checkpoint;
   private final Progress progress;
   private final Deque<Chunk> inFlight = new ArrayDeque<>();
   private long read;
   private long acknowledged;
-  private long marked;
+  private long checkpointed;
 
-  /** Makes one that begins where the reader is, behind {@code before} records. */
-  RecordLoad(
+  /** Creates a loader that continues at the reader's position, after {@code before} records. */
+  RecordLoader(
       RecordReader reader,
       LoadTarget target,
-      @Nullable LoadBookmark bookmark,
+      @Nullable LoadCheckpoint checkpoint,
       Progress progress,
       long before) {
     this.reader = reader;
     this.target = target;
-    this.bookmark = bookmark;
+    this.checkpoint = checkpoint;
     this.progress = progress;
     this.read = before;
     this.acknowledged = before;
-    this.marked = before;
+    this.checkpointed = before;
   }
 
-  /** Goes to the end of the file, and tells how far it was acknowledged also if that fails. */
+  /** Loads the rest of the file. Reports the number of acknowledged records even on failure. */
   void run() throws IOException {
     try {
       for (List<FileRecord> records = next(); !records.isEmpty(); records = next()) {
@@ -58,7 +57,8 @@ final class RecordLoad {
         inFlight.add(
             new Chunk(
                 target.write(records),
-                new LoadBookmark.Place(reader.offset(), reader.lines(), read, reader.checksum())));
+                new LoadCheckpoint.Position(
+                    reader.offset(), reader.lines(), read, reader.checksum())));
         if (inFlight.size() > target.maxInFlight()) {
           acknowledge(inFlight.remove());
         }
@@ -66,15 +66,15 @@ final class RecordLoad {
       while (!inFlight.isEmpty()) {
         acknowledge(inFlight.remove());
       }
-      if (bookmark != null && marked > 0) {
-        bookmark.remove();
+      if (checkpoint != null && checkpointed > 0) {
+        checkpoint.remove();
       }
     } finally {
       progress.end(acknowledged);
     }
   }
 
-  /** Returns the next records, none at the end of the file. */
+  /** Returns the next chunk of records, or an empty list at the end of the file. */
   private List<FileRecord> next() throws IOException {
     List<FileRecord> records = new ArrayList<>();
     long bytes = 0;
@@ -92,9 +92,9 @@ final class RecordLoad {
   private void acknowledge(Chunk oldest) {
     Futures.join(oldest.written);
     acknowledged = oldest.end.records();
-    if (bookmark != null && acknowledged - marked >= RECORDS_BETWEEN_BOOKMARKS) {
-      bookmark.write(oldest.end);
-      marked = acknowledged;
+    if (checkpoint != null && acknowledged - checkpointed >= RECORDS_BETWEEN_CHECKPOINTS) {
+      checkpoint.write(oldest.end);
+      checkpointed = acknowledged;
     }
     progress.at(acknowledged, oldest.end.offset());
   }

@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class RecordFormsTest {
+class RecordFormatsTest {
   @Test
   void tsvKeepsEveryByteOfTheValueBehindTheFirstTab() throws IOException {
     byte[] file = "\na\t1\t2\\n\r\n\nb\t\nc\tlast".getBytes(UTF_8);
-    assertThat(read(file, RecordForm.TSV))
+    assertThat(read(file, RecordFormat.TSV))
         .containsExactly(
             new FileRecord(utf8("a"), utf8("1\t2\\n\r")),
             new FileRecord(utf8("b"), Bytes.EMPTY),
@@ -33,11 +33,11 @@ class RecordFormsTest {
 
   @Test
   void malformedLinesAreToldByNumber() {
-    assertThatThrownBy(() -> read("a\t1\nno tab\n".getBytes(UTF_8), RecordForm.TSV))
+    assertThatThrownBy(() -> read("a\t1\nno tab\n".getBytes(UTF_8), RecordFormat.TSV))
         .isInstanceOf(UsageException.class)
         .hasMessageContaining("line 2")
         .hasMessageContaining("no tab");
-    assertThatThrownBy(() -> read("\tvalue\n".getBytes(UTF_8), RecordForm.TSV))
+    assertThatThrownBy(() -> read("\tvalue\n".getBytes(UTF_8), RecordFormat.TSV))
         .hasMessageContaining("the key is empty");
     for (String bad :
         List.of(
@@ -48,7 +48,7 @@ class RecordFormsTest {
             "{\"key\":\"a\",\"value\":\"b\"} x",
             "{\"key\":\"a\",\"valueBase64\":\"***\"}",
             "nonsense")) {
-      assertThatThrownBy(() -> read(bad.getBytes(UTF_8), RecordForm.JSON))
+      assertThatThrownBy(() -> read(bad.getBytes(UTF_8), RecordFormat.JSON))
           .as(bad)
           .isInstanceOf(UsageException.class)
           .hasMessageContaining("line 1");
@@ -58,7 +58,7 @@ class RecordFormsTest {
   /** As editors and spreadsheets save them, on whichever system. */
   @ParameterizedTest
   @EnumSource(names = {"TSV", "JSON"})
-  void aFileIsReadHoweverItWasSaved(RecordForm form) throws IOException {
+  void aFileIsReadHoweverItWasSaved(RecordFormat form) throws IOException {
     List<FileRecord> records =
         List.of(new FileRecord(utf8("é"), utf8("1")), new FileRecord(utf8("b"), utf8("☃ 😀")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -99,7 +99,7 @@ class RecordFormsTest {
           JSON | {"key":"a","value":"","expires":"soon"} | line 1: field expires: soon (expected: a moment
           JSON | [{"key":"a","value":""}]     | line 1: expected a JSON object on each line
           """)
-  void whatCannotBeToldIsRefused(RecordForm form, String escaped, String message) {
+  void whatCannotBeToldIsRefused(RecordFormat form, String escaped, String message) {
     String file = escaped.replace("\\t", "\t").replace("\\r", "\r").replace("\\n", "\n");
     assertThatThrownBy(() -> read(file.getBytes(UTF_8), form))
         .isInstanceOf(UsageException.class)
@@ -111,7 +111,8 @@ class RecordFormsTest {
     // The first is a slash in two bytes, which a careless reader takes.
     for (String bytes : List.of("\u00c0\u00af", "\u00fc")) {
       byte[] file = "{\"key\":\"%s\",\"value\":\"\"}".formatted(bytes).getBytes(ISO_8859_1);
-      assertThatThrownBy(() -> read(file, RecordForm.JSON)).hasMessageContaining("not UTF-8");
+      assertThatThrownBy(() -> read(file, RecordFormat.JSON))
+          .hasMessageContaining("not valid UTF-8");
     }
   }
 
@@ -128,11 +129,11 @@ class RecordFormsTest {
     for (int from = 0; from < records.size(); from++) {
       for (int to = from; to <= records.size(); to++) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        RecordWriter writer = new RecordWriter(out, RecordForm.TSV);
+        RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
         for (FileRecord record : records.subList(from, to)) {
           writer.write(record);
         }
-        assertThat(read(out.toByteArray(), RecordForm.TSV)).isEqualTo(records.subList(from, to));
+        assertThat(read(out.toByteArray(), RecordFormat.TSV)).isEqualTo(records.subList(from, to));
       }
     }
   }
@@ -150,22 +151,22 @@ class RecordFormsTest {
     }
     records.add(new FileRecord(utf8("Zürich \"q\" \\ \n\t"), utf8("☃ 😀 \u0000")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    RecordWriter writer = new RecordWriter(out, RecordForm.JSON);
+    RecordWriter writer = new RecordWriter(out, RecordFormat.JSON);
     for (FileRecord record : records) {
       writer.write(record);
     }
     assertThat(out.toString(UTF_8).lines()).hasSize(records.size());
-    assertThat(read(out.toByteArray(), RecordForm.JSON)).isEqualTo(records);
+    assertThat(read(out.toByteArray(), RecordFormat.JSON)).isEqualTo(records);
   }
 
   @Test
   void tsvRefusesWhatItCannotSay() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    RecordWriter writer = new RecordWriter(out, RecordForm.TSV);
+    RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
     assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a\tb"), utf8("1"))))
         .hasMessageContaining("tab");
     assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a"), utf8("1\n2"))))
-        .hasMessageContaining("line feed in the value")
+        .hasMessageContaining("the value contains a line feed")
         .hasMessageContaining("--format json");
     assertThat(out.size()).isZero();
   }
@@ -177,20 +178,20 @@ class RecordFormsTest {
       file.append("key-").append(i).append('\t').append("v".repeat(i % 40)).append('\n');
     }
     byte[] bytes = file.toString().getBytes(UTF_8);
-    RecordReader first = new RecordReader(new ByteArrayInputStream(bytes), RecordForm.TSV);
+    RecordReader first = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
     for (int i = 0; i < 12_345; i++) {
       assertThat(first.next()).isNotNull();
     }
-    RecordReader second = new RecordReader(new ByteArrayInputStream(bytes), RecordForm.TSV);
+    RecordReader second = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
     assertThat(second.skip(first.offset())).isTrue();
     assertThat(second.checksum()).isEqualTo(first.checksum());
     assertThat(second.next()).isEqualTo(first.next());
     assertThat(second.lines()).isEqualTo(12_346);
-    RecordReader third = new RecordReader(new ByteArrayInputStream(bytes), RecordForm.TSV);
+    RecordReader third = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
     assertThat(third.skip(bytes.length + 1)).isFalse();
   }
 
-  private static List<FileRecord> read(byte[] file, RecordForm form) throws IOException {
+  private static List<FileRecord> read(byte[] file, RecordFormat form) throws IOException {
     RecordReader reader = new RecordReader(new ByteArrayInputStream(file), form);
     List<FileRecord> records = new ArrayList<>();
     for (FileRecord record = reader.next(); record != null; record = reader.next()) {
@@ -202,13 +203,13 @@ class RecordFormsTest {
   @Test
   void csvIsReadAsSpreadsheetsSaveIt() throws IOException {
     String saved = "\uFEFFé,1\r\n\r\n\"a,b\",\"say \"\"hi\"\"\nagain\"\r\nempty,";
-    assertThat(read(saved.getBytes(UTF_8), RecordForm.CSV))
+    assertThat(read(saved.getBytes(UTF_8), RecordFormat.CSV))
         .containsExactly(
             new FileRecord(utf8("é"), utf8("1")),
             new FileRecord(utf8("a,b"), utf8("say \"hi\"\nagain")),
             new FileRecord(utf8("empty"), utf8("")));
     for (String broken : List.of("a,1\nb,2,3\n", "a,1\nb\n", "a,1\nb,\"open\n")) {
-      assertThatThrownBy(() -> read(broken.getBytes(UTF_8), RecordForm.CSV))
+      assertThatThrownBy(() -> read(broken.getBytes(UTF_8), RecordFormat.CSV))
           .as(broken)
           .hasMessageContaining("line 2");
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a trace comes to a node over each wire, and where one begins there. */
-final class TracedWiresTest {
+final class TracedTransportsTest {
   private static final String PARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
   private final List<String> begun = new CopyOnWriteArrayList<>();
@@ -82,7 +82,7 @@ final class TracedWiresTest {
     node.close();
   }
 
-  private void put(Wire wire, String listener, Tracer tracer) {
+  private void put(TransportKind wire, String listener, Tracer tracer) {
     try (Kv kv =
         KvClient.builder()
             .transport(wire.client(null))
@@ -104,8 +104,8 @@ final class TracedWiresTest {
 
   @Test
   void clientsBringTheirTraceOverEachOfTheirWires() {
-    put(Wire.NETTY, "main", this::begin);
-    put(Wire.GRPC, "grpc", this::begin);
+    put(TransportKind.NETTY, "main", this::begin);
+    put(TransportKind.GRPC, "grpc", this::begin);
     List<String> call =
         List.of(
             "CLIENT put default < null",
@@ -117,8 +117,8 @@ final class TracedWiresTest {
 
   @Test
   void aClientThatDoesNotTraceBeginsNone() {
-    put(Wire.NETTY, "main", Tracer.NONE);
-    put(Wire.GRPC, "grpc", Tracer.NONE);
+    put(TransportKind.NETTY, "main", Tracer.NONE);
+    put(TransportKind.GRPC, "grpc", Tracer.NONE);
     assertThat(begun).isEmpty();
   }
 

@@ -7,17 +7,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** How records stand in a file, as chosen by {@code --format} or by the file's name. */
-enum RecordForm {
-  /** {@code key<TAB>value}, as bytes, one record a line. */
+/** The format of a record file, selected by {@code --format} or by the file extension. */
+enum RecordFormat {
+  /** One {@code key<TAB>value} record per line, as raw bytes. */
   TSV,
-  /** One JSON object a line, with {@code key} and {@code value}. */
+  /** One JSON object per line, with the fields {@code key} and {@code value}. */
   JSON,
-  /** {@code key,value} as in RFC 4180. Only read, not written. */
+  /** {@code key,value} as in RFC 4180. Can be loaded but not dumped. */
   CSV;
 
-  /** Returns the form of a file to load. One named .csv may be a dump, which has tabs. */
-  static RecordForm ofExisting(Path file) throws IOException {
+  /**
+   * Detects the format of a file to load. A {@code .csv} file whose first non-empty line contains a
+   * tab is read as TSV, because {@code kv dump} writes TSV to files with that extension.
+   */
+  static RecordFormat ofExisting(Path file) throws IOException {
     if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".csv") || !Files.isRegularFile(file)) {
       return of(file);
     }
@@ -34,8 +37,8 @@ enum RecordForm {
     }
   }
 
-  /** Returns the form that a file's name stands for. */
-  static RecordForm of(Path file) {
+  /** Returns JSON for a file with a JSON extension, and TSV for any other file. */
+  static RecordFormat of(Path file) {
     String name = file.toString().toLowerCase(Locale.ROOT);
     return name.endsWith(".json") || name.endsWith(".jsonl") || name.endsWith(".ndjson")
         ? JSON

@@ -22,23 +22,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of a dump, a page at a time, and when they expire. A page does not say that, so
- * it is asked of many entries at once. For one thread.
+ * Reads the entries to dump, one page at a time. Scan results do not include expiry times, so these
+ * are fetched with concurrent requests. Not thread-safe.
  */
-final class DumpedRecords {
-  /** As many calls as a load has under way. */
-  private static final int AT_ONCE = 2048;
+final class DumpReader {
+  /** The maximum number of concurrent expiry lookups, equal to the concurrency of a load. */
+  private static final int MAX_IN_FLIGHT = 2048;
 
   private final Keyspace keyspace;
   private @Nullable Scan next;
   private @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry;
 
   /**
-   * Makes one at the beginning of a range.
+   * Creates a reader positioned at the start of {@code range}.
    *
-   * @param expiry asks when the entry of a key expires; null if the file cannot say that
+   * @param expiry looks up the expiry time of a key; null if the file format cannot store expiry
    */
-  DumpedRecords(
+  DumpReader(
       Keyspace keyspace,
       KeyRange range,
       @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
@@ -47,7 +47,7 @@ final class DumpedRecords {
     this.expiry = expiry;
   }
 
-  /** Returns the records of the next page, which may be none; null behind the last page. */
+  /** Returns the records of the next page, possibly empty, or null after the last page. */
   @Nullable List<FileRecord> next() {
     if (next == null) {
       return null;
@@ -56,17 +56,17 @@ final class DumpedRecords {
     next = page.next();
     List<Entry> entries = page.entries();
     List<Optional<Instant>> expiries = new ArrayList<>(entries.size());
-    for (int from = 0; expiry != null && from < entries.size(); from += AT_ONCE) {
-      List<Entry> some = entries.subList(from, Math.min(entries.size(), from + AT_ONCE));
-      await(some.stream().map(Entry::key).map(expiry).toList(), expiries);
+    for (int from = 0; expiry != null && from < entries.size(); from += MAX_IN_FLIGHT) {
+      List<Entry> chunk = entries.subList(from, Math.min(entries.size(), from + MAX_IN_FLIGHT));
+      await(chunk.stream().map(Entry::key).map(expiry).toList(), expiries);
     }
     return expiry == null ? records(entries) : records(entries, expiries);
   }
 
   private void await(
-      List<CompletableFuture<Optional<Instant>>> asked, List<Optional<Instant>> expiries) {
+      List<CompletableFuture<Optional<Instant>>> lookups, List<Optional<Instant>> expiries) {
     try {
-      asked.forEach(answer -> expiries.add(answer.join()));
+      lookups.forEach(lookup -> expiries.add(lookup.join()));
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof KvException failure)) {
         throw e;
@@ -74,7 +74,7 @@ final class DumpedRecords {
       if (failure.code() != ErrorCode.UNSUPPORTED) {
         throw failure;
       }
-      // Entries of an older release stay for ever.
+      // Older releases do not support expiry, so none of their entries expire.
       expiry = null;
     }
   }
@@ -84,12 +84,13 @@ final class DumpedRecords {
   }
 
   private List<FileRecord> records(List<Entry> entries, List<Optional<Instant>> expiries) {
-    Set<Bytes> left = expiries.contains(Optional.<Instant>empty()) ? keysLeft(entries) : Set.of();
+    Set<Bytes> existing =
+        expiries.contains(Optional.<Instant>empty()) ? existingKeys(entries) : Set.of();
     List<FileRecord> records = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       Optional<Instant> moment = expiries.get(i);
-      if (moment.isPresent() || left.contains(entry.key())) {
+      if (moment.isPresent() || existing.contains(entry.key())) {
         records.add(
             new FileRecord(
                 entry.key(), entry.value(), moment.map(Expiry::at).orElse(Expiry.NEVER)));
@@ -99,10 +100,10 @@ final class DumpedRecords {
   }
 
   /**
-   * Returns which keys of a page still have an entry. One that has expired since has no expiry any
-   * more, just as one that stays.
+   * Returns the keys in the page's range that still exist. An expiry lookup is empty both for an
+   * entry that never expires and for one that has expired since the scan.
    */
-  private Set<Bytes> keysLeft(List<Entry> page) {
+  private Set<Bytes> existingKeys(List<Entry> page) {
     Bytes first = page.get(0).key();
     Bytes last = page.get(page.size() - 1).key();
     Set<Bytes> keys = new HashSet<>();

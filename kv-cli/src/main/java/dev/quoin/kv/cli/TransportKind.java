@@ -8,14 +8,14 @@ import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
 import org.jspecify.annotations.Nullable;
 
-/** How the command speaks to nodes. */
-enum Wire {
+/** The transport selected by {@code --transport}. */
+enum TransportKind {
   /** The native protocol. */
   NETTY,
-  /** gRPC. */
+  /** The gRPC protocol. */
   GRPC;
 
-  /** Returns a new calling end, which speaks TLS if it is given certificates. */
+  /** Returns a new client transport, which uses TLS unless {@code tls} is null. */
   ClientTransport client(@Nullable Tls tls) {
     return this == NETTY
         ? NettyTransport.client(NettyOptions.builder().tls(tls).build())

@@ -5,23 +5,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a line apart as a POSIX shell does: by blanks, unless they are quoted, and up to a comment.
- * Nothing is expanded.
+ * Splits a line into words using the quoting and comment rules of a POSIX shell. Performs no
+ * expansion.
  */
-final class ShellWords {
+final class ShellTokenizer {
   private final String text;
   private final List<String> words = new ArrayList<>();
   private final StringBuilder word = new StringBuilder();
   private boolean inWord;
   private int at;
 
-  private ShellWords(String text) {
+  private ShellTokenizer(String text) {
     this.text = text;
   }
 
-  /** Returns the words, or null if the text ends within quotes or behind a backslash. */
+  /** Returns the words, or null if the text ends inside quotes or after a backslash. */
   static @Nullable List<String> of(String text) {
-    return new ShellWords(text).split();
+    return new ShellTokenizer(text).split();
   }
 
   private @Nullable List<String> split() {
@@ -51,7 +51,9 @@ final class ShellWords {
     }
   }
 
-  /** Takes a character, with all that is quoted by it; returns whether the text has that whole. */
+  /**
+   * Consumes a character and any text that it quotes. Returns false if the input ends too early.
+   */
   private boolean take(char first) {
     return switch (first) {
       case '\\' -> takeEscaped("");
@@ -65,8 +67,10 @@ final class ShellWords {
   }
 
   /**
-   * @param escapable what a backslash quotes; another character keeps the backslash before it, and
-   *     an empty set is all of them
+   * Consumes the character after a backslash. Returns false at the end of the input.
+   *
+   * @param escapable the characters that can be escaped, or "" for all; the backslash is kept
+   *     before any other character
    */
   private boolean takeEscaped(String escapable) {
     if (at == text.length()) {

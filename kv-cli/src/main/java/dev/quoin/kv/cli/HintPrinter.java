@@ -3,8 +3,8 @@ package dev.quoin.kv.cli;
 import dev.quoin.kv.spi.event.StorageListener;
 import java.util.Locale;
 
-/** Says what a user should know of the engine, where errors go. */
-record Hints(Terminal terminal) implements StorageListener {
+/** Prints the storage engine's hints and warnings to standard error. */
+record HintPrinter(Terminal terminal) implements StorageListener {
   @Override
   public void hint(String message) {
     terminal.err().println("kv: hint: " + message);
@@ -12,10 +12,7 @@ record Hints(Terminal terminal) implements StorageListener {
 
   @Override
   public void tailCut(String file, long bytes) {
-    terminal
-        .err()
-        .println(
-            "kv: hint: " + bytes + " bytes that were never acknowledged were cut from " + file);
+    terminal.err().println("kv: hint: truncated " + bytes + " unacknowledged bytes from " + file);
   }
 
   @Override
@@ -25,7 +22,8 @@ record Hints(Terminal terminal) implements StorageListener {
         .println(
             String.format(
                 Locale.ROOT,
-                "kv: hint: the index takes %,d of %,d bytes; give the JVM more heap with KV_JAVA_OPTS",
+                "kv: hint: the index uses %,d of %,d available bytes; increase the heap with"
+                    + " KV_JAVA_OPTS",
                 indexBytes,
                 limitBytes));
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key is bytes: what the shell hands over is kept, or refused where it has to be text. */
-class CommandWordsTest {
+class ProcessArgumentsTest {
   @TempDir Path directory;
 
   @Test
@@ -41,7 +41,7 @@ class CommandWordsTest {
     byte[] commandLine = commandLine("java", "put", "ü", "v");
     assertThat(restored(US_ASCII, commandLine, "put", "ü", "v")).containsExactly("put", "ü", "v");
     byte[] malformed = {'a', 0, (byte) 0xFF, 0, (byte) 0xEF, (byte) 0xBF, (byte) 0xBD, 0};
-    String[] words = CommandWords.restored(new String[] {"\uFFFD", "\uFFFD"}, malformed, UTF_8);
+    String[] words = ProcessArguments.restored(new String[] {"\uFFFD", "\uFFFD"}, malformed, UTF_8);
     assertThat(LosslessText.bytes(words[0]).toByteArray()).containsExactly(0xFF);
     assertThat(words[1]).isEqualTo("\uFFFD");
   }
@@ -52,7 +52,7 @@ class CommandWordsTest {
       assertThatThrownBy(() -> restored(US_ASCII, other, "put", "ü"))
           .isInstanceOf(UsageException.class)
           .hasMessage(
-              "argument 2 is not text in US-ASCII, the encoding of the locale; run the command with"
+              "argument 2 is not valid in the locale's encoding (US-ASCII); run the command with"
                   + " LC_ALL=C.UTF-8");
     }
   }
@@ -99,7 +99,7 @@ class CommandWordsTest {
     for (int i = 0; i < words.length; i++) {
       decoded[i] = new String(words[i].getBytes(UTF_8), encoding);
     }
-    return CommandWords.restored(decoded, commandLine, encoding);
+    return ProcessArguments.restored(decoded, commandLine, encoding);
   }
 
   private static byte[] commandLine(String... words) {

@@ -1,0 +1,14 @@
+package dev.quoin.kv.cli;
+
+import dev.quoin.kv.Expiry;
+import picocli.CommandLine.ITypeConverter;
+
+/** Parses a time to live such as {@code 90s}, {@code 5m} or {@code never}. */
+final class ExpiryConverter implements ITypeConverter<Expiry> {
+  @Override
+  public Expiry convert(String text) {
+    return text.equals("never")
+        ? Expiry.NEVER
+        : Expiry.after(DurationConverter.parse(text, "; or never"));
+  }
+}
