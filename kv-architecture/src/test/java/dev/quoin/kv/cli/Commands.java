@@ -2,6 +2,7 @@ package dev.quoin.kv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.kv.cli.command.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

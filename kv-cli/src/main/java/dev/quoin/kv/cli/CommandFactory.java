@@ -1,5 +1,8 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
+import java.lang.reflect.Constructor;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
@@ -15,7 +18,9 @@ final class CommandFactory implements IFactory {
   @Override
   public <K> K create(Class<K> type) throws Exception {
     if (TerminalCommand.class.isAssignableFrom(type)) {
-      return type.getDeclaredConstructor(Terminal.class).newInstance(terminal);
+      Constructor<K> constructor = type.getDeclaredConstructor(Terminal.class);
+      constructor.setAccessible(true);
+      return constructor.newInstance(terminal);
     }
     return others.create(type);
   }

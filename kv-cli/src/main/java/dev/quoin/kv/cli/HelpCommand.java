@@ -1,5 +1,7 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;

@@ -1,12 +1,13 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.Release;
 import picocli.CommandLine.Command;
 
 /** The top-level {@code kv} command, which only groups the subcommands. */
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
-    version = "quoin " + KvCommand.VERSION,
+    version = "quoin " + Release.VERSION,
     description =
         "Read, write and administer a Quoin key-value store, in a local directory or on a cluster.",
     synopsisSubcommandLabel = "COMMAND",
@@ -20,7 +21,4 @@ import picocli.CommandLine.Command;
       "5:damaged data",
       "6:'kv lock' lost its lock",
     })
-final class KvCommand {
-  /** Must match the Maven project version. A test in kv-dist checks this. */
-  static final String VERSION = "0.1.0-SNAPSHOT";
-}
+final class KvCommand {}

@@ -1,5 +1,8 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

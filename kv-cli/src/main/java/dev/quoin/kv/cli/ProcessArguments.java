@@ -1,6 +1,8 @@
 package dev.quoin.kv.cli;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.cli.command.LosslessText;
+import dev.quoin.kv.cli.command.UsageException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

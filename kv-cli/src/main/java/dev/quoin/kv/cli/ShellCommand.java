@@ -1,5 +1,12 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.KeyspaceOptionsCommand;
+import dev.quoin.kv.cli.command.ShellStore;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.cli.shell.InteractiveInput;
+import dev.quoin.kv.cli.shell.ShellInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -43,7 +50,7 @@ final class ShellCommand extends KeyspaceOptionsCommand {
   }
 
   @Override
-  int run() throws IOException {
+  protected int run() throws IOException {
     try (ShellStore shared = new ShellStore(store, terminal())) {
       if (!store.isMissing()) {
         shared.open(true);
@@ -58,7 +65,8 @@ final class ShellCommand extends KeyspaceOptionsCommand {
     int failure = 0;
     try (ShellInput input =
         interactive
-            ? InteractiveInput.ofProcess(() -> shared.open(true).kv())
+            ? InteractiveInput.ofProcess(
+                CommandTree.whole().getCommandSpec(), () -> shared.open(true).kv())
             : ShellInput.of(terminal().in())) {
       for (List<String> words = input.next(); words != null; words = input.next()) {
         if (words.isEmpty()) {

@@ -1,5 +1,9 @@
 package dev.quoin.kv.cli;
 
+import dev.quoin.kv.cli.command.AdminCommand;
+import dev.quoin.kv.cli.command.NodeOptions;
+import dev.quoin.kv.cli.command.Release;
+import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.client.KvClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,10 +25,10 @@ final class VersionCommand extends AdminCommand {
   }
 
   @Override
-  void run(Duration timeout) throws IOException {
+  protected void run(Duration timeout) throws IOException {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("version", KvCommand.VERSION);
-    String text = "quoin " + KvCommand.VERSION;
+    fields.put("version", Release.VERSION);
+    String text = "quoin " + Release.VERSION;
     if (!nodes.isUnset()) {
       try (KvClient client = nodes.client(timeout)) {
         Map<String, String> node = client.describe();

@@ -3,32 +3,33 @@ package dev.quoin.kv.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.cli.command.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 
 /** Runs commands in this process and keeps what they print. */
-final class CommandLineFixture {
+public final class CommandLineFixture {
   private InputStream input = InputStream.nullInputStream();
 
   /** What one command answered. */
-  record Answer(int code, Bytes bytes, String err) {
-    String out() {
+  public record Answer(int code, Bytes bytes, String err) {
+    public String out() {
       return bytes.toUtf8();
     }
   }
 
-  CommandLineFixture typing(String text) {
+  public CommandLineFixture typing(String text) {
     return typing(new ByteArrayInputStream(text.getBytes(UTF_8)));
   }
 
-  CommandLineFixture typing(InputStream in) {
+  public CommandLineFixture typing(InputStream in) {
     input = in;
     return this;
   }
 
-  Answer run(Object... arguments) {
+  public Answer run(Object... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     String[] words = new String[arguments.length];
@@ -45,5 +46,10 @@ final class CommandLineFixture {
                 false),
             words);
     return new Answer(code, Bytes.copyOf(out.toByteArray()), err.toString(UTF_8));
+  }
+
+  /** Runs a command on a terminal that the test provides, and returns its exit code. */
+  public static int runOn(Terminal terminal, String... arguments) {
+    return Main.run(terminal, arguments);
   }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A node in a process of its own, listening when this was made. */
-final class NodeProcess implements AutoCloseable {
+public final class NodeProcess implements AutoCloseable {
   private final Process process;
 
   private NodeProcess(Process process) {
@@ -23,7 +23,7 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Starts {@code kv dev}, for a test that kills it. */
-  static NodeProcess start(Path data, int port, String engine) throws IOException {
+  public static NodeProcess start(Path data, int port, String engine) throws IOException {
     List<String> command = command("dev", "--nodes", "1", "--engine", engine);
     command.addAll(List.of("--data", data.toString(), "--port", Integer.toString(port)));
     // A killed process writes no coverage data, so the agent would only slow its start.
@@ -36,7 +36,7 @@ final class NodeProcess implements AutoCloseable {
    *
    * @param err the file to which its standard error goes
    */
-  static NodeProcess serve(Path config, Map<String, String> environment, Path err)
+  public static NodeProcess serve(Path config, Map<String, String> environment, Path err)
       throws IOException {
     List<String> command = command("server", "--config", config.toString());
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(err.toFile());
@@ -45,7 +45,7 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Returns what runs a command in a process of its own. */
-  static List<String> command(String... arguments) {
+  public static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -75,7 +75,7 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Returns its exit code once it has ended by itself. */
-  int await(Duration timeout) throws InterruptedException {
+  public int await(Duration timeout) throws InterruptedException {
     if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("the process still runs after " + timeout);
     }
@@ -83,13 +83,13 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Ends it with SIGKILL. */
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor();
   }
 
   /** Asks it to stop with SIGTERM, and returns when it has. */
-  int stop() throws InterruptedException {
+  public int stop() throws InterruptedException {
     process.destroy();
     return process.waitFor();
   }

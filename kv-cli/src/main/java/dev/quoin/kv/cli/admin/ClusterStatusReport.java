@@ -1,0 +1,238 @@
+package dev.quoin.kv.cli.admin;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.OutputFormat;
+import dev.quoin.kv.cli.command.RowPrinter;
+import dev.quoin.kv.cli.command.RowPrinter.Alarm;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.netty.json.StatusJson;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.message.ClusterStatus.Group;
+import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.spi.message.ReplicaStatus.Role;
+import dev.quoin.kv.spi.routing.ShardMap;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Prints the status of a cluster. The simple format has one row per node and per group, the table
+ * format has one row per replica, and the JSON format is a single object with all details.
+ */
+record ClusterStatusReport(ClusterStatus status, NodeReports reports, Terminal terminal) {
+  private static final double MEBIBYTE = 1 << 20;
+
+  void print(OutputFormat format) throws IOException {
+    switch (format) {
+      case SIMPLE -> overview();
+      case TABLE -> replicas();
+      case JSON -> json();
+    }
+    if (format != OutputFormat.JSON) {
+      notes();
+    }
+  }
+
+  private void notes() {
+    List<String> lines = new ArrayList<>();
+    reports
+        .states()
+        .forEach(
+            (node, state) ->
+                lines.add(
+                    "node "
+                        + node
+                        + " is "
+                        + state
+                        + (state.equals(NodeReports.JOINING)
+                            ? "; admit it with: kv node add " + node
+                            : "")));
+    reports.moves().forEach((group, move) -> lines.add("group " + group + " is moving: " + move));
+    reports.notes().forEach((subject, note) -> lines.add(subject + ": " + note));
+    if (!lines.isEmpty() || !reports.warnings().isEmpty()) {
+      terminal.out().println();
+    }
+    for (String warning : reports.warnings()) {
+      terminal.alarm(warning);
+      terminal.out().println();
+    }
+    lines.forEach(terminal.out()::println);
+  }
+
+  private void overview() throws IOException {
+    ShardMap map = status.map();
+    PrintStream out = terminal.out();
+    out.printf(
+        "cluster %s, epoch %s: keyspaces %s%n%n",
+        map.clusterId(), map.epoch(), String.join(", ", map.keyspaces().keySet()));
+    nodes();
+    out.println();
+    groups();
+    if (!status.alarms().isEmpty()) {
+      out.println();
+      alarms();
+    }
+  }
+
+  private void nodes() throws IOException {
+    RowPrinter rows =
+        new RowPrinter(
+            OutputFormat.TABLE, terminal, "node", "leads", "replicas", "MiB", "endpoints");
+    for (ShardMap.Node node : status.map().nodes().values()) {
+      long leads = 0;
+      long replicas = 0;
+      long bytes = 0;
+      for (Group group : status.groups().values()) {
+        leads += node.name().equals(group.leader()) ? 1 : 0;
+        ReplicaStatus replica = group.replicas().get(node.name());
+        if (replica != null) {
+          replicas++;
+          bytes += replica.dataBytes();
+        }
+      }
+      List<String> endpoints = new ArrayList<>();
+      node.endpoints()
+          .forEach((transport, endpoint) -> endpoints.add(endpoint + " (" + transport + ")"));
+      String addresses = String.join(", ", endpoints);
+      if (status.silent().contains(node.name())) {
+        rows.add(
+            new Alarm(node.name()),
+            leads,
+            new Alarm("?"),
+            "",
+            new Alarm("not responding: " + addresses));
+      } else {
+        rows.add(node.name(), leads, replicas, mebibytes(bytes), addresses);
+      }
+    }
+    rows.end();
+  }
+
+  private void groups() throws IOException {
+    List<String> nodes = List.copyOf(status.map().nodes().keySet());
+    List<String> columns =
+        new ArrayList<>(List.of("group", "pool", "term", "committed", "snapshot"));
+    columns.addAll(nodes);
+    RowPrinter rows = new RowPrinter(OutputFormat.TABLE, terminal, columns.toArray(String[]::new));
+    for (Group group : status.groups().values()) {
+      long snapshot =
+          group.replicas().values().stream()
+              .mapToLong(ReplicaStatus::snapshotIndex)
+              .max()
+              .orElse(0);
+      List<Object> row =
+          new ArrayList<>(
+              List.of(group.number(), group.pool(), group.term(), group.commitIndex(), snapshot));
+      nodes.forEach(node -> row.add(replica(group, node)));
+      rows.add(row.toArray());
+    }
+    rows.end();
+  }
+
+  private Object replica(Group group, String node) {
+    ReplicaStatus replica = group.replicas().get(node);
+    if (replica == null) {
+      boolean isMember = group.members().contains(node);
+      return isMember ? new Alarm(status.silent().contains(node) ? "?" : "missing") : "";
+    }
+    if (replica.catchingUp()) {
+      return "copying";
+    }
+    if (replica.role() == Role.LEADER && node.equals(group.leader())) {
+      return "leads";
+    }
+    long lag = group.lag(replica);
+    return lag == 0 ? "follows" : lag + " behind";
+  }
+
+  private void replicas() throws IOException {
+    RowPrinter rows =
+        new RowPrinter(
+            OutputFormat.TABLE,
+            terminal,
+            "group",
+            "pool",
+            "node",
+            "role",
+            "term",
+            "last",
+            "committed",
+            "applied",
+            "lag",
+            "snapshot",
+            "MiB");
+    for (Group group : status.groups().values()) {
+      for (Map.Entry<String, ReplicaStatus> each : group.replicas().entrySet()) {
+        ReplicaStatus replica = each.getValue();
+        rows.add(
+            group.number(),
+            group.pool(),
+            each.getKey(),
+            text(replica.role()),
+            replica.term(),
+            replica.lastIndex(),
+            replica.commitIndex(),
+            replica.appliedIndex(),
+            group.lag(replica),
+            replica.snapshotIndex(),
+            mebibytes(replica.dataBytes()));
+      }
+    }
+    rows.end();
+    alarms();
+  }
+
+  private void alarms() {
+    for (String alarm : status.alarms()) {
+      terminal.alarm(alarm);
+      terminal.out().println();
+    }
+  }
+
+  private static String mebibytes(long bytes) {
+    return String.format(Locale.ROOT, "%.1f", bytes / MEBIBYTE);
+  }
+
+  private static String text(Role role) {
+    return role.name().toLowerCase(Locale.ROOT);
+  }
+
+  private void json() throws IOException {
+    JsonGenerator json = JsonOutput.generator(terminal.out());
+    json.writeStartObject();
+    json.writeStringField("cluster", status.map().clusterId());
+    json.writeNumberField("epoch", status.map().epoch());
+    json.writeArrayFieldStart("nodes");
+    for (ShardMap.Node node : status.map().nodes().values()) {
+      json.writeStartObject();
+      json.writeStringField("node", node.name());
+      json.writeBooleanField("answers", !status.silent().contains(node.name()));
+      json.writeStringField("state", reports.state(node.name()));
+      json.writeObjectFieldStart("endpoints");
+      for (var endpoint : node.endpoints().entrySet()) {
+        json.writeStringField(endpoint.getKey(), endpoint.getValue().toString());
+      }
+      json.writeEndObject();
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    StatusJson.write(json, status);
+    json.writeObjectFieldStart("moves");
+    for (Map.Entry<String, String> move : reports.moves().entrySet()) {
+      json.writeStringField(move.getKey(), move.getValue());
+    }
+    json.writeEndObject();
+    json.writeArrayFieldStart("warnings");
+    for (String warning : reports.warnings()) {
+      json.writeString(warning);
+    }
+    json.writeEndArray();
+    json.writeEndObject();
+    json.flush();
+    terminal.out().write('\n');
+  }
+}

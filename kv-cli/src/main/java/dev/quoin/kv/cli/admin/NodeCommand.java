@@ -1,0 +1,90 @@
+package dev.quoin.kv.cli.admin;
+
+import dev.quoin.kv.cli.command.NodeAdminCommand;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.message.Request.NodeChange;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv node}: manages cluster membership. */
+@Command(
+    name = "node",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Add, drain and remove cluster nodes.",
+      "Replicas are moved one at a time while the cluster stays online. Use 'kv status' to follow"
+          + " the progress."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {NodeCommand.Add.class, NodeCommand.Drain.class, NodeCommand.Remove.class})
+public final class NodeCommand {
+  /** Base class of the commands that apply a membership change to one node. */
+  abstract static class Change extends NodeAdminCommand {
+    private final NodeChange change;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node.")
+    String name = "";
+
+    Change(Terminal terminal, NodeChange change) {
+      super(terminal);
+      this.change = change;
+    }
+
+    @Override
+    protected final void run(KvClient client) throws IOException {
+      client.admin().changeNode(name, change, isForced());
+      printer()
+          .result("OK", Map.of("node", name, "change", change.name().toLowerCase(Locale.ROOT)));
+    }
+
+    boolean isForced() {
+      return false;
+    }
+  }
+
+  /** {@code kv node add NAME}. */
+  @Command(
+      name = "add",
+      description =
+          "Admit a running node that has joined the cluster, so that it can hold replicas.",
+      sortOptions = false)
+  static final class Add extends Change {
+    Add(Terminal terminal) {
+      super(terminal, NodeChange.ADD);
+    }
+  }
+
+  /** {@code kv node drain NAME}. */
+  @Command(name = "drain", description = "Move all replicas off a node.", sortOptions = false)
+  static final class Drain extends Change {
+    @Option(
+        names = "--force",
+        description = "Drain the node even if some shards are left with too few replicas.")
+    boolean force;
+
+    Drain(Terminal terminal) {
+      super(terminal, NodeChange.DRAIN);
+    }
+
+    @Override
+    boolean isForced() {
+      return force;
+    }
+  }
+
+  /** {@code kv node remove NAME}. */
+  @Command(
+      name = "remove",
+      description = "Remove a drained node from the cluster. The node must not hold any replicas.",
+      sortOptions = false)
+  static final class Remove extends Change {
+    Remove(Terminal terminal) {
+      super(terminal, NodeChange.REMOVE);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.quoin.kv.cli.admin;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.ClusterAdmin;
+import dev.quoin.kv.server.backup.NodeBackups;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.routing.PoolMode;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The status that the nodes of a cluster report in addition to the status of their replicas.
+ *
+ * @param states the state of each node that is joining or draining
+ * @param moves the replica moves in progress, by group
+ * @param notes each node's view of the eventual pools, and the status of backups
+ */
+record NodeReports(
+    Map<String, String> states,
+    Map<String, String> moves,
+    Set<String> warnings,
+    Map<String, String> notes) {
+  static final String JOINING = "joining";
+
+  /** Collects the reports of all nodes that were reachable according to {@code status}. */
+  static NodeReports collect(ClusterAdmin admin, ClusterStatus status) {
+    NodeReports reports =
+        new NodeReports(
+            new TreeMap<>(), new TreeMap<>(), new LinkedHashSet<>(), new LinkedHashMap<>());
+    for (String node : status.map().nodes().keySet()) {
+      if (!status.silent().contains(node)) {
+        try {
+          admin.describe(node).forEach((name, value) -> reports.add(node, name, value));
+        } catch (KvException e) {
+          reports.warnings.add(
+              "cannot get details from node %s: %s".formatted(node, e.getMessage()));
+        }
+      }
+    }
+    return reports;
+  }
+
+  private void add(String node, String name, String value) {
+    if (name.equals(ClusterStatus.NODE_STATES_FACT)) {
+      for (String pair : value.split(",", -1)) {
+        states.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
+      }
+    } else if (name.startsWith(ClusterStatus.MOVE_FACT)) {
+      moves.put(name.substring(ClusterStatus.MOVE_FACT.length()), value);
+    } else if (name.startsWith(ClusterStatus.WARNING_FACT)) {
+      warnings.add(value);
+    } else if (name.startsWith(PoolMode.FACT)) {
+      notes.put(
+          "pool %s, as seen by %s".formatted(name.substring(PoolMode.FACT.length()), node), value);
+    } else if (name.startsWith(NodeBackups.FACT)) {
+      notes.put("%s (%s)".formatted(name.replace('_', ' '), node), value);
+    }
+  }
+
+  /** Returns {@code joining}, {@code draining} or {@code up}. */
+  String state(String node) {
+    return states.getOrDefault(node, "up");
+  }
+}

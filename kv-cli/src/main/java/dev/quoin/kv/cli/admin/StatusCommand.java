@@ -1,0 +1,76 @@
+package dev.quoin.kv.cli.admin;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.NodeAdminCommand;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.client.ClusterAdmin;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.routing.ShardMap;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code kv status}: prints the status of a cluster or of a standalone node. */
+@Command(
+    name = "status",
+    description = {
+      "Show the status of a cluster or a standalone node.",
+      "For a cluster, shows the nodes, the leader of each group and the lag of each replica. Use -w"
+          + " table for one row per replica.",
+      "Exits with 3 if the cluster has no majority."
+    },
+    sortOptions = false)
+public final class StatusCommand extends NodeAdminCommand {
+  StatusCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected void run(KvClient client) throws IOException {
+    ClusterAdmin admin = client.admin();
+    ShardMap map;
+    try {
+      map = admin.map();
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED) {
+        throw e;
+      }
+      printStandalone(client.describe());
+      return;
+    }
+    ClusterStatus status = ClusterStatus.of(map, admin.replicas());
+    NodeReports reports = NodeReports.collect(admin, status);
+    new ClusterStatusReport(status, reports, terminal()).print(format);
+    checkMajority(status, reports);
+  }
+
+  private static void checkMajority(ClusterStatus status, NodeReports reports) {
+    List<String> members =
+        status.map().nodes().keySet().stream()
+            .filter(node -> !reports.state(node).equals(NodeReports.JOINING))
+            .toList();
+    long silent = members.stream().filter(status.silent()::contains).count();
+    ClusterStatus.Group catalog = status.groups().get(CatalogState.CATALOG_GROUP);
+    boolean hasLeader = catalog != null && catalog.leader() != null;
+    // If only one node out of three or more is down, a missing leader just means that an election
+    // is in progress.
+    boolean isElection = silent < 2 && 2 * silent < members.size();
+    if (2 * silent > members.size() || !(hasLeader || isElection)) {
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE,
+          "no majority: %s of %s nodes are not responding; see entry 3 of docs/operations.md"
+              .formatted(silent, members.size()));
+    }
+  }
+
+  private void printStandalone(Map<String, String> fields) throws IOException {
+    StringBuilder text = new StringBuilder();
+    fields.forEach((name, value) -> text.append(name).append(": ").append(value).append('\n'));
+    printer().result(text.toString().strip(), new LinkedHashMap<>(fields));
+  }
+}

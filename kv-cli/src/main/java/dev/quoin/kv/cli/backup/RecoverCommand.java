@@ -1,0 +1,151 @@
+package dev.quoin.kv.cli.backup;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Engines;
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.OutputFormat;
+import dev.quoin.kv.cli.command.RowPrinter;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
+import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.consensus.cluster.recovery.QuorumLossRecovery;
+import dev.quoin.kv.server.backup.NewDirectory;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code kv recover}: builds a new cluster from the surviving disks after a loss of quorum. */
+@Command(
+    name = "recover",
+    description = {
+      "Rebuild a cluster after a majority of its nodes was lost.",
+      "Creates a new cluster from the surviving data directories, which keep their data. Reports"
+          + " which writes may be missing and asks for confirmation first."
+    },
+    sortOptions = false)
+public final class RecoverCommand extends TerminalCommand implements Callable<Integer> {
+  @Option(
+      names = "--from",
+      paramLabel = "DIR",
+      required = true,
+      description = "Data directory of a stopped node. Repeat for each surviving node.")
+  List<Path> from = new ArrayList<>();
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      required = true,
+      description = "New directory in which to create one data directory per node.")
+  Path data = Path.of("");
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Node names of the new cluster (default: those of the old cluster).")
+  @Nullable List<String> nodes;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  boolean yes;
+
+  RecoverCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (from.stream()
+        .anyMatch(
+            old ->
+                data.toAbsolutePath().normalize().startsWith(old.toAbsolutePath().normalize()))) {
+      throw new UsageException(
+          "--data " + data + " is inside a --from directory; choose a new directory elsewhere");
+    }
+    Platform platform = Platform.system();
+    try (NewDirectory target = new NewDirectory(platform.files(), data);
+        NewDirectory scratch = new NewDirectory(platform.files(), data.resolve(".recovering"));
+        QuorumLossRecovery recovery =
+            new QuorumLossRecovery(
+                from,
+                scratch.path(),
+                platform,
+                new MmapLogFactory(),
+                engine -> Engines.storage(engine, Map.of()).engine())) {
+      report(recovery);
+      if (!yes && !isConfirmed()) {
+        terminal().err().println("kv: recovery canceled; answer yes or use --yes to proceed");
+        return Failures.NOT_FOUND;
+      }
+      List<String> names = nodes == null ? recovery.layout().nodes() : nodes;
+      NodeStorage storage = Engines.storage(recovery.layout().engine(), Map.of());
+      target.fill(recovery, names, storage);
+      target.keep();
+      terminal().out().println("recovered " + RestoreCommand.describe(data, names, storage));
+      return 0;
+    } catch (KvException e) {
+      throw e.code() == ErrorCode.IN_USE
+          ? new Failures.WithAdvice(e, "stop all surviving nodes first")
+          : e;
+    }
+  }
+
+  private void report(QuorumLossRecovery recovery) throws IOException {
+    PrintStream out = terminal().out();
+    RowPrinter rows =
+        new RowPrinter(
+            OutputFormat.TABLE, terminal(), "group", "pool", "replicas left", "may be missing");
+    for (QuorumLossRecovery.Finding each : recovery.findings()) {
+      rows.add(
+          each.group(),
+          each.pool(),
+          each.left() + " of " + each.replicas(),
+          each.isComplete() ? "nothing" : new RowPrinter.Alarm(missing(each)));
+    }
+    rows.end();
+    out.println("keyspaces: " + String.join(", ", recovery.layout().routes().keySet()));
+    out.println("undecided transaction parts that will be discarded: " + recovery.undecided());
+    if (!recovery.findings().stream().allMatch(QuorumLossRecovery.Finding::isComplete)) {
+      out.println(
+          "Groups may be recovered to different points in time, so the latest transactions may be"
+              + " partly applied and the newest keyspaces may be missing.");
+    }
+    out.println("Never restart the old nodes: they would form a second cluster.");
+  }
+
+  private static String missing(QuorumLossRecovery.Finding finding) {
+    if (finding.latestMillis() == 0) {
+      return finding.left() == 0 ? "everything" : "any write (none was received)";
+    }
+    Instant latest = Instant.ofEpochMilli(finding.latestMillis());
+    return finding.mode() == PoolMode.RAFT
+        ? "writes after " + latest
+        : "writes not yet replicated (newest received: " + latest + ")";
+  }
+
+  private boolean isConfirmed() throws IOException {
+    terminal().out().println("Create the new cluster in " + data + "? (yes/no)");
+    terminal().out().flush();
+    String answer =
+        new BufferedReader(new InputStreamReader(terminal().in(), StandardCharsets.UTF_8))
+            .readLine();
+    return answer != null && Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,258 @@
+package dev.quoin.kv.cli.backup;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.backup.Backups;
+import dev.quoin.kv.backup.Restore;
+import dev.quoin.kv.cli.command.AdminCommand;
+import dev.quoin.kv.cli.command.DurationConverter;
+import dev.quoin.kv.cli.command.Engines;
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.StoreOptions;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.client.ClusterAdmin;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.core.export.Layout;
+import dev.quoin.kv.server.backup.NewDirectory;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code kv restore}: restores a store, a cluster or a single keyspace to a point in time. */
+@Command(
+    name = "restore",
+    description = {
+      "Restore data from backups to a point in time.",
+      "Restores everything into the new directory --data, or one --keyspace into a running cluster"
+          + " or a local store. Existing data is never overwritten."
+    },
+    sortOptions = false)
+public final class RestoreCommand extends AdminCommand {
+  @Option(
+      names = "--from",
+      paramLabel = "LOCATION",
+      required = true,
+      description = "Backup location: a local directory or s3://BUCKET/PREFIX.")
+  String from = "";
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = InstantConverter.class,
+      description =
+          "Point in time: a timestamp such as 2026-12-18T14:03:00Z, or an age such as 5m (default:"
+              + " the latest).")
+  @Nullable Instant at;
+
+  @Option(names = "--keyspace", paramLabel = "NAME", description = "Restore only this keyspace.")
+  @Nullable String keyspace;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description = "New name for the restored keyspace (default: its original name).")
+  @Nullable String as;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Node names of the restored cluster (default: the original names).")
+  @Nullable List<String> nodes;
+
+  @Option(
+      names = "--skip-damaged",
+      description = "Report and skip damaged files. Their keys will be missing or out of date.")
+  boolean skipDamaged;
+
+  @Mixin StoreOptions store = new StoreOptions();
+
+  private int skipped;
+
+  RestoreCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected void run(Duration timeout) throws IOException {
+    store.check();
+    if (keyspace == null && (as != null || store.data == null)) {
+      throw new UsageException(
+          as != null
+              ? "--as requires --keyspace"
+              : "no restore target; use --data with a new directory, or --keyspace");
+    }
+    try (Backups backups = BackupCommand.open(from, terminal())) {
+      Restore restore = at == null ? latest(backups, timeout) : backups.at(at);
+      if (nodes != null && (keyspace != null || !restore.layout().isCluster())) {
+        throw new UsageException("--nodes applies only when restoring a whole cluster");
+      }
+      if (skipDamaged) {
+        restore =
+            restore.skippingDamaged(
+                problem -> {
+                  skipped++;
+                  terminal().err().println("kv: skipped: " + problem);
+                });
+      }
+      String destination =
+          keyspace == null
+              ? restoreAll(restore, Objects.requireNonNull(store.data))
+              : restoreKeyspace(restore, keyspace, as == null ? keyspace : as, timeout);
+      warnAboutEventualPools(restore);
+      if (at == null) {
+        terminal()
+            .err()
+            .printf(
+                "kv: the backups in %s end at %s; later writes are not restored%n",
+                from, restore.moment());
+      }
+      printer()
+          .result(
+              "restored %s%s %s"
+                  .formatted(
+                      restore.moment(),
+                      skipped == 0 ? "" : ", without " + skipped + " damaged files,",
+                      destination),
+              new TreeMap<>(Map.of("moment", restore.moment().toString(), "skipped", skipped)));
+    } catch (KvException e) {
+      throw e.code() != ErrorCode.DAMAGED
+          ? e
+          : new Failures.WithAdvice(
+              e, "choose another --at, or add --skip-damaged to restore the rest");
+    }
+  }
+
+  private Restore latest(Backups backups, Duration timeout) {
+    if (keyspace == null || store.data != null) {
+      return backups.latest();
+    }
+    try (OpenStore opened = store.open(terminal(), false, timeout)) {
+      return opened.kv() instanceof KvClient client
+          ? ArchiveLag.latest(backups, client, keyspace, terminal().err())
+          : backups.latest();
+    }
+  }
+
+  private String restoreAll(Restore restore, Path directory) {
+    Layout layout = restore.layout();
+    List<String> names = nodes == null ? layout.nodes() : nodes;
+    NodeStorage storage =
+        Engines.storage(store.engine == null ? layout.engine() : store.engine, store.settings);
+    try (NewDirectory target = new NewDirectory(storage.platform().files(), directory)) {
+      target.fill(restore, names, storage);
+      target.keep();
+    }
+    return layout.isCluster() ? describe(directory, names, storage) : "into " + directory;
+  }
+
+  /**
+   * Returns a message that lists the data directories of a new cluster and says how to start it.
+   */
+  static String describe(Path directory, List<String> names, NodeStorage storage) {
+    return "into %s; start each node with quoin.store.data set to its directory and engine %s"
+        .formatted(
+            names.stream()
+                .map(name -> directory.resolve(name).toString())
+                .collect(Collectors.joining(", ")),
+            storage.engine().name());
+  }
+
+  private String restoreKeyspace(Restore restore, String source, String name, Duration timeout) {
+    KeyspaceRoute route = restore.keyspace(source);
+    try (OpenStore opened = store.open(terminal(), false, timeout)) {
+      Keyspace target = opened.kv().keyspace(name);
+      boolean isNew = !opened.kv().keyspaces().contains(name);
+      if (isNew && opened.kv() instanceof KvClient client) {
+        create(client.admin(), name, route);
+      }
+      try {
+        restore.into(target, source);
+      } catch (KvException e) {
+        if (e.code() == ErrorCode.CONDITION_FAILED) {
+          throw new Failures.WithAdvice(e, "use --as NAME to restore under another name");
+        }
+        terminal()
+            .err()
+            .println("kv: keyspace %s is incomplete; drop it before you try again".formatted(name));
+        throw e;
+      }
+    }
+    return "into keyspace " + name;
+  }
+
+  /**
+   * Creates the keyspace in its original pool, or in the first pool if that pool does not exist.
+   */
+  private static void create(ClusterAdmin admin, String name, KeyspaceRoute route) {
+    boolean hasPool;
+    try {
+      hasPool = admin.map().pools().containsKey(route.pool());
+    } catch (KvException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED) {
+        throw e;
+      }
+      hasPool = false;
+    }
+    admin.createKeyspace(name, hasPool ? route.pool() : "", route.rule());
+  }
+
+  private void warnAboutEventualPools(Restore restore) {
+    Layout layout = restore.layout();
+    for (KeyspaceRoute each : layout.routes().values()) {
+      if (layout.pool(each).mode() == PoolMode.EVENTUAL
+          && (keyspace == null || keyspace.equals(each.name()))) {
+        terminal()
+            .err()
+            .println(
+                "kv: keyspace %s was restored from the backup of %s only, because changes to eventual pools are not archived"
+                    .formatted(each.name(), restore.backup()));
+      }
+    }
+  }
+
+  /**
+   * Parses a timestamp with a zone offset, or an age. A timestamp without an offset is rejected.
+   */
+  static final class InstantConverter implements ITypeConverter<Instant> {
+    @Override
+    public Instant convert(String text) {
+      try {
+        return OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
+      } catch (DateTimeParseException e) {
+        if (text.matches("[\\d.]+")) {
+          throw new TypeConversionException(
+              text
+                  + " is ambiguous (expected: an age with a unit, such as 90s, or a timestamp with"
+                  + " a time zone, such as 2026-12-18T14:03:00Z)");
+        }
+        Duration ago =
+            DurationConverter.parse(
+                text.replaceFirst("^-| ago$", ""),
+                ", or a timestamp with a time zone, such as 2026-12-18T14:03:00Z");
+        return Instant.ofEpochMilli(Platform.system().clock().wallMillis()).minus(ago);
+      }
+    }
+  }
+}

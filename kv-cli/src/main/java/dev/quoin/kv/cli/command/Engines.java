@@ -1,0 +1,63 @@
+package dev.quoin.kv.cli.command;
+
+import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import dev.quoin.kv.storage.mmap.MmapEngineFactory;
+import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up the installed storage engines. */
+public final class Engines {
+  /** The engine of a new store unless the user chooses another. */
+  static final String DEFAULT = "mmap";
+
+  /** Shipped separately, because RocksDB is larger than the rest of the distribution. */
+  private static final String ROCKS = "rocks";
+
+  private Engines() {}
+
+  /** Fails with installation instructions if {@code name} is RocksDB and it is not installed. */
+  public static void check(String name) {
+    if (name.equals(ROCKS) && !all().containsKey(name)) {
+      throw new UsageException(
+          "engine rocks is not installed; unpack quoin-rocks-%s.tar.gz over the distribution with: tar -xzf quoin-rocks-%s.tar.gz --strip-components=1 -C %s"
+              .formatted(
+                  Release.VERSION, Release.VERSION, System.getProperty("quoin.kv.home", "DIR")));
+    }
+  }
+
+  /** Returns the factory of the named engine, or null if it is not installed. */
+  static @Nullable StorageEngineFactory named(String name) {
+    // Skip the class path scan for the default engine.
+    return name.equals(DEFAULT) ? new MmapEngineFactory() : all().get(name);
+  }
+
+  /** Returns a {@link NodeStorage} for offline access to node directories with the named engine. */
+  public static NodeStorage storage(String name, Map<String, String> settings) {
+    check(name);
+    StorageEngineFactory factory = named(name);
+    if (factory == null) {
+      throw new UsageException(
+          "engine: " + name + " (expected: " + String.join(", ", names()) + ")");
+    }
+    return new NodeStorage(Platform.system(), new MmapLogFactory(), factory, settings);
+  }
+
+  /** Returns the names of all installed engines. */
+  static SortedSet<String> names() {
+    return new TreeSet<>(all().keySet());
+  }
+
+  private static Map<String, StorageEngineFactory> all() {
+    Map<String, StorageEngineFactory> known = new TreeMap<>();
+    ServiceLoader.load(StorageEngineFactory.class)
+        .forEach(factory -> known.put(factory.name(), factory));
+    return known;
+  }
+}

@@ -1,0 +1,212 @@
+package dev.quoin.kv.cli.command;
+
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientBuilder;
+import dev.quoin.kv.client.RetryOptions;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.tls.TlsFiles;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Endpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options for connecting to nodes: endpoints, transport, TLS and credentials. */
+public final class NodeOptions {
+  private static final String DEFAULT_ENDPOINT = "localhost:7400";
+
+  /** The default endpoints of {@code kv dev}. All are probed, because a node may be down. */
+  private static final List<String> DEV_ENDPOINTS =
+      List.of(DEFAULT_ENDPOINT, "localhost:7410", "localhost:7420");
+
+  private static final int CONNECT_MILLIS = 500;
+
+  /** Limits retries to about half a second in total, because a user is waiting for the result. */
+  private static final int ATTEMPTS = 6;
+
+  @Option(
+      names = "--endpoints",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      description =
+          "Comma-separated node addresses (default: the 'kv dev' cluster at "
+              + DEFAULT_ENDPOINT
+              + ").")
+  String @Nullable [] endpoints;
+
+  @Option(
+      names = "--transport",
+      paramLabel = "NAME",
+      description = "Transport: netty or grpc (default: netty).")
+  @Nullable TransportKind transportKind;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "User name for authentication (default: $KV_USER).")
+  @Nullable String user;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Read the password from the first line of FILE (default: $KV_PASSWORD).")
+  @Nullable Path passwordFile;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description =
+          "Read an authentication token from the first line of FILE (default: $KV_TOKEN).")
+  @Nullable Path tokenFile;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description = {
+        "Use TLS and verify the nodes with the CA certificate in this PEM file (default: $KV_CA)."
+      })
+  @Nullable Path authority;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "Client certificate for mutual TLS. Requires --key.")
+  @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "Private key of the client certificate.")
+  @Nullable Path key;
+
+  /** Returns whether no connection or credential option was given. */
+  public boolean isUnset() {
+    return connectionOption() == null && user == null && passwordFile == null && tokenFile == null;
+  }
+
+  /**
+   * Returns the name of an endpoint, transport or TLS option that was given, or null if none was.
+   */
+  @Nullable String connectionOption() {
+    if (endpoints != null) {
+      return "--endpoints";
+    }
+    if (transportKind != null) {
+      return "--transport";
+    }
+    return authority != null
+        ? "--ca"
+        : certificate != null ? "--cert" : key != null ? "--key" : null;
+  }
+
+  private @Nullable Tls tls() {
+    String variable = variable("KV_CA");
+    Path trusted = authority == null && variable != null ? Path.of(variable) : authority;
+    if (trusted == null && (certificate != null || key != null)) {
+      throw new UsageException(
+          "%s requires --ca, because client certificates are used only with TLS"
+              .formatted(certificate != null ? "--cert" : "--key"));
+    }
+    return trusted == null ? null : Tls.open(new TlsFiles(certificate, key, trusted));
+  }
+
+  /** Returns the value of an environment variable, or null if it is unset or empty. */
+  private static @Nullable String variable(String name) {
+    String value = System.getenv(name);
+    return value == null || value.isEmpty() ? null : value;
+  }
+
+  /** Returns a client for interactive use, which gives up after a few attempts. */
+  KvClient client() {
+    return builder().retry(RetryOptions.defaults().attempts(ATTEMPTS)).build();
+  }
+
+  /** Returns a client for interactive use with the given request timeout. */
+  public KvClient client(Duration timeout) {
+    return builder().retry(RetryOptions.defaults().attempts(ATTEMPTS)).timeout(timeout).build();
+  }
+
+  /** Returns a builder for a client that keeps retrying until a request times out. */
+  KvClientBuilder builder() {
+    KvClientBuilder builder =
+        KvClient.builder()
+            .transport((transportKind == null ? TransportKind.NETTY : transportKind).client(tls()))
+            .endpoints(endpoints == null ? new String[] {firstListening()} : endpoints);
+    Credentials initial = credentials();
+    return initial.isNone() ? builder : builder.credentials(() -> reload(initial));
+  }
+
+  /** Re-reads the password or token file, which may have changed since the last connection. */
+  private Credentials reload(Credentials before) {
+    try {
+      return passwordFile == null && tokenFile == null ? before : credentials();
+    } catch (UsageException e) {
+      // The file is probably being replaced, so keep the previous credentials.
+      return before;
+    }
+  }
+
+  /** Returns the credentials. Options take precedence over environment variables. */
+  private Credentials credentials() {
+    if (user != null && tokenFile != null) {
+      throw new UsageException("--user and --token-file cannot be used together");
+    }
+    if (user == null && tokenFile != null) {
+      return Credentials.ofToken(secret("--token-file", tokenFile));
+    }
+    String name = user == null ? variable("KV_USER") : user;
+    if (user == null && name != null && variable("KV_TOKEN") != null) {
+      throw new UsageException("KV_USER and KV_TOKEN are both set; unset one of them");
+    }
+    if (name != null) {
+      return new Credentials(name, password(name));
+    }
+    String token = variable("KV_TOKEN");
+    return token == null ? Credentials.NONE : Credentials.ofToken(token);
+  }
+
+  private String password(String name) {
+    String password =
+        passwordFile == null
+            ? System.getenv("KV_PASSWORD")
+            : secret("--password-file", passwordFile);
+    if (password == null) {
+      throw new UsageException(
+          "no password for user " + name + "; use --password-file or set KV_PASSWORD");
+    }
+    return password;
+  }
+
+  private static String secret(String option, Path file) {
+    try {
+      return Passwords.in(file);
+    } catch (IOException e) {
+      throw new UsageException(
+          e instanceof NoSuchFileException
+              ? "%s: %s does not exist".formatted(option, file)
+              : "%s: cannot read %s: %s".formatted(option, file, e.getMessage()));
+    }
+  }
+
+  /** Returns the first {@code kv dev} endpoint that accepts a connection, or else the default. */
+  private String firstListening() {
+    if (transportKind == null || transportKind == TransportKind.NETTY) {
+      for (String endpoint : DEV_ENDPOINTS) {
+        Endpoint at = Endpoint.parse(endpoint);
+        try (Socket socket = new Socket()) {
+          socket.connect(new InetSocketAddress(at.host(), at.port()), CONNECT_MILLIS);
+          return endpoint;
+        } catch (IOException e) {
+          // Try the next endpoint.
+        }
+      }
+    }
+    return DEFAULT_ENDPOINT;
+  }
+}

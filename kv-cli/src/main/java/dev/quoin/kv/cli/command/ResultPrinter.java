@@ -1,0 +1,206 @@
+package dev.quoin.kv.cli.command;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Change;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.Version;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Prints the results of a command in the selected {@link OutputFormat}. */
+public abstract class ResultPrinter {
+  final PrintStream out;
+
+  private ResultPrinter(PrintStream out) {
+    this.out = out;
+  }
+
+  public static ResultPrinter of(OutputFormat format, PrintStream out) throws IOException {
+    return switch (format) {
+      case SIMPLE -> new Simple(out);
+      case JSON -> new Json(out);
+      case TABLE -> new Table(out);
+    };
+  }
+
+  /** Prints the result of reading a single key. */
+  public abstract void value(Entry entry) throws IOException;
+
+  /** Prints one entry of a scan. */
+  public abstract void entry(Entry entry, boolean keyOnly) throws IOException;
+
+  /** Prints a change reported by a watch. */
+  public abstract void change(Change change) throws IOException;
+
+  /** Prints the footer of a scan, if the format has one. */
+  public void end() throws IOException {}
+
+  /**
+   * Prints the outcome of a command: {@code plain} in the simple format, otherwise {@code fields}.
+   */
+  public abstract void result(String plain, Map<String, Object> fields) throws IOException;
+
+  final void raw(Bytes bytes) {
+    out.write(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
+  }
+
+  private static final class Simple extends ResultPrinter {
+    Simple(PrintStream out) {
+      super(out);
+    }
+
+    @Override
+    public void value(Entry entry) {
+      raw(entry.value());
+      out.write('\n');
+    }
+
+    @Override
+    public void entry(Entry entry, boolean keyOnly) {
+      raw(entry.key());
+      if (!keyOnly) {
+        out.write('\t');
+        raw(entry.value());
+      }
+      out.write('\n');
+    }
+
+    /** Prints only the key for a deletion. An empty value is distinguished by its tab. */
+    @Override
+    public void change(Change change) {
+      raw(change.key());
+      change
+          .value()
+          .ifPresent(
+              value -> {
+                out.write('\t');
+                raw(value);
+              });
+      out.write('\n');
+    }
+
+    @Override
+    public void result(String plain, Map<String, Object> fields) {
+      out.print(plain);
+      out.write('\n');
+    }
+  }
+
+  private static final class Json extends ResultPrinter {
+    private final JsonGenerator json;
+
+    Json(PrintStream out) throws IOException {
+      super(out);
+      this.json = JsonOutput.generator(out);
+    }
+
+    @Override
+    public void value(Entry entry) throws IOException {
+      entry(entry, false);
+    }
+
+    @Override
+    public void entry(Entry entry, boolean keyOnly) throws IOException {
+      json.writeStartObject();
+      JsonOutput.field(json, "key", entry.key());
+      if (!keyOnly) {
+        JsonOutput.field(json, "value", entry.value());
+      }
+      json.writeStringField("version", entry.version().toString());
+      endLine();
+    }
+
+    @Override
+    public void change(Change change) throws IOException {
+      json.writeStartObject();
+      JsonOutput.field(json, "key", change.key());
+      Optional<Bytes> value = change.value();
+      if (value.isPresent()) {
+        JsonOutput.field(json, "value", value.get());
+      } else {
+        json.writeNullField("value");
+      }
+      if (change.isExpiry()) {
+        json.writeBooleanField("expired", true);
+      }
+      Optional<Bytes> previous = change.previous();
+      if (previous.isPresent()) {
+        JsonOutput.field(json, "previous", previous.get());
+      }
+      json.writeStringField("version", change.version().toString());
+      json.writeStringField("time", change.time().toString());
+      json.writeStringField("token", change.token());
+      endLine();
+    }
+
+    @Override
+    public void result(String plain, Map<String, Object> fields) throws IOException {
+      json.writeStartObject();
+      for (Map.Entry<String, Object> field : fields.entrySet()) {
+        json.writeFieldName(field.getKey());
+        if (field.getValue() instanceof Number number) {
+          json.writeNumber(number.longValue());
+        } else if (field.getValue() instanceof Boolean flag) {
+          json.writeBoolean(flag);
+        } else {
+          json.writeString(field.getValue().toString());
+        }
+      }
+      endLine();
+    }
+
+    private void endLine() throws IOException {
+      json.writeEndObject();
+      json.flush();
+      out.write('\n');
+    }
+  }
+
+  /** Uses fixed-width columns, so that a long scan can be printed without buffering. */
+  private static final class Table extends ResultPrinter {
+    private static final int KEY_WIDTH = 32;
+    private static final String ROW = "%-" + KEY_WIDTH + "s  %-24s  %s%n";
+    private long rows;
+
+    Table(PrintStream out) {
+      super(out);
+    }
+
+    @Override
+    public void value(Entry entry) {
+      entry(entry, false);
+    }
+
+    @Override
+    public void entry(Entry entry, boolean keyOnly) {
+      row(entry.key(), entry.version(), keyOnly ? "" : "VALUE", keyOnly ? "" : entry.value());
+    }
+
+    @Override
+    public void change(Change change) {
+      row(change.key(), change.version(), "VALUE", change.value().map(Bytes::toString).orElse("-"));
+    }
+
+    private void row(Bytes key, Version version, String heading, Object value) {
+      if (rows++ == 0) {
+        out.printf(ROW, "KEY", "VERSION", heading);
+      }
+      out.printf(ROW, key, version, value);
+    }
+
+    @Override
+    public void end() {
+      out.printf(Locale.ROOT, "%,d entries%n", rows);
+    }
+
+    @Override
+    public void result(String plain, Map<String, Object> fields) {
+      fields.forEach((name, field) -> out.printf("%-12s  %s%n", name, field));
+    }
+  }
+}

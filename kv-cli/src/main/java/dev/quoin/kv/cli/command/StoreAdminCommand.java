@@ -1,0 +1,25 @@
+package dev.quoin.kv.cli.command;
+
+import java.io.IOException;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+
+/** Base class of administrative commands that work on both local and remote stores. */
+public abstract class StoreAdminCommand extends AdminCommand {
+  @Mixin protected StoreOptions store = new StoreOptions();
+
+  protected StoreAdminCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected final void run(Duration timeout) throws IOException {
+    store.check();
+    try (OpenStore opened = store.openExisting(terminal(), timeout)) {
+      run(opened);
+    }
+  }
+
+  /** Runs the command on the open store. */
+  protected abstract void run(OpenStore opened) throws IOException;
+}

@@ -1,0 +1,201 @@
+package dev.quoin.kv.cli.command;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.BatcherOptions;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.core.EmbeddedOptions;
+import dev.quoin.kv.spi.runtime.FileStore;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.Durability;
+import dev.quoin.kv.spi.storage.EngineDirectory;
+import dev.quoin.kv.spi.storage.StorageEngine;
+import dev.quoin.kv.spi.storage.StorageEngineFactory;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that select a store: a local directory opened in this process, or remote nodes. */
+public final class StoreOptions {
+  /** The file that {@code kv dev} locks in its directory, which is not itself a store. */
+  public static final String DEV_LOCK_FILE = "dev.lock";
+
+  /** Client batching that matches a load's concurrency of four chunks of 512 records. */
+  private static final BatcherOptions LOAD = new BatcherOptions(512, 256 << 10, 4, Duration.ZERO);
+
+  @Mixin NodeOptions nodes = new NodeOptions();
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Open the store in DIR directly instead of connecting to a node.")
+  public @Nullable Path data;
+
+  @Option(
+      names = "--engine",
+      paramLabel = "ENGINE",
+      description =
+          "Storage engine: rocks, lmdb or mmap (default: the engine of the existing store, or mmap"
+              + " for a new one).")
+  public @Nullable String engine;
+
+  @Option(
+      names = "--durability",
+      paramLabel = "LEVEL",
+      description =
+          "Durability of acknowledged writes: none, buffered (survives a process crash) or sync"
+              + " (survives power loss) (default: buffered).")
+  @Nullable Durability durability;
+
+  @Option(
+      names = "--set",
+      paramLabel = "NAME=VALUE",
+      description = "Storage engine setting; repeatable.")
+  public Map<String, String> settings = Map.of();
+
+  /** Rejects conflicting options. */
+  public void check() {
+    if (data != null && nodes.connectionOption() != null) {
+      throw new UsageException(
+          "--data and %s cannot be used together; either open a local store or connect to nodes"
+              .formatted(nodes.connectionOption()));
+    }
+    if (data != null && (nodes.user != null || nodes.passwordFile != null)) {
+      throw new UsageException(
+          "--data and --user cannot be used together; a local store has no authentication");
+    }
+    if (data == null && (engine != null || durability != null || !settings.isEmpty())) {
+      throw new UsageException(
+          "--%s requires --data; a node takes this setting from its configuration"
+              .formatted(engine != null ? "engine" : durability != null ? "durability" : "set"));
+    }
+  }
+
+  /**
+   * Opens the store.
+   *
+   * @param mustExist whether to fail if the directory contains no store
+   */
+  OpenStore open(Terminal terminal, boolean mustExist) {
+    OpenStore shared = shared(terminal, mustExist);
+    if (shared != null) {
+      return shared;
+    }
+    return data == null ? new OpenStore(nodes.client(), null) : open(terminal, data, mustExist);
+  }
+
+  /** Opens an existing store. The timeout applies to each request to a node. */
+  OpenStore openExisting(Terminal terminal, Duration timeout) {
+    return open(terminal, true, timeout);
+  }
+
+  /** Opens the store. The timeout applies to each request to a node. */
+  public OpenStore open(Terminal terminal, boolean mustExist, Duration timeout) {
+    OpenStore shared = shared(terminal, mustExist);
+    if (shared != null) {
+      return shared;
+    }
+    return data == null
+        ? new OpenStore(nodes.client(timeout), null)
+        : open(terminal, data, mustExist);
+  }
+
+  /**
+   * Opens the store for a long-running command. Fails fast if no node is reachable now; later
+   * requests keep retrying until they time out, so that they survive a node restart.
+   */
+  public OpenStore openForLoad(Terminal terminal) {
+    if (data != null) {
+      return open(terminal, data, false);
+    }
+    OpenStore shared = shared(terminal, false);
+    if (shared != null) {
+      return shared;
+    }
+    try (KvClient probe = nodes.client()) {
+      probe.ping();
+    }
+    return new OpenStore(nodes.builder().batching(LOAD).build(), null);
+  }
+
+  /** Returns the enclosing shell's store, or null outside a shell or if options select a store. */
+  public @Nullable OpenStore shared(Terminal terminal, boolean mustExist) {
+    ShellStore store = terminal.store();
+    return data == null && nodes.isUnset() && store != null ? store.open(mustExist) : null;
+  }
+
+  /** Returns whether {@code --data} names a directory that contains no store yet. */
+  public boolean isMissing() {
+    return data != null && engineIn(Platform.system().files(), data) == null;
+  }
+
+  private static @Nullable String engineIn(FileStore files, Path directory) {
+    if (files.exists(directory) && !Files.isDirectory(directory)) {
+      throw new UsageException(directory + " is a file, not a store directory");
+    }
+    if (files.exists(directory)
+        && !(Files.isReadable(directory) && Files.isExecutable(directory))) {
+      throw KvException.notApplied(
+          ErrorCode.IO_ERROR,
+          "cannot read the directory " + directory,
+          new AccessDeniedException(directory.toString()));
+    }
+    return files.exists(directory) ? EngineDirectory.engineAt(files, directory) : null;
+  }
+
+  private OpenStore open(Terminal terminal, Path directory, boolean mustExist) {
+    FileStore files = Platform.system().files();
+    String found = engineIn(files, directory);
+    if (found == null && mustExist && Files.isSymbolicLink(directory) && !files.exists(directory)) {
+      throw new UsageException(
+          directory
+              + " is a link to a directory that does not exist; mount its disk or create the"
+              + " directory");
+    }
+    if (found == null && mustExist) {
+      throw new UsageException(missing(files, directory));
+    }
+    if (found != null && engine != null && !found.equals(engine)) {
+      throw new UsageException(
+          "%s was created with engine %s, not %s; omit --engine or choose another directory"
+              .formatted(directory, found, engine));
+    }
+    String wanted = engine != null ? engine : found != null ? found : Engines.DEFAULT;
+    StorageEngine opened =
+        factory(wanted, directory)
+            .open(directory, Platform.system(), new HintPrinter(terminal), settings);
+    EmbeddedOptions options = EmbeddedOptions.defaults();
+    EmbeddedKv kv =
+        EmbeddedKv.open(opened, durability == null ? options : options.durability(durability));
+    return new OpenStore(kv, kv);
+  }
+
+  private static String missing(FileStore files, Path directory) {
+    if (files.exists(directory.resolve(DEV_LOCK_FILE))) {
+      return directory
+          + " contains a 'kv dev' cluster, not a store; connect to the cluster with --endpoints";
+    }
+    return "no store at " + directory + "; 'kv put' or 'kv load' creates one in an empty directory";
+  }
+
+  private StorageEngineFactory factory(String name, Path directory) {
+    Engines.check(name);
+    StorageEngineFactory factory = Engines.named(name);
+    if (factory == null && engine == null) {
+      throw new UsageException(
+          "%s contains data of type %s (expected: a store of engine %s); use --endpoints to connect to a node"
+              .formatted(directory, name, String.join(", ", Engines.names())));
+    }
+    if (factory == null) {
+      throw new UsageException(
+          "--engine: " + name + " (expected: " + String.join(", ", Engines.names()) + ")");
+    }
+    return factory;
+  }
+}

@@ -1,0 +1,128 @@
+package dev.quoin.kv.cli.command;
+
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The standard streams of a command and their capabilities.
+ *
+ * @param in standard input
+ * @param out standard output, buffered; control characters are escaped only on a terminal
+ * @param err standard error, flushed after each line
+ * @param errIsTerminal whether standard error is a terminal, and so can show a progress bar
+ * @param outHasColor whether standard output is a terminal that supports color
+ * @param store the store of the enclosing {@code kv shell}, or null outside a shell
+ */
+public record Terminal(
+    InputStream in,
+    PrintStream out,
+    PrintStream err,
+    boolean errIsTerminal,
+    boolean outHasColor,
+    @Nullable ShellStore store) {
+  private static final int OUT_BUFFER_BYTES = 1 << 16;
+
+  /**
+   * Set by the launcher script, like the next three properties, because the JVM cannot tell whether
+   * an individual stream is a terminal.
+   */
+  private static final String ERR_IS_TERMINAL = "quoin.kv.watched";
+
+  private static final String OUT_IS_TERMINAL = "quoin.kv.shown";
+  private static final String IN_IS_TERMINAL = "quoin.kv.typed";
+  private static final String OUT_HAS_COLOR = "quoin.kv.coloured";
+
+  private static final String RED = "\u001b[31m";
+  private static final String PLAIN = "\u001b[0m";
+
+  /** The file type mask of a Unix file mode ({@code S_IFMT}). */
+  private static final int FILE_TYPE_MASK = 0xF000;
+
+  private static final int PIPE = 0x1000;
+  private static final int SOCKET = 0xC000;
+
+  /** Creates a terminal for a command that runs outside a shell. */
+  public Terminal(
+      InputStream in,
+      PrintStream out,
+      PrintStream err,
+      boolean errIsTerminal,
+      boolean outHasColor) {
+    this(in, out, err, errIsTerminal, outHasColor, null);
+  }
+
+  /** Returns a copy of this terminal for commands that run inside a shell. */
+  public Terminal with(ShellStore shared) {
+    return new Terminal(in, out, err, errIsTerminal, outHasColor, shared);
+  }
+
+  /** Returns whether both standard input and standard output of this process are terminals. */
+  public static boolean isInteractive() {
+    return isInputTerminal() && Boolean.getBoolean(OUT_IS_TERMINAL);
+  }
+
+  /** Returns whether standard input of this process is a terminal. */
+  public static boolean isInputTerminal() {
+    return Boolean.getBoolean(IN_IS_TERMINAL);
+  }
+
+  /** Returns the name by which the user invoked the program, such as {@code ./kv} in a checkout. */
+  public static String commandName() {
+    return System.getProperty("quoin.kv.command", "kv");
+  }
+
+  /** Returns a terminal for the standard streams of this process. */
+  public static Terminal ofProcess() {
+    OutputStream buffered =
+        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), OUT_BUFFER_BYTES);
+    PrintStream out =
+        Boolean.getBoolean(OUT_IS_TERMINAL)
+            ? new EscapingPrintStream(buffered, false)
+            : new PrintStream(buffered, false, StandardCharsets.UTF_8);
+    PrintStream err = new EscapingPrintStream(new FileOutputStream(FileDescriptor.err), true);
+    return new Terminal(
+        System.in,
+        out,
+        err,
+        Boolean.getBoolean(ERR_IS_TERMINAL),
+        Boolean.getBoolean(OUT_HAS_COLOR));
+  }
+
+  /** Prints a warning to standard output, in red if color is supported. */
+  public void alarm(String text) {
+    if (outHasColor) {
+      EscapingPrintStream.control(out, RED);
+      out.print(text);
+      EscapingPrintStream.control(out, PLAIN);
+    } else {
+      out.print(text);
+    }
+  }
+
+  /** Flushes standard output and returns whether a write to it has failed. */
+  public boolean isOutputBroken() {
+    return out.checkError();
+  }
+
+  /**
+   * Returns whether standard output is a pipe or a socket. A write failure is then not an error,
+   * because a reader such as {@code head} may have exited early.
+   */
+  public static boolean isOutputPiped() {
+    try {
+      int mode = (Integer) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode");
+      return (mode & FILE_TYPE_MASK) == PIPE || (mode & FILE_TYPE_MASK) == SOCKET;
+    } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.quoin.kv.cli.data;
+
+import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.StoreCommand;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv put KEY [VALUE]}. */
+@Command(name = "put", description = "Set the value of a key.", sortOptions = false)
+public final class PutCommand extends StoreCommand {
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
+  Bytes key = Bytes.EMPTY;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "VALUE",
+      description =
+          "Value to write. If omitted, it is read from piped or redirected standard input.")
+  @Nullable Bytes value;
+
+  @Option(
+      names = "--if-absent",
+      description = "Write only if the key does not exist; otherwise exit with 1.")
+  boolean ifAbsent;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      converter = ExpiryConverter.class,
+      description = "Time to live, such as 500ms, 90s, 5m, 12h or 7d (default: no expiry).")
+  Expiry expiry = Expiry.NEVER;
+
+  @Option(
+      names = "--ack",
+      paramLabel = "MODE",
+      description = {
+        "When to acknowledge the write in an eventual pool: fast (after one replica has it; the",
+        "default) or strong (after a majority has it)."
+      })
+  @Nullable Acknowledgement acknowledgement;
+
+  PutCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected void check() throws IOException {
+    value = value == null ? piped() : value;
+  }
+
+  /** Reads the value from standard input, dropping one trailing line feed. */
+  private Bytes piped() throws IOException {
+    boolean isPiped = terminal().store() == null && !Terminal.isInputTerminal();
+    byte[] input = isPiped ? terminal().in().readAllBytes() : new byte[0];
+    if (input.length == 0) {
+      // Empty input usually comes from an unset script variable. An empty value must be passed as
+      // ''.
+      throw new UsageException(
+          "missing value; use put KEY VALUE, or pipe the value to standard input");
+    }
+    int end = input[input.length - 1] == '\n' ? input.length - 1 : input.length;
+    return Bytes.copyOf(input, 0, end);
+  }
+
+  @Override
+  protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+    PutOptions options = ifAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
+    options = acknowledgement == null ? options : options.acknowledged(acknowledgement);
+    Version version = keyspace.put(key, Objects.requireNonNull(value), options.expires(expiry));
+    printer().result("OK", Map.of("version", version));
+    return 0;
+  }
+
+  @Override
+  protected boolean requiresExistingStore() {
+    return false;
+  }
+}

@@ -1,0 +1,59 @@
+package dev.quoin.kv.cli.data;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.ScanIterator;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.RangeOptions;
+import dev.quoin.kv.cli.command.ResultPrinter;
+import dev.quoin.kv.cli.command.StoreCommand;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kv scan}. */
+@Command(name = "scan", description = "Print entries in key order.", sortOptions = false)
+public final class ScanCommand extends StoreCommand {
+  @Mixin RangeOptions keys = new RangeOptions();
+
+  @Option(names = "--limit", paramLabel = "N", description = "Print at most N entries.")
+  long limit = Long.MAX_VALUE;
+
+  @Option(names = "--reverse", description = "Scan in descending key order.")
+  boolean reverse;
+
+  @Option(names = "--keys-only", description = "Print keys without their values.")
+  boolean keysOnly;
+
+  ScanCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected void check() {
+    if (limit < 0) {
+      throw new UsageException("--limit: " + limit + " (expected: >= 0)");
+    }
+  }
+
+  @Override
+  protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+    Scan scan = Scan.range(keys.range()).limit(limit);
+    scan = reverse ? scan.reversed() : scan;
+    scan = keysOnly ? scan.keysOnly() : scan;
+    ResultPrinter printer = printer();
+    ScanIterator entries = new ScanIterator(keyspace, scan);
+    long printed = 0;
+    while (entries.hasNext()) {
+      printer.entry(entries.next(), keysOnly);
+      if (++printed % 1024 == 0 && terminal().isOutputBroken()) {
+        return 0;
+      }
+    }
+    printer.end();
+    return 0;
+  }
+}

@@ -1,0 +1,150 @@
+package dev.quoin.kv.cli.records;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.Progress;
+import dev.quoin.kv.cli.command.RangeOptions;
+import dev.quoin.kv.cli.command.StoreCommand;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv dump FILE}: exports entries. A regular file is replaced atomically. */
+@Command(name = "dump", description = "Export entries to a file in key order.", sortOptions = false)
+public final class DumpCommand extends StoreCommand {
+  private static final Path STANDARD_OUTPUT = Path.of("-");
+  private static final int OUT_BUFFER_BYTES = 1 << 18;
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FILE",
+      defaultValue = "-",
+      description =
+          "Output file, overwritten if it exists, or - for standard output (the default).")
+  Path file = STANDARD_OUTPUT;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "File format: tsv or json (default: json for .json, .jsonl and .ndjson files, otherwise"
+              + " tsv).")
+  @Nullable RecordFormat recordFormat;
+
+  @Mixin RangeOptions keys = new RangeOptions();
+
+  DumpCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected void check() throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new UsageException(file + " is a directory, not a file");
+    }
+    Path parent = file.toAbsolutePath().getParent();
+    if (!file.equals(STANDARD_OUTPUT) && parent != null && !Files.isDirectory(parent)) {
+      throw new NoSuchFileException(parent.toString());
+    }
+  }
+
+  @Override
+  protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+    RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.of(file);
+    Progress progress = new Progress(terminal(), "dumped", 0);
+    if (file.equals(STANDARD_OUTPUT)) {
+      long records = copy(opened, keyspace, terminal().out(), chosen, progress);
+      if (!terminal().isOutputBroken()) {
+        progress.end(records);
+      }
+      return 0;
+    }
+    // Replace the target of a symbolic link rather than the link itself.
+    Path target = Files.isSymbolicLink(file) ? file.toRealPath() : file;
+    if (Files.exists(target) && !Files.isRegularFile(target)) {
+      long records;
+      try (OutputStream out =
+          new BufferedOutputStream(Files.newOutputStream(target), OUT_BUFFER_BYTES)) {
+        records = copy(opened, keyspace, out, chosen, progress);
+      }
+      progress.end(records);
+      return 0;
+    }
+    Path partial = target.resolveSibling(target.getFileName() + ".partial");
+    try {
+      long records;
+      try (FileChannel channel =
+              FileChannel.open(
+                  partial,
+                  StandardOpenOption.CREATE,
+                  StandardOpenOption.TRUNCATE_EXISTING,
+                  StandardOpenOption.WRITE);
+          OutputStream out =
+              new BufferedOutputStream(Channels.newOutputStream(channel), OUT_BUFFER_BYTES)) {
+        records = copy(opened, keyspace, out, chosen, progress);
+        out.flush();
+        channel.force(true);
+      }
+      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+      progress.end(records);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+    return 0;
+  }
+
+  /**
+   * Returns the expiry lookup: concurrent for a remote store, and synchronous for an embedded
+   * store, where asynchronous calls would be slower.
+   */
+  private static Function<Bytes, CompletableFuture<Optional<Instant>>> expiries(
+      OpenStore opened, Keyspace keyspace) {
+    return opened.embedded() == null
+        ? keyspace.async()::expiry
+        : key -> CompletableFuture.completedFuture(keyspace.expiry(key));
+  }
+
+  private long copy(
+      OpenStore opened, Keyspace keyspace, OutputStream out, RecordFormat chosen, Progress progress)
+      throws IOException {
+    RecordWriter writer = new RecordWriter(out, chosen);
+    DumpReader dumped =
+        new DumpReader(
+            keyspace,
+            keys.range(),
+            chosen == RecordFormat.JSON ? expiries(opened, keyspace) : null);
+    long records = 0;
+    for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
+      for (FileRecord record : page) {
+        writer.write(record);
+        records++;
+        progress.at(records, 0);
+        if (out == terminal().out() && records % 1024 == 0 && terminal().isOutputBroken()) {
+          return records;
+        }
+      }
+    }
+    return records;
+  }
+}

@@ -1,0 +1,121 @@
+package dev.quoin.kv.cli.records;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses JSON Lines records. A key or value that is not valid UTF-8 is stored in Base64, in a field
+ * with the suffix {@code Base64}: {@code {"key":"a","valueBase64":"/w=="}}. An entry that expires
+ * has an additional field: {@code "expires":"2026-01-31T12:00:00Z"}.
+ */
+final class JsonRecords {
+  /** The name of the field that holds the expiry time. */
+  static final String EXPIRES = "expires";
+
+  private static final JsonFactory FACTORY = new JsonFactory();
+
+  private JsonRecords() {}
+
+  /**
+   * Parses one line.
+   *
+   * @throws UsageException if the line is not a valid record
+   */
+  static FileRecord parse(byte[] line) {
+    Bytes key = null;
+    Bytes value = null;
+    Expiry expiry = null;
+    // Decode the line first, because Jackson accepts some invalid UTF-8 sequences.
+    String text = JsonOutput.textOf(Bytes.copyOf(line));
+    if (text == null) {
+      throw new UsageException("not valid UTF-8; use keyBase64 or valueBase64 for binary data");
+    }
+    try (JsonParser json = FACTORY.createParser(text)) {
+      expect(json.nextToken() == JsonToken.START_OBJECT, "a JSON object on each line");
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String name = json.currentName();
+        JsonToken token = json.nextToken();
+        switch (name) {
+          case "key" -> key = checkUnset(name, key, text(json, token));
+          case "value" -> value = checkUnset(name, value, text(json, token));
+          case "keyBase64" -> key = checkUnset(name, key, base64(json, token));
+          case "valueBase64" -> value = checkUnset(name, value, base64(json, token));
+          case EXPIRES -> expiry = checkUnset(name, expiry, moment(json, token));
+          default -> json.skipChildren();
+        }
+      }
+      expect(json.currentToken() == JsonToken.END_OBJECT, "a complete JSON object");
+      expect(json.nextToken() == null, "nothing after the JSON object");
+    } catch (JsonProcessingException e) {
+      throw new UsageException("invalid JSON: " + e.getOriginalMessage());
+    } catch (IOException e) {
+      throw new UsageException("invalid JSON: " + e.getMessage());
+    }
+    if (key == null || value == null) {
+      throw new UsageException(
+          "missing field \""
+              + (key == null ? "key" : "value")
+              + "\" (expected: {\"key\":…,\"value\":…})");
+    }
+    return new FileRecord(key, value, expiry == null ? Expiry.NEVER : expiry);
+  }
+
+  private static Bytes text(JsonParser json, JsonToken token) throws IOException {
+    expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
+    try {
+      return Bytes.copyOf(
+          StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(json.getText())));
+    } catch (CharacterCodingException e) {
+      throw new UsageException(
+          "field %s contains an unpaired surrogate".formatted(json.currentName()));
+    }
+  }
+
+  private static <T> T checkUnset(String name, @Nullable T before, T found) {
+    if (before != null) {
+      throw new UsageException("field " + name + " duplicates an earlier field of the record");
+    }
+    return found;
+  }
+
+  private static Bytes base64(JsonParser json, JsonToken token) throws IOException {
+    expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
+    try {
+      return UnsafeBytes.wrap(Base64.getDecoder().decode(json.getText()));
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("field " + json.currentName() + ": " + e.getMessage());
+    }
+  }
+
+  private static Expiry moment(JsonParser json, JsonToken token) throws IOException {
+    expect(token == JsonToken.VALUE_STRING, "a string in field " + json.currentName());
+    try {
+      return Expiry.at(Instant.parse(json.getText()));
+    } catch (DateTimeParseException e) {
+      throw new UsageException(
+          "field %s: %s (expected: a timestamp such as 2026-01-31T12:00:00Z)"
+              .formatted(json.currentName(), json.getText()));
+    }
+  }
+
+  private static void expect(boolean condition, String what) {
+    if (!condition) {
+      throw new UsageException("expected " + what);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package dev.quoin.kv.cli.records;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.command.HintPrinter;
+import dev.quoin.kv.cli.command.OpenStore;
+import dev.quoin.kv.cli.command.Progress;
+import dev.quoin.kv.cli.command.StoreCommand;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code kv load FILE}: imports records in file order, reports how many were acknowledged, and
+ * resumes after an interruption.
+ */
+@Command(
+    name = "load",
+    description = {
+      "Import records from a file.",
+      "Prints 'acknowledged N' every second and at the end, meaning that the first N records are"
+          + " stored with the configured durability. To resume an interrupted load, run the same"
+          + " command again."
+    },
+    sortOptions = false)
+public final class LoadCommand extends StoreCommand {
+  private static final Path STANDARD_INPUT = Path.of("-");
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "Input file, or - for standard input.")
+  Path file = STANDARD_INPUT;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "File format: tsv, csv or json (default: chosen by file extension, otherwise tsv).")
+  @Nullable RecordFormat recordFormat;
+
+  @Option(
+      names = "--restart",
+      description = "Start at the first record instead of resuming an interrupted load.")
+  boolean restart;
+
+  LoadCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  protected OpenStore open() {
+    return store.openForLoad(terminal());
+  }
+
+  @Override
+  protected void check() throws IOException {
+    if (!file.equals(STANDARD_INPUT) && !Files.exists(file)) {
+      throw new NoSuchFileException(file.toString());
+    }
+    if (file.equals(STANDARD_INPUT) && terminal().store() != null) {
+      throw new UsageException("cannot load from standard input inside 'kv shell'; specify a file");
+    }
+    if (Files.isDirectory(file)) {
+      throw new UsageException(file + " is a directory, not a file");
+    }
+  }
+
+  @Override
+  protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
+    RecordFormat chosen = recordFormat != null ? recordFormat : RecordFormat.ofExisting(file);
+    LoadTarget target =
+        opened.embedded() != null
+            ? LoadTarget.embedded(keyspace)
+            : new ConcurrentPuts(keyspace.async());
+    if (file.equals(STANDARD_INPUT)) {
+      copy(new RecordReader(terminal().in(), chosen), target, null, 0);
+      return 0;
+    }
+    if (!Files.isRegularFile(file)) {
+      // A pipe cannot be read twice, so the load cannot be resumed.
+      try (InputStream in = Files.newInputStream(file)) {
+        copy(new RecordReader(in, chosen), target, null, 0);
+      }
+      return 0;
+    }
+    LoadCheckpoint checkpoint = LoadCheckpoint.of(opened.kv(), keyspace.name(), file);
+    if (checkpoint == null) {
+      terminal()
+          .err()
+          .println(
+              "this load cannot be resumed if it is interrupted; saving its progress requires a"
+                  + " role that grants read,write,admin:_load");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      RecordReader reader = new RecordReader(in, chosen);
+      LoadCheckpoint.Position position = restart || checkpoint == null ? null : checkpoint.read();
+      if (position != null) {
+        if (reader.skip(position.offset()) && reader.checksum() == position.checksum()) {
+          terminal().err().println("resuming after record " + position.records());
+          copy(reader, target, checkpoint, position.records());
+          return 0;
+        }
+        terminal()
+            .err()
+            .println("the file has changed since the interrupted load; loading from the start");
+      } else {
+        copy(reader, target, checkpoint, 0);
+        return 0;
+      }
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      copy(new RecordReader(in, chosen), target, checkpoint, 0);
+    }
+    return 0;
+  }
+
+  private void copy(
+      RecordReader reader, LoadTarget target, @Nullable LoadCheckpoint checkpoint, long before)
+      throws IOException {
+    long bytes = checkpoint == null ? 0 : Files.size(file);
+    Progress progress = new Progress(terminal(), "acknowledged", bytes);
+    new RecordLoader(reader, target, checkpoint, progress, before).run();
+    if (!reader.warning().isEmpty()) {
+      new HintPrinter(terminal()).hint(reader.warning());
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package dev.quoin.kv.cli.records;
+
+import dev.quoin.kv.cli.command.LineReader;
+import dev.quoin.kv.cli.command.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/** The format of a record file, selected by {@code --format} or by the file extension. */
+enum RecordFormat {
+  /** One {@code key<TAB>value} record per line, as raw bytes. */
+  TSV,
+  /** One JSON object per line, with the fields {@code key} and {@code value}. */
+  JSON,
+  /** {@code key,value} as in RFC 4180. Can be loaded but not dumped. */
+  CSV;
+
+  /**
+   * Detects the format of a file to load. A {@code .csv} file whose first non-empty line contains a
+   * tab is read as TSV, because {@code kv dump} writes TSV to files with that extension.
+   */
+  static RecordFormat ofExisting(Path file) throws IOException {
+    if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".csv") || !Files.isRegularFile(file)) {
+      return of(file);
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      LineReader lines = new LineReader(TextInput.utf8(in));
+      int length = lines.next();
+      while (length == 0) {
+        length = lines.next();
+      }
+      return new String(lines.line(), 0, Math.max(0, length), StandardCharsets.ISO_8859_1)
+              .contains("\t")
+          ? TSV
+          : CSV;
+    }
+  }
+
+  /** Returns JSON for a file with a JSON extension, and TSV for any other file. */
+  static RecordFormat of(Path file) {
+    String name = file.toString().toLowerCase(Locale.ROOT);
+    return name.endsWith(".json") || name.endsWith(".jsonl") || name.endsWith(".ndjson")
+        ? JSON
+        : TSV;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.quoin.kv.cli.records;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.UnsafeBytes;
+import dev.quoin.kv.cli.command.JsonOutput;
+import dev.quoin.kv.cli.command.TextInput;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one record per line, in a format that {@link RecordReader} can read. */
+final class RecordWriter {
+  private final OutputStream out;
+  private final @Nullable JsonGenerator json;
+  private boolean begun;
+  private boolean carriageReturnMarked;
+
+  RecordWriter(OutputStream out, RecordFormat format) throws IOException {
+    if (format == RecordFormat.CSV) {
+      throw new UsageException("--format: csv (expected: tsv or json; CSV can only be loaded)");
+    }
+    this.out = out;
+    this.json = format == RecordFormat.JSON ? JsonOutput.generator(out) : null;
+  }
+
+  /**
+   * Writes one record. The TSV format omits the expiry.
+   *
+   * @throws UsageException if the format cannot represent the record, in which case nothing is
+   *     written
+   */
+  void write(FileRecord record) throws IOException {
+    Bytes key = record.key();
+    Bytes value = record.value();
+    if (json != null) {
+      json.writeStartObject();
+      JsonOutput.field(json, "key", key);
+      JsonOutput.field(json, "value", value);
+      if (record.expiry() instanceof Expiry.At at) {
+        json.writeStringField(JsonRecords.EXPIRES, at.moment().toString());
+      }
+      json.writeEndObject();
+      json.flush();
+    } else {
+      reject(key, key, '\t', "the key contains a tab");
+      reject(key, key, '\n', "the key contains a line feed");
+      reject(key, value, '\n', "the value contains a line feed");
+      writeMarker(key, value);
+      raw(key);
+      out.write('\t');
+      raw(value);
+    }
+    out.write('\n');
+  }
+
+  /**
+   * Writes an empty line before a first key that would be mistaken for a byte-order mark, and
+   * before the first value that ends in a carriage return (see {@link LineEndings}).
+   */
+  private void writeMarker(Bytes key, Bytes value) throws IOException {
+    boolean looksLikeBom = !begun && TextInput.bomLength(key.toByteArray()) > 0;
+    boolean endsInCarriageReturn =
+        !carriageReturnMarked && !value.isEmpty() && value.byteAt(value.length() - 1) == '\r';
+    if (looksLikeBom || endsInCarriageReturn) {
+      out.write('\n');
+    }
+    begun = true;
+    carriageReturnMarked |= endsInCarriageReturn;
+  }
+
+  private void raw(Bytes bytes) throws IOException {
+    out.write(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
+  }
+
+  private static void reject(Bytes key, Bytes bytes, char forbidden, String reason) {
+    for (int i = 0; i < bytes.length(); i++) {
+      if (bytes.byteAt(i) == forbidden) {
+        throw new UsageException(
+            "key %s cannot be written as TSV: %s; use --format json".formatted(key, reason));
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.quoin.kv.cli.server;
+
+import dev.quoin.kv.cli.command.Engines;
+import dev.quoin.kv.cli.command.HintPrinter;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code kv cluster}: converts a standalone store into a cluster. */
+@Command(
+    name = "cluster",
+    mixinStandardHelpOptions = true,
+    description = "Create a cluster from an existing store.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = ClusterCommand.Create.class)
+public final class ClusterCommand {
+  /** {@code kv cluster create --from DIR --config FILE}. */
+  @Command(
+      name = "create",
+      description = {
+        "Create the data directory of a cluster's first node from an existing store.",
+        "The store must not be in use, and is not modified. Afterwards, start the node by running"
+            + " 'kv server' with the same configuration."
+      },
+      sortOptions = false)
+  static final class Create extends TerminalCommand implements Callable<Integer> {
+    @Option(
+        names = "--from",
+        paramLabel = "DIR",
+        required = true,
+        description = "Directory of the existing store.")
+    Path from = Path.of("");
+
+    @Option(
+        names = "--config",
+        paramLabel = "FILE",
+        required = true,
+        description =
+            "Configuration file of the node. Its quoin.store.data directory must be empty.")
+    Path config = Path.of("");
+
+    Create(Terminal terminal) {
+      super(terminal);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      NodeConfig node = ServerCommand.read(config);
+      Engines.check(node.store().engine());
+      NodeParts parts =
+          NodeParts.discovered(
+              Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal()));
+      List<String> keyspaces = Node.createFrom(from, node, parts);
+      terminal()
+          .out()
+          .println(
+              "created %s with keyspaces %s; start it with: %s server --config %s"
+                  .formatted(
+                      node.name(), String.join(", ", keyspaces), Terminal.commandName(), config));
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package dev.quoin.kv.cli.server;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Engines;
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.HintPrinter;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.opentelemetry.OpenTelemetryTracer;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/** Runs a node in this process until the process receives a termination signal. */
+public final class RunningNode {
+  /**
+   * The gRPC loggers that print a stack trace for every non-gRPC connection. Strong references keep
+   * them, and the level set on them, from being garbage collected.
+   */
+  private static final List<Logger> GRPC_LOGGERS =
+      List.of(
+          Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler"),
+          Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport"));
+
+  private final Terminal terminal;
+  private final Consumer<Node> listening;
+
+  public RunningNode(Terminal terminal) {
+    this(terminal, node -> {});
+  }
+
+  /** Creates an instance that calls {@code listening} once the node accepts connections. */
+  public RunningNode(Terminal terminal, Consumer<Node> listening) {
+    this.terminal = terminal;
+    this.listening = listening;
+  }
+
+  /**
+   * Runs the node until a signal or a disk failure stops it, closes its store, and returns the exit
+   * code.
+   */
+  public int run(NodeConfig config) throws InterruptedException {
+    Engines.check(config.store().engine());
+    return run(
+        config,
+        NodeParts.discovered(
+                Platform.system(), List.of(), List.of(), List.of(), new HintPrinter(terminal))
+            .tracer(OpenTelemetryTracer.ofProcess()));
+  }
+
+  int run(NodeConfig config, NodeParts parts) throws InterruptedException {
+    GRPC_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
+    CountDownLatch stopRequested = new CountDownLatch(1);
+    CountDownLatch stopped = new CountDownLatch(1);
+    AtomicBoolean clean = new AtomicBoolean();
+    Node node = Node.start(config, parts);
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  boolean isRunning = stopped.getCount() > 0;
+                  stopRequested.countDown();
+                  await(stopped);
+                  if (isRunning && !clean.get()) {
+                    // Override the signal's exit code, which would imply a clean shutdown.
+                    Runtime.getRuntime().halt(Failures.UNAVAILABLE);
+                  }
+                },
+                "kv-stop"));
+    try {
+      node.endpoints()
+          .forEach(
+              (listener, endpoint) ->
+                  terminal
+                      .out()
+                      .println(node.name() + " listens at " + endpoint + " (" + listener + ")"));
+      listening.accept(node);
+      terminal.out().flush();
+      CompletableFuture<KvException> failure = node.deviceFailure();
+      var unused = failure.thenRun(stopRequested::countDown);
+      stopRequested.await();
+      boolean failedBefore = failure.isDone();
+      terminal.err().println(failedBefore ? describe(failure) : "stopping");
+      boolean drained = node.stop(config.shutdownPatience());
+      if (failure.isDone()) {
+        if (!failedBefore) {
+          terminal.err().println(describe(failure));
+        }
+        return Failures.UNAVAILABLE;
+      }
+      clean.set(true);
+      terminal
+          .err()
+          .println(drained ? "stopped" : "stopped before all in-flight requests completed");
+      return 0;
+    } finally {
+      try {
+        node.close();
+      } finally {
+        stopped.countDown();
+      }
+    }
+  }
+
+  private static String describe(CompletableFuture<KvException> failure) {
+    return "kv: " + failure.join().getMessage() + "; check the disk";
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.quoin.kv.cli.server;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
+import dev.quoin.kv.cli.command.UsageException;
+import dev.quoin.kv.server.NodeCheck;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.EffectiveSetting;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.storage.EngineDirectory;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code kv server --config FILE}: runs one node. */
+@Command(
+    name = "server",
+    description = {
+      "Run a node.",
+      "On Ctrl-C or SIGTERM, the node completes in-flight requests and closes its store. See"
+          + " docs/configuration.md for all settings."
+    },
+    sortOptions = false)
+public final class ServerCommand extends TerminalCommand implements Callable<Integer> {
+  /** The system property that holds the ID of a parent process that the node must not outlive. */
+  public static final String PARENT_PROPERTY = "quoin.kv.parent";
+
+  private static final Set<String> SCHEDULES =
+      Set.of("quoin.backup.schedule", "quoin.backup.trial-restore");
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      required = true,
+      description =
+          "Configuration file in HOCON format. QUOIN_* environment variables override it.")
+  Path config = Path.of("");
+
+  @Option(
+      names = "--check",
+      description =
+          "Validate the settings, engine, transports, certificates and keys without opening the"
+              + " store or any port. Exits with 0 if they are valid and with 2 otherwise.")
+  boolean check;
+
+  ServerCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    NodeConfig node = read(config);
+    if (check) {
+      return check(node);
+    }
+    followParent();
+    Path data = node.store().data();
+    if (node.cluster() == null
+        && EngineDirectory.engineAt(Platform.system().files(), data) == null) {
+      terminal()
+          .out()
+          .println(node.name() + " is creating a new store in " + data.toAbsolutePath());
+    }
+    return new RunningNode(terminal()).run(node);
+  }
+
+  private int check(NodeConfig node) {
+    List<KvException> problems = new ArrayList<>(NodeCheck.problems(node, NodeParts.discovered()));
+    if (node.backup() == null) {
+      EffectiveSetting.list(config, System.getenv()).stream()
+          .filter(
+              setting -> SCHEDULES.contains(setting.name()) && !setting.source().equals("default"))
+          .forEach(
+              setting ->
+                  problems.add(
+                      KvException.notApplied(
+                          ErrorCode.INVALID_ARGUMENT,
+                          "%s: %s has no effect because quoin.backup.to is not set; set a backup location"
+                              .formatted(setting.source(), setting.name()))));
+    }
+    if (!problems.isEmpty()) {
+      problems.forEach(problem -> Failures.report(problem, terminal()));
+      return Failures.USAGE;
+    }
+    terminal().out().println("OK: " + config + " is valid");
+    terminal().out().flush();
+    return 0;
+  }
+
+  /** Reads a node's configuration file and applies the overrides in this process's environment. */
+  static NodeConfig read(Path config) throws NoSuchFileException {
+    if (Files.isDirectory(config)) {
+      throw new UsageException("--config " + config + " is a directory, not a file");
+    }
+    if (!Files.exists(config)) {
+      throw new NoSuchFileException(config.toString());
+    }
+    return NodeConfig.read(config, System.getenv());
+  }
+
+  /**
+   * Makes this process exit when the {@code kv dev} process that started it, if any, terminates.
+   */
+  private static void followParent() {
+    Long parent = Long.getLong(PARENT_PROPERTY);
+    if (parent != null) {
+      CompletableFuture<?> end =
+          ProcessHandle.of(parent)
+              .<CompletableFuture<?>>map(ProcessHandle::onExit)
+              .orElseGet(() -> CompletableFuture.completedFuture(null));
+      var unused = end.thenRunAsync(() -> System.exit(0));
+    }
+  }
+}

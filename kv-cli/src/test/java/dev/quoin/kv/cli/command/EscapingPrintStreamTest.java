@@ -1,0 +1,40 @@
+package dev.quoin.kv.cli.command;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import org.junit.jupiter.api.Test;
+
+class EscapingPrintStreamTest {
+  private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
+  private final EscapingPrintStream screen = new EscapingPrintStream(shown, true);
+
+  @Test
+  void textIsShownAsItIs() {
+    String text = "Zürich\t☃ 😀 \u00a0\n";
+    screen.print(text);
+    assertThat(shown.toString(UTF_8)).isEqualTo(text);
+  }
+
+  @Test
+  void controlCharactersAreShownAsText() {
+    screen.print("a\u001b[31mb\rc\u0000\u007f");
+    assertThat(shown.toString(UTF_8)).isEqualTo("a\\x1b[31mb\\x0dc\\x00\\x7f");
+    shown.reset();
+    // The same as one character of eight bits, as text and as a bare byte.
+    screen.print("\u009b");
+    screen.write(0x9B);
+    assertThat(shown.toString(ISO_8859_1)).isEqualTo("\u00c2\\x9b\\x9b");
+  }
+
+  @Test
+  void onlyTheCommandItselfChangesColours() {
+    Terminal terminal =
+        new Terminal(InputStream.nullInputStream(), screen, screen, false, /* coloured= */ true);
+    terminal.alarm("\u001b[0m!");
+    assertThat(shown.toString(UTF_8)).isEqualTo("\u001b[31m\\x1b[0m!\u001b[0m");
+  }
+}

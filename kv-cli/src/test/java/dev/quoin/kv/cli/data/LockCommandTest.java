@@ -1,0 +1,159 @@
+package dev.quoin.kv.cli.data;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Hold;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Lease;
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands that run while a lock is held on a node. */
+class LockCommandTest {
+  private static final Duration TIME = Duration.ofSeconds(30);
+
+  @TempDir Path directory;
+
+  private final CommandLineFixture kv = new CommandLineFixture();
+  private Node node;
+  private Kv client;
+  private String endpoint;
+
+  @BeforeEach
+  void start() {
+    String text =
+        """
+        quoin.store.data = "%s"
+        quoin.listeners.native { transport = netty, endpoint = "localhost:0" }
+        """
+            .formatted(directory.resolve("data"));
+    node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    endpoint = node.endpoints().get("native").toString();
+    client = KvClient.builder().transport(NettyTransport.client()).endpoints(endpoint).build();
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    node.close();
+  }
+
+  private Answer lock(String options, String script) {
+    List<Object> words = new ArrayList<>(List.of("lock", "billing", "--endpoints", endpoint));
+    words.addAll(List.of(options.split(" ")));
+    words.addAll(List.of("--", "sh", "-c", script));
+    return kv.run(words.toArray());
+  }
+
+  private boolean isFree() {
+    try (Lease lease = client.lease(TIME)) {
+      return lease.lock("billing").tryLock().isPresent();
+    }
+  }
+
+  @Test
+  void theCommandHasTheTokenAndTheLastWord() throws IOException {
+    Path seen = directory.resolve("seen");
+    assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen + "; exit 9").code()).isEqualTo(9);
+    assertThat(lock("--ttl 5s", "echo $KV_LOCK_TOKEN >> " + seen).code()).isZero();
+    assertThat(Files.readAllLines(seen).stream().map(Long::valueOf).toList())
+        .hasSize(2)
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(isFree()).isTrue();
+  }
+
+  @Test
+  void whoDoesNotGetItRunsNothing() {
+    Path seen = directory.resolve("seen");
+    try (Lease lease = client.lease(TIME);
+        Hold hold = lease.lock("billing").lock(TIME)) {
+      Answer late = lock("--wait 100ms", "touch " + seen);
+      assertThat(hold.isValid()).isTrue();
+      assertThat(late.code()).isEqualTo(3);
+      assertThat(late.err()).startsWith("kv: lock billing was held by others for PT0.1S");
+    }
+    assertThat(seen).doesNotExist();
+  }
+
+  @Test
+  void aCommandThatCannotBeRunLetsGo() {
+    Answer none = kv.run("lock", "billing", "--endpoints", endpoint, "--", "no-such-program");
+    assertThat(none.code()).isEqualTo(2);
+    assertThat(none.err()).contains("no-such-program");
+    assertThat(isFree()).isTrue();
+  }
+
+  @Test
+  void aCommandWhoseLockIsLostIsStopped() throws Exception {
+    Path seen = directory.resolve("seen");
+    CompletableFuture<Answer> answer =
+        CompletableFuture.supplyAsync(
+            () -> lock("--ttl 300ms", "touch " + seen + "; exec sleep 600"));
+    Awaits.until("the command to run", () -> Files.exists(seen));
+    client.keyspace("locks").deleteRange(KeyRange.prefix(utf8("lock:{billing}/")));
+    assertThat(answer.join().code()).isEqualTo(6);
+    assertThat(answer.join().err()).contains("the lock was lost").contains("sh was stopped");
+  }
+
+  @Test
+  void aSignalStopsTheCommandAndLetsGo() throws Exception {
+    Path seen = directory.resolve("seen");
+    Path ended = directory.resolve("ended");
+    String script =
+        "trap 'touch %s; exit 0' TERM; touch %s; while :; do sleep 0.1; done"
+            .formatted(ended, seen);
+    Process process =
+        new ProcessBuilder(
+                NodeProcess.command(
+                    "lock", "billing", "--endpoints", endpoint, "--", "sh", "-c", script))
+            .redirectError(Redirect.INHERIT)
+            .start();
+    Awaits.until("the command to run", () -> Files.exists(seen));
+    assertThat(isFree()).isFalse();
+    process.destroy();
+    assertThat(process.waitFor()).isEqualTo(143);
+    assertThat(ended).exists();
+    assertThat(isFree()).isTrue();
+  }
+
+  @Test
+  void aSignalEndsTheWaitingToo() throws Exception {
+    try (Lease lease = client.lease(TIME);
+        Hold hold = lease.lock("billing").lock(TIME)) {
+      Process process =
+          new ProcessBuilder(
+                  NodeProcess.command("lock", "billing", "--endpoints", endpoint, "--", "true"))
+              .redirectError(Redirect.DISCARD)
+              .start();
+      KeyRange queue = KeyRange.prefix(utf8("lock:{billing}/"));
+      Awaits.until("it to wait", () -> client.keyspace("locks").count(queue) == 2);
+      process.destroy();
+      assertThat(process.waitFor()).isEqualTo(143);
+      assertThat(client.keyspace("locks").count(queue)).isOne();
+      assertThat(hold.isValid()).isTrue();
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package dev.quoin.kv.cli.dev;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.FreePorts;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A cluster is ready by its own answers: none is started where another one would give them. */
+class DevCommandTest {
+  @TempDir Path directory;
+
+  private final CommandLineFixture kv = new CommandLineFixture();
+
+  @Test
+  void aDirectoryHasOneCluster() throws Exception {
+    int port = FreePorts.next(1);
+    try (AutoCloseable running = Platform.system().files().lock(directory.resolve("dev.lock"))) {
+      Answer second = kv.run("dev", "--data", directory, "--port", port);
+      assertThat(second.code()).isEqualTo(3);
+      assertThat(second.err()).contains("another cluster is running in " + directory);
+      // Scripts wait for this word.
+      assertThat(second.out() + second.err()).doesNotContain("ready");
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void aNodeThatIsKilledIsMissedByNobody() throws Exception {
+    Path err = directory.resolve("err");
+    Process dev =
+        new ProcessBuilder(NodeProcess.command("dev", "--data", "" + directory, "--port", "0"))
+            .redirectError(err.toFile())
+            .start();
+    Map<String, ProcessHandle> nodes = new HashMap<>();
+    try (BufferedReader out = dev.inputReader(UTF_8)) {
+      String endpoints = endpointsOnceReady(out, nodes);
+      assertThat(nodes).hasSize(3);
+      assertThat(kv.run("put", "k", "v", "--endpoints", endpoints).code()).isZero();
+
+      ProcessHandle killed = nodes.remove("n2");
+      killed.destroyForcibly();
+      Awaits.until(
+          "its end is told, and how it is started again",
+          () ->
+              Files.readString(err)
+                  .contains("n2 exited with code 137; restart it with 'kv server --config"));
+      assertThat(kv.run("get", "k", "--endpoints", endpoints).out()).isEqualTo("v\n");
+
+      Answer created = kv.run("keyspace", "create", "users", "--endpoints", endpoints);
+      assertThat(created.code()).as(created.err()).isZero();
+      assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("users");
+      Answer dropped = kv.run("keyspace", "drop", "users", "--endpoints", endpoints);
+      assertThat(dropped.code()).as(dropped.err()).isZero();
+
+      dev.toHandle().destroy();
+      assertThat(dev.waitFor()).as(Files.readString(err)).isEqualTo(128 + 15);
+      assertThat(nodes.values()).noneMatch(ProcessHandle::isAlive);
+    } finally {
+      dev.destroyForcibly();
+      nodes.values().forEach(ProcessHandle::destroyForcibly);
+    }
+    Answer others = kv.run("dev", "--data", directory, "--nodes", "2", "--port", "0");
+    assertThat(others.code()).isEqualTo(2);
+    assertThat(others.err()).contains("was created by 'kv dev --nodes 3");
+  }
+
+  @Test
+  void aStoreIsNotTakenForTheDirectoryOfACluster() {
+    kv.run("put", "k", "v", "--data", directory);
+    for (int nodes : new int[] {1, 3}) {
+      Answer dev = kv.run("dev", "--data", directory, "--nodes", nodes, "--port", "0");
+      assertThat(dev.code()).isEqualTo(2);
+      assertThat(dev.err()).contains("contains a standalone store", "another --data");
+    }
+    assertThat(kv.run("get", "k", "--data", directory).out()).isEqualTo("v\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--in-process", "--nodes=1"})
+  void oneProcessMayHaveAllNodes(String how) throws Exception {
+    Process dev =
+        new ProcessBuilder(NodeProcess.command("dev", how, "--data", "" + directory, "--port", "0"))
+            .redirectError(directory.resolve("err").toFile())
+            .start();
+    try (BufferedReader out = dev.inputReader(UTF_8)) {
+      String endpoints = endpointsOnceReady(out, new HashMap<>());
+      assertThat(kv.run("put", "k", "v", "--endpoints", endpoints).code()).isZero();
+      for (String form : List.of("table", "json")) {
+        Answer status = kv.run("status", "--endpoints", endpoints, "-w", form);
+        assertThat(status.code()).as(status.err()).isZero();
+      }
+      assertThat(kv.run("keyspace", "list", "--endpoints", endpoints).out()).contains("default");
+      checkUpgrade(endpoints, how.equals("--nodes=1"));
+      if (!how.equals("--nodes=1")) {
+        usePool(endpoints);
+      }
+      dev.toHandle().destroy();
+      assertThat(dev.waitFor()).isEqualTo(128 + 15);
+    } finally {
+      dev.destroyForcibly();
+    }
+  }
+
+  /** Makes a pool of mode eventual, and writes and reads there in each way. */
+  private void usePool(String endpoints) {
+    for (String command :
+        List.of(
+            "pool create carts --mode eventual --shards 2",
+            "keyspace create carts --pool carts",
+            "put k old --keyspace carts",
+            "put k new --ack strong --keyspace carts")) {
+      Answer done = kv.run((Object[]) (command + " --endpoints " + endpoints).split(" "));
+      assertThat(done.code()).as(command + ": " + done.err()).isZero();
+    }
+    Answer read =
+        kv.run(
+            "get", "k", "--consistency", "quorum", "--keyspace", "carts", "--endpoints", endpoints);
+    assertThat(read.out()).isEqualTo("new\n");
+    assertThat(kv.run("pool", "list", "--endpoints", endpoints).out())
+        .contains("carts\teventual\t2\t1");
+    assertThat(kv.run("status", "--endpoints", endpoints).out()).contains("pool carts, as n1 sees");
+    Answer wrong = kv.run("pool", "create", "x", "--mode", "loose", "--endpoints", endpoints);
+    assertThat(wrong.code()).isEqualTo(2);
+    assertThat(wrong.err()).contains("mode: loose (expected: raft or eventual)");
+    assertThat(
+            kv.run("del", "k", "--ack", "strong", "--keyspace", "carts", "--endpoints", endpoints)
+                .code())
+        .isZero();
+  }
+
+  /** Returns the addresses that are told when the cluster is ready, and gathers its processes. */
+  private static String endpointsOnceReady(BufferedReader out, Map<String, ProcessHandle> nodes)
+      throws IOException {
+    String ready = "ready: --endpoints ";
+    String console = "";
+    String line = out.readLine();
+    while (line != null && !line.startsWith(ready)) {
+      String[] words = line.split(" ", -1);
+      console = line.startsWith("console: ") ? line : console;
+      if (line.contains(" is process ")) {
+        nodes.put(words[0], ProcessHandle.of(Long.parseLong(words[3])).orElseThrow());
+      }
+      line = out.readLine();
+    }
+    assertThat(console).matches("console: http://localhost:[0-9]+/console");
+    assertThat(line).isNotNull();
+    return line.substring(ready.length());
+  }
+
+  @Test
+  void portsThatThereAreNotAreRefused() {
+    assertThat(kv.run("dev", "--data", directory, "--port", "70000").err()).contains("65534");
+    assertThat(kv.run("dev", "--data", directory, "--port", "65530").err()).contains("3 nodes");
+  }
+
+  @Test
+  void aPortThatSomebodyHasIsTold() throws Exception {
+    int first = FreePorts.next(24);
+    // The second node's port for other nodes.
+    try (ServerSocket other = new ServerSocket(first + 12, 1, InetAddress.getLoopbackAddress())) {
+      Answer dev = kv.run("dev", "--data", directory, "--port", first);
+      assertThat(dev.code()).isEqualTo(3);
+      assertThat(dev.err())
+          .contains("n2 cannot listen on localhost:" + other.getLocalPort())
+          .contains("the port is in use");
+    }
+  }
+
+  private void checkUpgrade(String endpoints, boolean isSingle) {
+    Answer stop = kv.run("upgrade", "check", "--wait", 60, "--endpoints", endpoints);
+    assertThat(stop.code()).as(stop.err()).isEqualTo(isSingle ? 2 : 0);
+    if (!isSingle) {
+      assertThat(stop.out()).containsPattern("safe to stop a node: +yes");
+      Answer finish =
+          kv.run(
+              "upgrade",
+              "check",
+              "--for",
+              "finish",
+              "--wait",
+              60,
+              "-w",
+              "json",
+              "--endpoints",
+              endpoints);
+      assertThat(finish.code()).as(finish.err()).isZero();
+      assertThat(finish.out())
+          .contains("\"canFinish\":true", "\"featureLevel\":" + FeatureLevel.LATEST);
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  @Timeout(120)
+  void aSingleSecureNodePrintsItsCredentials() throws Exception {
+    List<String> command =
+        NodeProcess.command(
+            "dev", "--nodes", "1", "--secure", "--data", "" + directory, "--port", "0");
+    Process dev = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (BufferedReader out = dev.inputReader(UTF_8)) {
+      assertThat(
+              out.lines()
+                  .filter(line -> line.contains("password: ") || line.startsWith("ready"))
+                  .limit(2))
+          .hasSize(2);
+    } finally {
+      dev.destroy();
+      dev.waitFor();
+    }
+  }
+}

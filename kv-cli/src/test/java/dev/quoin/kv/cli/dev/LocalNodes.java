@@ -1,0 +1,134 @@
+package dev.quoin.kv.cli.dev;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Real nodes of one cluster in this process, on sockets, whose clocks may differ. */
+public final class LocalNodes implements AutoCloseable {
+  /** Is added to all clocks. */
+  public final AtomicLong aheadMillis = new AtomicLong();
+
+  public final KvClient client;
+  private final List<DevNode> layout;
+  private final Map<Integer, Node> running = new TreeMap<>();
+  private final Map<String, String> environment =
+      new HashMap<>(Map.of("QUOIN_CLUSTER_SHARDS", "3"));
+  private final long skewMillis;
+
+  /**
+   * Starts n1, n2 and so on in the directories of those names; each clock is behind the one before.
+   */
+  public LocalNodes(Path directory, int count, long skewMillis, Map<String, String> settings)
+      throws Exception {
+    this.layout = DevNode.writeConfigs(directory, count, "mmap", 0, DevSecurity.NONE);
+    this.skewMillis = skewMillis;
+    environment.putAll(settings);
+    IntStream.range(0, count).forEach(this::start);
+    client =
+        KvClient.builder()
+            .transport(NettyTransport.client())
+            .timeout(Duration.ofSeconds(30))
+            .endpoints(endpoints().split(",", -1))
+            .build();
+    Awaits.until(
+        "the cluster",
+        () ->
+            running.values().stream()
+                .map(node -> node.cluster().shardMap())
+                .allMatch(
+                    map ->
+                        map.serves(Kv.DEFAULT_KEYSPACE)
+                            && map.nodes().values().stream()
+                                .allMatch(node -> node.endpoints().size() > 1)));
+  }
+
+  /** Returns the configuration of a standalone node that writes backups. */
+  public static String standaloneConfig(String data, String backups) {
+    return "quoin.store.data = "
+        + DevNode.quoted(data)
+        + "\n"
+        + DevNode.listeners(0, DevSecurity.NONE)
+        + DevNode.backup(backups);
+  }
+
+  public String endpoints() {
+    return layout.stream().map(node -> "localhost:" + node.port()).collect(Collectors.joining(","));
+  }
+
+  public void start(int index) {
+    Clock clock =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public long wallMillis() {
+            return System.currentTimeMillis() + aheadMillis.get() - index * skewMillis;
+          }
+        };
+    NodeParts parts =
+        NodeParts.discovered(
+            Platform.system().withClock(clock),
+            List.of(),
+            List.of(),
+            List.of(),
+            StorageListener.NONE);
+    running.put(index, Node.start(NodeConfig.read(layout.get(index).config(), environment), parts));
+  }
+
+  public void stop(int index) {
+    running.remove(index).close();
+  }
+
+  /**
+   * Waits until a node says that a time of its backups is after a moment, and returns which node.
+   */
+  public int awaitAfter(String fact, Instant moment) throws Exception {
+    AtomicInteger found = new AtomicInteger(-1);
+    Awaits.until(
+        fact,
+        () -> {
+          running.forEach(
+              (index, node) -> {
+                String said = node.facts().get(fact);
+                if (said != null && Instant.parse(said).isAfter(moment)) {
+                  found.set(index);
+                }
+              });
+          return found.get() >= 0;
+        });
+    return found.get();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    running.values().stream()
+        .map(
+            node -> CompletableFuture.runAsync(node::close, Platform.system().scheduler()::execute))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+}

@@ -1,0 +1,141 @@
+package dev.quoin.kv.cli.dev;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.tck.Awaits;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.util.Base64;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code kv dev --secure} makes and tells, and tokens of {@code kv token}. */
+class SecureDevTest {
+  private static final CommandLineFixture KV = new CommandLineFixture();
+
+  @TempDir private Path directory;
+
+  private Node node(DevSecurity security) {
+    String text =
+        "quoin.store.data = \"%s/store\"%n%s%s"
+            .formatted(directory, DevNode.listeners(0, security), security.settings(false));
+    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+  }
+
+  private static boolean isServed(Kv kv) {
+    try {
+      kv.keyspace("default").put(utf8("k"), utf8("v"));
+      return true;
+    } catch (KvException e) {
+      return false;
+    }
+  }
+
+  @Test
+  void whatItTellsLetsOneIn() throws Exception {
+    DevSecurity security = DevSecurity.in(directory.resolve("certs"));
+    assertThat(DevSecurity.in(directory.resolve("certs")).password())
+        .isEqualTo(security.password());
+    try (Node node = node(security);
+        Kv kv = security.client().endpoints("" + node.endpoints().get("main")).build()) {
+      Awaits.until("there is an administrator", () -> isServed(kv));
+      Awaits.until(
+          "his password is known",
+          () -> security.acceptsPassword("" + node.endpoints().get("main")));
+      ByteArrayOutputStream told = new ByteArrayOutputStream();
+      int main = node.endpoints().get("main").port();
+      security.printUsage(
+          new PrintStream(told, true, UTF_8), main, node.endpoints().get("web").port());
+      assertThat(told.toString(UTF_8))
+          .contains("ca: " + directory.resolve("certs/ca.pem"), "user: admin", "password: ")
+          .contains("token: eyJ", "status --endpoints localhost:" + main);
+      Path password = directory.resolve("certs/admin.password");
+      Answer listed =
+          KV.run(
+              "user",
+              "list",
+              "--endpoints",
+              "localhost:" + main,
+              "--user",
+              "admin",
+              "--password-file",
+              password,
+              "--ca",
+              directory.resolve("certs/ca.pem"));
+      assertThat(listed.out()).contains("admin");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"EC", "RSA", "Ed25519"})
+  void tokensAreSignedWithAnyKey(String kind) throws Exception {
+    DevSecurity security = DevSecurity.in(directory.resolve("certs"));
+    KeyPair pair = KeyPairGenerator.getInstance(kind).generateKeyPair();
+    if (kind.equals("EC")) {
+      assertThat(KV.run("token", "key", "--dir", directory).code()).isZero();
+      assertThat(KV.run("token", "key", "--dir", directory).err()).contains("--force");
+    } else {
+      write("token.key", "PRIVATE KEY", pair.getPrivate().getEncoded());
+      write("token.pem", "PUBLIC KEY", pair.getPublic().getEncoded());
+    }
+    Files.copy(
+        directory.resolve("token.pem"),
+        directory.resolve("certs/token.pem"),
+        StandardCopyOption.REPLACE_EXISTING);
+    Object key = directory.resolve("token.key");
+    Answer made =
+        KV.run("token", "create", "ann", "--key", key, "--role", "admin", "--expires", "5m");
+    assertThat(made.code()).as(made.err()).isZero();
+    Path token = Files.writeString(directory.resolve("token"), made.out());
+    try (Node node = node(security)) {
+      Object[] put = {
+        "put",
+        "a",
+        "1",
+        "--endpoints",
+        node.endpoints().get("main"),
+        "--token-file",
+        token,
+        "--ca",
+        directory.resolve("certs/ca.pem")
+      };
+      Awaits.until("accounts are known", () -> KV.run(put).code() == 0);
+    }
+  }
+
+  private void write(String name, String kind, byte[] content) throws Exception {
+    String lines = Base64.getMimeEncoder().encodeToString(content);
+    Files.writeString(
+        directory.resolve(name),
+        "-----BEGIN %1$s-----\r\n%2$s\r\n-----END %1$s-----\r\n".formatted(kind, lines));
+  }
+
+  @Test
+  void aFileWithoutAKeySignsNothing() throws Exception {
+    Path file = Files.writeString(directory.resolve("key"), "{\"kty\":\"oct\",\"k\":\"AAAA\"}");
+    assertThat(KV.run("token", "create", "ann", "--key", file).err())
+        .contains("cannot sign a token");
+    Files.writeString(file, "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
+    assertThat(KV.run("token", "create", "ann", "--key", file).err())
+        .contains("cannot read a private key");
+    Files.writeString(file, "nothing");
+    assertThat(KV.run("token", "create", "ann", "--key", file).code()).isEqualTo(2);
+  }
+}

@@ -1,0 +1,100 @@
+package dev.quoin.kv.cli.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Expiry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DumpReaderTest {
+  private static final Expiry LATER = Expiry.at(Instant.parse("2900-01-31T12:00:00.123Z"));
+
+  @TempDir Path directory;
+
+  private EmbeddedKv store;
+  private Keyspace keyspace;
+
+  @BeforeEach
+  void open() {
+    store = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(directory)));
+    keyspace = store.keyspace("default");
+    keyspace.put(utf8("a"), utf8("1"), PutOptions.ALWAYS.expires(LATER));
+    keyspace.put(utf8("b"), utf8("2"));
+    keyspace.put(utf8("c"), utf8("3"));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void entriesSayWhenTheyExpire() {
+    assertThat(read(keyspace.async()::expiry))
+        .containsExactly(
+            new FileRecord(utf8("a"), utf8("1"), LATER),
+            new FileRecord(utf8("b"), utf8("2")),
+            new FileRecord(utf8("c"), utf8("3")));
+    assertThat(read(null)).noneMatch(FileRecord::expires).hasSize(3);
+  }
+
+  /** It has no expiry then, and would be loaded as one that stays. */
+  @Test
+  void whatIsGoneWhenItIsAskedIsLeftOut() {
+    List<FileRecord> records =
+        read(
+            key -> {
+              keyspace.delete(utf8("b"));
+              return keyspace.async().expiry(key);
+            });
+    assertThat(records).extracting(FileRecord::key).containsExactly(utf8("a"), utf8("c"));
+  }
+
+  @Test
+  void aStoreWithoutExpiriesIsNotAskedAgain() {
+    for (int i = 0; i < 3; i++) {
+      keyspace.put(utf8("large" + i), utf8("v".repeat(1_000_000)));
+    }
+    AtomicInteger asked = new AtomicInteger();
+    List<FileRecord> records =
+        read(
+            key -> {
+              asked.incrementAndGet();
+              return CompletableFuture.failedFuture(
+                  KvException.notApplied(ErrorCode.UNSUPPORTED, "no such verb"));
+            });
+    assertThat(records).noneMatch(FileRecord::expires).hasSize(6);
+    assertThat(asked).hasValueLessThan(6);
+  }
+
+  private List<FileRecord> read(
+      @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry) {
+    DumpReader dumped = new DumpReader(keyspace, KeyRange.all(), expiry);
+    List<FileRecord> records = new ArrayList<>();
+    for (List<FileRecord> page = dumped.next(); page != null; page = dumped.next()) {
+      records.addAll(page);
+    }
+    return records;
+  }
+}

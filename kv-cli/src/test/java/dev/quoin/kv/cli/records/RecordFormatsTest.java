@@ -1,0 +1,218 @@
+package dev.quoin.kv.cli.records;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.cli.command.UsageException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RecordFormatsTest {
+  @Test
+  void tsvKeepsEveryByteOfTheValueBehindTheFirstTab() throws IOException {
+    byte[] file = "\na\t1\t2\\n\r\n\nb\t\nc\tlast".getBytes(UTF_8);
+    assertThat(read(file, RecordFormat.TSV))
+        .containsExactly(
+            new FileRecord(utf8("a"), utf8("1\t2\\n\r")),
+            new FileRecord(utf8("b"), Bytes.EMPTY),
+            new FileRecord(utf8("c"), utf8("last")));
+  }
+
+  @Test
+  void malformedLinesAreToldByNumber() {
+    assertThatThrownBy(() -> read("a\t1\nno tab\n".getBytes(UTF_8), RecordFormat.TSV))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("line 2")
+        .hasMessageContaining("no tab");
+    assertThatThrownBy(() -> read("\tvalue\n".getBytes(UTF_8), RecordFormat.TSV))
+        .hasMessageContaining("the key is empty");
+    for (String bad :
+        List.of(
+            "{\"key\":\"a\"}",
+            "{\"key\":1,\"value\":\"b\"}",
+            "[]",
+            "{\"key\":\"a\",\"value\":\"b\"",
+            "{\"key\":\"a\",\"value\":\"b\"} x",
+            "{\"key\":\"a\",\"valueBase64\":\"***\"}",
+            "nonsense")) {
+      assertThatThrownBy(() -> read(bad.getBytes(UTF_8), RecordFormat.JSON))
+          .as(bad)
+          .isInstanceOf(UsageException.class)
+          .hasMessageContaining("line 1");
+    }
+  }
+
+  /** As editors and spreadsheets save them, on whichever system. */
+  @ParameterizedTest
+  @EnumSource(names = {"TSV", "JSON"})
+  void aFileIsReadHoweverItWasSaved(RecordFormat form) throws IOException {
+    List<FileRecord> records =
+        List.of(new FileRecord(utf8("é"), utf8("1")), new FileRecord(utf8("b"), utf8("☃ 😀")));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RecordWriter writer = new RecordWriter(out, form);
+    for (FileRecord record : records) {
+      writer.write(record);
+    }
+    String clean = out.toString(UTF_8);
+    for (String saved :
+        List.of(
+            clean,
+            "\uFEFF" + clean,
+            clean.replace("\n", "\r\n"),
+            clean.replace("\n", "\r\n").strip(),
+            clean.replace("\n", "\n  \n"),
+            clean.replace("\n", "\r\n\t\r\n"),
+            "\r\n" + clean.replace("\n", "\r\n"))) {
+      assertThat(read(saved.getBytes(UTF_8), form)).as(saved).isEqualTo(records);
+      String marked = "\uFEFF" + saved.replace("\uFEFF", "");
+      assertThat(read(marked.getBytes(UTF_16LE), form)).isEqualTo(records);
+      assertThat(read(marked.getBytes(UTF_16BE), form)).isEqualTo(records);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          TSV  | a\\t1\\r\\nb\\t2\\n          | line 2: ends in a line feed alone
+          TSV  | a\\t1\\nb\\t2\\r\\n          | line 2: ends in a carriage return and a line feed
+          TSV  | a\\t1\\rb\\t2\\r             | line 1: carriage returns and no line feed
+          JSON | {"key":"a"}\\r{}\\r          | line 1: carriage returns and no line feed
+          JSON | {"key":"a\\ud83d","value":""} | line 1: field key has half of a character
+          JSON | {"key":"a","value":"\\udc4d"} | line 1: field value has half of a character
+          JSON | {"key":"a","keyBase64":"YQ=="} | line 1: field keyBase64 says again what was said
+          JSON | {"key":"a","value":"","expires":5} | line 1: expected a string in field expires
+          JSON | {"key":"a","value":"","expires":"soon"} | line 1: field expires: soon (expected: a moment
+          JSON | [{"key":"a","value":""}]     | line 1: expected a JSON object on each line
+          """)
+  void whatCannotBeToldIsRefused(RecordFormat form, String escaped, String message) {
+    String file = escaped.replace("\\t", "\t").replace("\\r", "\r").replace("\\n", "\n");
+    assertThatThrownBy(() -> read(file.getBytes(UTF_8), form))
+        .isInstanceOf(UsageException.class)
+        .hasMessageStartingWith(message);
+  }
+
+  @Test
+  void jsonIsUtf8() {
+    // The first is a slash in two bytes, which a careless reader takes.
+    for (String bytes : List.of("\u00c0\u00af", "\u00fc")) {
+      byte[] file = "{\"key\":\"%s\",\"value\":\"\"}".formatted(bytes).getBytes(ISO_8859_1);
+      assertThatThrownBy(() -> read(file, RecordFormat.JSON))
+          .hasMessageContaining("not valid UTF-8");
+    }
+  }
+
+  /** Whatever a value ends in, and however the first key begins. */
+  @Test
+  void tsvComesBackAsItWasWritten() throws IOException {
+    Bytes marked = Bytes.copyOf(new byte[] {(byte) 0xFF, (byte) 0xFE, 'a', 0});
+    List<FileRecord> records =
+        List.of(
+            new FileRecord(marked, utf8("1\r")),
+            new FileRecord(utf8("\uFEFFb"), utf8("2")),
+            new FileRecord(utf8("c\r"), utf8("\r")),
+            new FileRecord(utf8(" "), Bytes.EMPTY));
+    for (int from = 0; from < records.size(); from++) {
+      for (int to = from; to <= records.size(); to++) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
+        for (FileRecord record : records.subList(from, to)) {
+          writer.write(record);
+        }
+        assertThat(read(out.toByteArray(), RecordFormat.TSV)).isEqualTo(records.subList(from, to));
+      }
+    }
+  }
+
+  @Test
+  void jsonSaysAnyBytes() throws IOException {
+    SplittableRandom random = new SplittableRandom(11);
+    List<FileRecord> records = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      byte[] key = new byte[1 + random.nextInt(20)];
+      byte[] value = new byte[random.nextInt(200)];
+      random.nextBytes(key);
+      random.nextBytes(value);
+      records.add(new FileRecord(Bytes.copyOf(key), Bytes.copyOf(value)));
+    }
+    records.add(new FileRecord(utf8("Zürich \"q\" \\ \n\t"), utf8("☃ 😀 \u0000")));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RecordWriter writer = new RecordWriter(out, RecordFormat.JSON);
+    for (FileRecord record : records) {
+      writer.write(record);
+    }
+    assertThat(out.toString(UTF_8).lines()).hasSize(records.size());
+    assertThat(read(out.toByteArray(), RecordFormat.JSON)).isEqualTo(records);
+  }
+
+  @Test
+  void tsvRefusesWhatItCannotSay() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RecordWriter writer = new RecordWriter(out, RecordFormat.TSV);
+    assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a\tb"), utf8("1"))))
+        .hasMessageContaining("tab");
+    assertThatThrownBy(() -> writer.write(new FileRecord(utf8("a"), utf8("1\n2"))))
+        .hasMessageContaining("the value contains a line feed")
+        .hasMessageContaining("--format json");
+    assertThat(out.size()).isZero();
+  }
+
+  @Test
+  void aReaderFindsItsPlaceAgain() throws IOException {
+    StringBuilder file = new StringBuilder();
+    for (int i = 0; i < 30_000; i++) {
+      file.append("key-").append(i).append('\t').append("v".repeat(i % 40)).append('\n');
+    }
+    byte[] bytes = file.toString().getBytes(UTF_8);
+    RecordReader first = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
+    for (int i = 0; i < 12_345; i++) {
+      assertThat(first.next()).isNotNull();
+    }
+    RecordReader second = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
+    assertThat(second.skip(first.offset())).isTrue();
+    assertThat(second.checksum()).isEqualTo(first.checksum());
+    assertThat(second.next()).isEqualTo(first.next());
+    assertThat(second.lines()).isEqualTo(12_346);
+    RecordReader third = new RecordReader(new ByteArrayInputStream(bytes), RecordFormat.TSV);
+    assertThat(third.skip(bytes.length + 1)).isFalse();
+  }
+
+  private static List<FileRecord> read(byte[] file, RecordFormat form) throws IOException {
+    RecordReader reader = new RecordReader(new ByteArrayInputStream(file), form);
+    List<FileRecord> records = new ArrayList<>();
+    for (FileRecord record = reader.next(); record != null; record = reader.next()) {
+      records.add(record);
+    }
+    return records;
+  }
+
+  @Test
+  void csvIsReadAsSpreadsheetsSaveIt() throws IOException {
+    String saved = "\uFEFFé,1\r\n\r\n\"a,b\",\"say \"\"hi\"\"\nagain\"\r\nempty,";
+    assertThat(read(saved.getBytes(UTF_8), RecordFormat.CSV))
+        .containsExactly(
+            new FileRecord(utf8("é"), utf8("1")),
+            new FileRecord(utf8("a,b"), utf8("say \"hi\"\nagain")),
+            new FileRecord(utf8("empty"), utf8("")));
+    for (String broken : List.of("a,1\nb,2,3\n", "a,1\nb\n", "a,1\nb,\"open\n")) {
+      assertThatThrownBy(() -> read(broken.getBytes(UTF_8), RecordFormat.CSV))
+          .as(broken)
+          .hasMessageContaining("line 2");
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package dev.quoin.kv.cli.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.command.TransportKind;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.PoolOptions;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.access.Accounts;
+import dev.quoin.kv.server.access.Grant;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.tls.TlsFiles;
+import dev.quoin.kv.tck.Awaits;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Certificates are exchanged and a role is taken away while everybody works. */
+@Timeout(180)
+@Tag("campaign")
+class AccessUnderLoadTest {
+  private static final CommandLineFixture KV = new CommandLineFixture();
+
+  @TempDir private Path directory;
+
+  private final CountDownLatch begun = new CountDownLatch(4);
+  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicLong done = new AtomicLong();
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+
+  private Node node() {
+    String text =
+        """
+        quoin.store.data = "%1$s/store"
+        quoin.security { enabled = true, administrator.password = sesame }
+        quoin.listeners.main {
+          endpoint = "localhost:0"
+          tls { certificate = "%1$s/node.pem", key = "%1$s/node.key" }
+        }
+        """
+            .formatted(directory);
+    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+  }
+
+  private static KvClient client(Node node, Tls tls, String user) {
+    return KvClient.builder()
+        .transport(TransportKind.NETTY.client(tls))
+        .endpoints("localhost:" + node.endpoints().get("main").port())
+        .pool(PoolOptions.defaults().connections(1, 4))
+        .credentials(user, "sesame")
+        .build();
+  }
+
+  private static BigInteger shownSerial(Node node, Tls tls) throws Exception {
+    int port = node.endpoints().get("main").port();
+    try (SSLSocket socket =
+        (SSLSocket) tls.context().getSocketFactory().createSocket("localhost", port)) {
+      socket.startHandshake();
+      return ((X509Certificate) socket.getSession().getPeerCertificates()[0]).getSerialNumber();
+    }
+  }
+
+  @Test
+  void nobodyFailsButWhoMayNotAnyMore() throws Exception {
+    assertThat(KV.run("certs", "create", "--dir", directory).code()).isZero();
+    Tls tls = Tls.open(TlsFiles.authority(directory.resolve("ca.pem")));
+    try (Node node = node();
+        KvClient admin = client(node, tls, "admin")) {
+      Accounts accounts = new Accounts(admin);
+      Awaits.until("there is an administrator", () -> isMade(accounts));
+      for (String user : List.of("ann", "bob")) {
+        accounts.putUser(user, "sesame", List.of("clerk"));
+      }
+      List<Thread> workers = new ArrayList<>();
+      for (String user : List.of("ann", "ann", "bob", "bob")) {
+        Thread worker = new Thread(() -> work(node, tls, user));
+        workers.add(worker);
+        worker.start();
+      }
+      Awaits.until("all of them work", () -> begun.getCount() == 0 && done.get() > 1_000);
+
+      BigInteger before = shownSerial(node, tls);
+      assertThat(KV.run("certs", "create", "--dir", directory, "--force").code()).isZero();
+      Awaits.until("others are shown another one", () -> !shownSerial(node, tls).equals(before));
+      assertThat(failures).isEmpty();
+
+      accounts.changeRoles("bob", List.of());
+      Awaits.until("bob may not work", () -> failures.contains("bob " + ErrorCode.FORBIDDEN));
+      long then = done.get();
+      Awaits.until("ann goes on", () -> done.get() > then + 1_000);
+      over.set(true);
+      for (Thread worker : workers) {
+        worker.join();
+      }
+      assertThat(failures).containsOnly("bob " + ErrorCode.FORBIDDEN);
+    }
+  }
+
+  private static boolean isMade(Accounts accounts) {
+    try {
+      accounts.putRole("clerk", List.of(Grant.parse("read,write:default")));
+      return true;
+    } catch (KvException e) {
+      return false;
+    }
+  }
+
+  private void work(Node node, Tls tls, String user) {
+    try (KvClient client = client(node, tls, user)) {
+      Awaits.until("the node knows " + user, () -> isServed(client));
+      begun.countDown();
+      Bytes key = Bytes.utf8(user);
+      while (!over.get()) {
+        try {
+          client.keyspace("default").put(key, key);
+          done.incrementAndGet();
+        } catch (KvException e) {
+          failures.add(user + " " + e.code());
+          if (e.code() == ErrorCode.FORBIDDEN) {
+            return;
+          }
+        }
+      }
+    } catch (Exception e) {
+      failures.add(user + " " + e);
+    }
+  }
+
+  private static boolean isServed(KvClient client) {
+    try {
+      client.keyspace("default").get(Bytes.utf8("k"));
+      return true;
+    } catch (KvException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.quoin.kv.cli.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.command.TransportKind;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.tls.Tls;
+import dev.quoin.kv.spi.tls.TlsFiles;
+import dev.quoin.kv.tck.Awaits;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whoever shows a certificate need not say a password as well. */
+@Timeout(120)
+class CertifiedUserTest {
+  private static final CommandLineFixture KV = new CommandLineFixture();
+
+  @TempDir private static Path directory;
+  private static Node node;
+
+  @BeforeAll
+  static void start() throws Exception {
+    assertThat(KV.run("certs", "create", "--dir", directory).code()).isZero();
+    for (String name : new String[] {"alice", "mallory"}) {
+      assertThat(KV.run("certs", "client", name, "--dir", directory).code()).isZero();
+    }
+    Files.writeString(directory.resolve("password"), "sesame\n");
+    String tls =
+        "tls { certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\", client-ca = \"%1$s/ca.pem\" }"
+            .formatted(directory);
+    String text =
+        """
+        quoin.store.data = "%1$s/store"
+        quoin.security { enabled = true, administrator { name = boss, password = sesame } }
+        quoin.listeners {
+          netty { transport = netty, endpoint = "localhost:0", %2$s }
+          grpc { transport = grpc, endpoint = "localhost:0", %2$s }
+          http { transport = http, endpoint = "localhost:0", %2$s }
+        }
+        """
+            .formatted(directory, tls);
+    node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+    Object[] boss = {"--user", "boss", "--password-file", directory.resolve("password")};
+    Awaits.until(
+        "there is an administrator", () -> run("mallory", "netty", "user", "list", boss) == 0);
+    assertThat(run("mallory", "netty", "role", "create", "clerk", "read,write:default", boss))
+        .isZero();
+    KV.typing("hers\n");
+    assertThat(run("mallory", "netty", "user", "create", "alice", "--role", "clerk", boss))
+        .isZero();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static int run(String holder, String wire, Object... words) {
+    Answer answer = answer(holder, wire, words);
+    return answer.code();
+  }
+
+  private static Answer answer(String holder, String wire, Object... words) {
+    Stream<Object> flat =
+        Stream.of(words)
+            .flatMap(word -> word instanceof Object[] all ? Stream.of(all) : Stream.of(word));
+    Stream<Object> who =
+        Stream.of(
+            "--endpoints", node.endpoints().get(wire),
+            "--transport", wire,
+            "--ca", directory.resolve("ca.pem"),
+            "--cert", directory.resolve(holder + ".pem"),
+            "--key", directory.resolve(holder + ".key"));
+    return KV.run(Stream.concat(flat, who).toArray());
+  }
+
+  private static SSLContext of(String holder) {
+    TlsFiles files =
+        new TlsFiles(
+            directory.resolve(holder + ".pem"),
+            directory.resolve(holder + ".key"),
+            directory.resolve("ca.pem"));
+    return Tls.open(files).context();
+  }
+
+  @ParameterizedTest
+  @EnumSource(TransportKind.class)
+  void theClientOfAUserIsHe(TransportKind wire) throws Exception {
+    String name = wire.name().toLowerCase(Locale.ROOT);
+    Awaits.until("alice is known", () -> run("alice", name, "put", "k", "v") == 0);
+    assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v\n");
+    assertThat(answer("alice", name, "user", "list").err()).contains("user alice may not do this");
+    assertThat(answer("mallory", name, "get", "k").err()).contains("there is no user 'mallory'");
+  }
+
+  private static String firstLine(String holder, String lines) throws IOException {
+    try (Socket socket =
+        of(holder)
+            .getSocketFactory()
+            .createSocket("localhost", node.endpoints().get("netty").port())) {
+      socket.setSoTimeout(20_000);
+      socket.getOutputStream().write((lines + "\r\nQUIT\r\n").getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n", 2)[0];
+    }
+  }
+
+  @Test
+  void soAreThoseOfRespAndHttp() throws Exception {
+    Awaits.until("alice is known", () -> firstLine("alice", "SET r 1").equals("+OK"));
+    assertThat(firstLine("mallory", "SET r 1")).startsWith("-NOAUTH");
+    URI entry =
+        URI.create(
+            "https://localhost:%s/v1/keyspaces/default/entries/r"
+                .formatted(node.endpoints().get("http").port()));
+    for (String holder : new String[] {"alice", "mallory"}) {
+      HttpClient client = HttpClient.newBuilder().sslContext(of(holder)).build();
+      HttpRequest get = HttpRequest.newBuilder(entry).build();
+      assertThat(client.send(get, BodyHandlers.ofString()).statusCode())
+          .as(holder)
+          .isEqualTo(holder.equals("alice") ? 200 : 401);
+      HttpRequest asAnother =
+          HttpRequest.newBuilder(entry).header("Authorization", "Bearer no").build();
+      assertThat(client.send(asAnother, BodyHandlers.ofString()).statusCode()).isEqualTo(401);
+    }
+  }
+}

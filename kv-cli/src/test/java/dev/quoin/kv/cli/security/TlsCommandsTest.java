@@ -1,0 +1,166 @@
+package dev.quoin.kv.cli.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.cli.CommandLineFixture.Answer;
+import dev.quoin.kv.cli.command.Failures;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Certificates of {@code kv certs}, and the wires with them. */
+@Timeout(120)
+class TlsCommandsTest {
+  @TempDir private static Path certs;
+  @TempDir private static Path others;
+
+  @TempDir private Path directory;
+
+  private static final CommandLineFixture KV = new CommandLineFixture();
+
+  @BeforeAll
+  static void makeCertificates() {
+    done("certs", "create", "--dir", certs, "--host", "localhost", "--host", "127.0.0.1");
+    done("certs", "client", "alice", "--dir", certs);
+    done("certs", "create", "--dir", others, "--host", "elsewhere.example", "--days", 1);
+  }
+
+  private static String done(Object... words) {
+    Answer answer = KV.run(words);
+    assertThat(answer.code()).as(answer.err()).isZero();
+    return answer.out();
+  }
+
+  private Node node(String wire, String tls) {
+    String text =
+        """
+        quoin.store.data = "%s"
+        quoin.listeners.main { transport = %s, endpoint = "localhost:0", tls { %s } }
+        """
+            .formatted(directory, wire, tls);
+    return Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered());
+  }
+
+  private static String own(Path authority) {
+    return "certificate = \"%1$s/node.pem\", key = \"%1$s/node.key\"".formatted(authority);
+  }
+
+  private static String refused(Node node, String wire, Object... options) {
+    Stream<Object> words =
+        Stream.of("get", "a", "--endpoints", node.endpoints().get("main"), "--transport", wire);
+    Answer answer = KV.run(Stream.concat(words, Stream.of(options)).toArray());
+    assertThat(answer.code()).as(answer.err()).isIn(Failures.USAGE, Failures.UNAVAILABLE);
+    return answer.err();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void nodesAreReachedByThoseWhoKnowTheirAuthority(String wire) {
+    try (Node node = node(wire, own(certs))) {
+      Object at = node.endpoints().get("main");
+      Path ca = certs.resolve("ca.pem");
+      done("put", "a", "1", "--endpoints", at, "--transport", wire, "--ca", ca);
+      assertThat(done("get", "a", "--endpoints", at, "--transport", wire, "--ca", ca))
+          .isEqualTo("1\n");
+      assertThat(refused(node, wire)).contains("this port speaks TLS");
+      assertThat(refused(node, wire, "--ca", others.resolve("ca.pem")))
+          .contains("has a certificate of somebody else");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void nodesThatAskForACertificateTakeNobodyWithoutOne(String wire) {
+    Path ca = certs.resolve("ca.pem");
+    try (Node node = node(wire, own(certs) + ", client-ca = \"" + ca + "\"")) {
+      Object at = node.endpoints().get("main");
+      Path cert = certs.resolve("alice.pem");
+      Path key = certs.resolve("alice.key");
+      done(
+          "put",
+          "a",
+          "1",
+          "--endpoints",
+          at,
+          "--transport",
+          wire,
+          "--ca",
+          ca,
+          "--cert",
+          cert,
+          "--key",
+          key);
+      assertThat(refused(node, wire, "--ca", ca)).contains("takes this end's certificate");
+      Path theirs = others.resolve("node.pem");
+      assertThat(
+              refused(
+                  node, wire, "--ca", ca, "--cert", theirs, "--key", others.resolve("node.key")))
+          .contains("takes this end's certificate");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void aNodeOfAnotherNameOrWithoutTlsIsNotSpokenTo(String wire) {
+    try (Node node = node(wire, own(others))) {
+      assertThat(refused(node, wire, "--ca", others.resolve("ca.pem")))
+          .contains("has a certificate that does not fit")
+          .contains("localhost");
+    }
+    try (Node node = node(wire, "")) {
+      assertThat(refused(node, wire, "--ca", certs.resolve("ca.pem")))
+          .contains("expected: a port with TLS 1.3");
+    }
+  }
+
+  @Test
+  void aKeyIsForItsOwnerAndNothingIsOverwrittenUnasked() throws IOException {
+    for (String secret : List.of("ca.p12", "node.key", "alice.key")) {
+      assertThat(
+              PosixFilePermissions.toString(Files.getPosixFilePermissions(certs.resolve(secret))))
+          .isEqualTo("rw-------");
+    }
+    byte[] key = Files.readAllBytes(others.resolve("node.key"));
+    byte[] authority = Files.readAllBytes(others.resolve("ca.pem"));
+    Answer again = KV.run("certs", "create", "--dir", others);
+    assertThat(again.code()).isEqualTo(Failures.USAGE);
+    assertThat(again.err())
+        .contains("node.pem already exists; use --force to overwrite it, or choose another --dir");
+    assertThat(others.resolve("node.key")).hasBinaryContent(key);
+    assertThat(KV.run("certs", "create", "--dir", others, "--host", "a,b c").err())
+        .contains("--host: b c (expected: a host name or an IP address)");
+    done("certs", "create", "--dir", others, "--host", "elsewhere.example", "--force");
+    assertThat(Files.readAllBytes(others.resolve("node.key"))).isNotEqualTo(key);
+    assertThat(others.resolve("ca.pem")).hasBinaryContent(authority);
+    try (Stream<Path> files = Files.list(others)) {
+      assertThat(files).hasSize(4);
+    }
+  }
+
+  @Test
+  void optionsThatMakeNoSenseAreRefused() {
+    Path cert = certs.resolve("alice.pem");
+    assertThat(KV.run("get", "a", "--cert", cert).err()).contains("--cert requires --ca");
+    assertThat(KV.run("get", "a", "--ca", cert, "--data", directory).err())
+        .contains("--data and --ca cannot be used together");
+    assertThat(KV.run("get", "a", "--ca", directory.resolve("none")).err())
+        .contains("there is no such file");
+    assertThatThrownBy(() -> node("netty", "key = \"a\""))
+        .hasMessageContaining("quoin.listeners.main.tls.certificate:  (expected: a file");
+  }
+}

@@ -1,0 +1,104 @@
+package dev.quoin.kv.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.cli.CommandLineFixture;
+import dev.quoin.kv.core.EmbeddedKv;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.storage.mmap.MmapEngine;
+import dev.quoin.kv.storage.mmap.MmapOptions;
+import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.tck.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an application filled in its own process is served by a node, then by a cluster. */
+class GrowingStoreTest {
+  @TempDir Path directory;
+
+  private final CommandLineFixture kv = new CommandLineFixture();
+
+  private String dump(Object... where) {
+    List<Object> words = new ArrayList<>(List.of("dump", "-", "--keyspace", "users"));
+    words.addAll(List.of(where));
+    return kv.run(words.toArray()).out();
+  }
+
+  private Path config(String node, int peer, int founder) throws IOException {
+    return Files.writeString(
+        directory.resolve(node + ".conf"),
+        """
+        quoin {
+          node.name = %s
+          cluster { founders.n1 = "localhost:%s", peer.endpoint = "localhost:%s", shards = 1 }
+          store.data = "%s"
+          listeners.main.endpoint = "localhost:0"
+        }
+        """
+            .formatted(node, founder, peer, directory.resolve(node)));
+  }
+
+  private static Node start(Path config) {
+    return Node.start(NodeConfig.read(config, Map.of()), NodeParts.discovered());
+  }
+
+  private static boolean isEverywhere(Node node) {
+    return node.cluster() != null
+        && node.cluster().shardMap().pools().values().stream()
+            .flatMap(pool -> pool.shards().stream())
+            .map(ShardMap.Shard::replicas)
+            .allMatch(replicas -> replicas.size() == 3);
+  }
+
+  @Test
+  void aStoreIsServedAndThenBeginsACluster() throws Exception {
+    Path store = directory.resolve("store");
+    try (EmbeddedKv embedded = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(store)))) {
+      Keyspace users = embedded.keyspace("users");
+      for (int i = 0; i < 2_000; i++) {
+        users.put(Bytes.utf8("user" + i), Bytes.utf8("value " + i));
+      }
+    }
+    String text =
+        "quoin { store.data = \"%s\", listeners.main.endpoint = \"localhost:0\" }".formatted(store);
+    String served;
+    try (Node node = Node.start(NodeConfig.parse(text, "test", Map.of()), NodeParts.discovered())) {
+      Object endpoint = node.endpoints().get("main");
+      kv.run("put", "late", "1", "--keyspace", "users", "--endpoints", endpoint);
+      served = dump("--endpoints", endpoint);
+    }
+    assertThat(served.lines()).hasSize(2_001).contains("user7\tvalue 7", "late\t1");
+
+    int port = FreePorts.next(3);
+    Path first = config("n1", port, port);
+    assertThat(kv.run("cluster", "create", "--from", store, "--config", first).out())
+        .contains("created n1 with keyspaces users")
+        .contains("kv server --config");
+    try (Node n1 = start(first);
+        Node n2 = start(config("n2", port + 1, port));
+        Node n3 = start(config("n3", port + 2, port))) {
+      Object endpoint = n1.endpoints().get("main");
+      for (String node : List.of("n2", "n3")) {
+        Awaits.until(
+            node + " is let in",
+            () -> kv.run("node", "add", node, "--endpoints", endpoint).code() == 0);
+      }
+      Awaits.until("there are three copies of all", () -> isEverywhere(n1));
+      n1.close();
+      String rest = n2.endpoints().get("main") + "," + n3.endpoints().get("main");
+      assertThat(dump("--endpoints", rest)).isEqualTo(served);
+    }
+    assertThat(dump("--data", store)).isEqualTo(served);
+  }
+}

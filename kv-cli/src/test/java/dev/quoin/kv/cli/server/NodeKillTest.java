@@ -1,0 +1,123 @@
+package dev.quoin.kv.cli.server;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.transport.grpc.GrpcTransport;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A node in a process of its own that is killed with SIGKILL under load, several times, and started
+ * again: what was acknowledged is there, what was sent again happened once, and the client goes on
+ * by itself. {@code -Dquoin.crash.rounds=100} makes a campaign of it.
+ */
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("campaign")
+class NodeKillTest {
+  private static final int WORKERS = 8;
+  private static final int KILLS = Seeds.rounds("quoin.crash.rounds", 2);
+  private static final Duration HEALING = Duration.ofSeconds(2);
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"netty, mmap", "netty, rocks", "grpc, lmdb"})
+  void acknowledgedWritesSurviveAndRetriedOnesHappenOnce(String wire, String engine)
+      throws Exception {
+    int port = FreePorts.next(2);
+    AtomicBoolean stop = new AtomicBoolean();
+    AtomicLong done = new AtomicLong();
+    ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
+    NodeProcess node = NodeProcess.start(directory, port, engine);
+    try (Kv kv = client(wire, port)) {
+      List<Future<Long>> workers = new ArrayList<>();
+      for (int i = 0; i < WORKERS; i++) {
+        Bytes key = utf8("counter-" + i);
+        workers.add(threads.submit(() -> count(kv.keyspace("counters"), key, stop, done)));
+      }
+      for (int kill = 0; kill < KILLS; kill++) {
+        awaitMore(done, 200, Duration.ofSeconds(60));
+        node.kill();
+        node = NodeProcess.start(directory, port, engine);
+        // Writes go on within the time after the node is back.
+        awaitMore(done, 1, HEALING);
+      }
+      awaitMore(done, 200, Duration.ofSeconds(60));
+      stop.set(true);
+      for (int i = 0; i < WORKERS; i++) {
+        long acknowledged = workers.get(i).get();
+        Entry entry = kv.keyspace("counters").get(utf8("counter-" + i)).orElseThrow();
+        assertThat(entry.value().toUtf8())
+            .as("counter %d: each acknowledged step once", i)
+            .isEqualTo(Long.toString(acknowledged));
+      }
+    } finally {
+      stop.set(true);
+      threads.shutdownNow();
+      node.close();
+    }
+  }
+
+  /**
+   * Counts upwards, one conditional write at a time, and returns how far. Nobody else writes the
+   * key: a condition that does not hold says that a write happened twice, or was lost.
+   */
+  private static long count(Keyspace keyspace, Bytes key, AtomicBoolean stop, AtomicLong done) {
+    Version version = keyspace.put(key, utf8("0"));
+    long count = 0;
+    while (!stop.get()) {
+      Optional<Version> next = keyspace.compareAndSet(key, version, utf8(Long.toString(count + 1)));
+      version =
+          next.orElseThrow(() -> new AssertionError(key + ": somebody else wrote, or nobody"));
+      count++;
+      done.incrementAndGet();
+    }
+    return count;
+  }
+
+  private static Kv client(String wire, int port) {
+    ClientTransport transport =
+        wire.equals("grpc") ? GrpcTransport.client() : NettyTransport.client();
+    return KvClient.builder()
+        .transport(transport)
+        .endpoints("localhost:" + (wire.equals("grpc") ? port + 1 : port))
+        .timeout(Duration.ofSeconds(60))
+        .build();
+  }
+
+  private static void awaitMore(AtomicLong done, long more, Duration waitTime)
+      throws InterruptedException {
+    long target = done.get() + more;
+    long end = System.nanoTime() + waitTime.toNanos();
+    while (done.get() < target) {
+      assertThat(System.nanoTime()).as("%d more writes within %s", more, waitTime).isLessThan(end);
+      TimeUnit.MILLISECONDS.sleep(5);
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package dev.quoin.kv.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.cli.NodeProcess;
+import dev.quoin.kv.tck.FreePorts;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.SetArgs;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.params.SetParams;
+
+/** What people use with Redis works on a cluster, and goes on when one of its nodes is killed. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class RedisClientsTest {
+  private static final int NODES = 3;
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
+
+  @TempDir private static Path directory;
+
+  private static final int PORT = FreePorts.next(2 * NODES);
+  private static final List<NodeProcess> PROCESSES = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws Exception {
+    List<String> founders = new ArrayList<>();
+    for (int i = 0; i < NODES; i++) {
+      founders.add("n%d = \"localhost:%d\"".formatted(i, PORT + NODES + i));
+    }
+    List<Thread> starting = new ArrayList<>();
+    for (int i = 0; i < NODES; i++) {
+      String text =
+          """
+          quoin {
+            node.name = n%1$d
+            cluster { founders { %2$s }, shards = 3 }
+            store { engine = mmap, data = "%3$s" }
+            listeners.main.endpoint = "localhost:%4$d"
+          }
+          """
+              .formatted(i, String.join(", ", founders), directory.resolve("n" + i), PORT + i);
+      Path config = Files.writeString(directory.resolve("n" + i + ".conf"), text);
+      Path err = directory.resolve("n" + i + ".err");
+      starting.add(new Thread(() -> serve(config, err)));
+    }
+    // None listens before it has met the others.
+    starting.forEach(Thread::start);
+    for (Thread thread : starting) {
+      thread.join();
+    }
+    assertThat(PROCESSES).hasSize(NODES);
+    try (redis.clients.jedis.RedisClient client =
+        redis.clients.jedis.RedisClient.create("localhost", PORT)) {
+      countOn(i -> client.incr("founded"));
+    }
+  }
+
+  private static void serve(Path config, Path err) {
+    try {
+      NodeProcess node = NodeProcess.serve(config, Map.of(), err);
+      synchronized (PROCESSES) {
+        PROCESSES.add(node);
+      }
+    } catch (java.io.IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    PROCESSES.forEach(NodeProcess::close);
+  }
+
+  @Test
+  @Order(1)
+  void jedisWorksOnOneNode() {
+    try (redis.clients.jedis.RedisClient client =
+        redis.clients.jedis.RedisClient.create("localhost", PORT)) {
+      client.set("jedis", "1", SetParams.setParams().nx().ex(100));
+      assertThat(client.incr("jedis")).isEqualTo(2);
+      assertThat(client.ttl("jedis")).isBetween(90L, 100L);
+      assertThat(client.persist("jedis")).isEqualTo(1);
+      List<Response<Long>> counted = new ArrayList<>();
+      try (Pipeline pipeline = client.pipelined()) {
+        for (int i = 0; i < 100; i++) {
+          counted.add(pipeline.incrBy("jedis", 10));
+        }
+      }
+      assertThat(counted.get(99).get()).isEqualTo(1_002);
+      assertThat(client.getDel("jedis")).isEqualTo("1002");
+    }
+  }
+
+  @Test
+  @Order(1)
+  void lettuceWorksOnOneNode() {
+    RedisClient client = RedisClient.create(RedisURI.create("localhost", PORT));
+    try (StatefulRedisConnection<String, String> connection = client.connect()) {
+      RedisCommands<String, String> commands = connection.sync();
+      assertThat(commands.set("lettuce", "1", SetArgs.Builder.px(100_000))).isEqualTo("OK");
+      assertThat(commands.append("lettuce", "0")).isEqualTo(2);
+      assertThat(commands.pttl("lettuce")).isBetween(90_000L, 100_000L);
+      assertThat(commands.expire("lettuce", Duration.ofSeconds(-1))).isTrue();
+      assertThat(commands.exists("lettuce")).isZero();
+    } finally {
+      client.shutdown(Duration.ZERO, Duration.ofSeconds(5));
+    }
+  }
+
+  @Test
+  @Order(2)
+  void clusterClientsGoOnWhenANodeIsKilled() throws Exception {
+    ClusterTopologyRefreshOptions refresh =
+        ClusterTopologyRefreshOptions.builder()
+            .adaptiveRefreshTriggersTimeout(Duration.ofMillis(100))
+            .build();
+    RedisClusterClient lettuce = RedisClusterClient.create(RedisURI.create("localhost", PORT));
+    lettuce.setOptions(ClusterClientOptions.builder().topologyRefreshOptions(refresh).build());
+    try (redis.clients.jedis.RedisClusterClient jedis =
+            redis.clients.jedis.RedisClusterClient.create(new HostAndPort("localhost", PORT));
+        StatefulRedisClusterConnection<String, String> connection = lettuce.connect()) {
+      connection.setTimeout(Duration.ofSeconds(2));
+      LongUnaryOperator byJedis = i -> jedis.incr("jedis" + i);
+      LongUnaryOperator byLettuce = i -> connection.sync().incr("lettuce" + i);
+      countOn(byJedis, byLettuce);
+      PROCESSES.get(0).kill();
+      countOn(byJedis, byLettuce);
+    } finally {
+      lettuce.shutdown(Duration.ZERO, Duration.ofSeconds(5));
+    }
+  }
+
+  /** Counts in many slots with each client, until it has succeeded in all of them. */
+  private static void countOn(LongUnaryOperator... clients) {
+    long began = System.nanoTime();
+    for (LongUnaryOperator client : clients) {
+      int succeeded = 0;
+      while (succeeded < 50) {
+        try {
+          assertThat(client.applyAsLong(succeeded)).isPositive();
+          succeeded++;
+        } catch (RuntimeException e) {
+          // While the node is missed: each client has failures of its own for that.
+          if (System.nanoTime() - began > TIMEOUT_NANOS) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package dev.quoin.kv.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.TransactionResult;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.sync.RedisCommands;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.AbstractTransaction;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.params.SetParams;
+
+/** Transactions of people who use a client of Redis. */
+final class RedisTransactionsTest {
+  @TempDir Path directory;
+
+  private Node node;
+
+  @BeforeEach
+  void start() {
+    String config =
+        """
+        quoin.store { engine = mmap, data = "%s" }
+        quoin.listeners.main.endpoint = "localhost:0"
+        """
+            .formatted(directory);
+    node = Node.start(NodeConfig.parse(config, "test", Map.of()), NodeParts.discovered());
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private int port() {
+    return node.endpoints().get("main").port();
+  }
+
+  @Test
+  void jedisSeesAllOrNothing() {
+    try (redis.clients.jedis.RedisClient client =
+        redis.clients.jedis.RedisClient.create("localhost", port())) {
+      try (AbstractTransaction transaction = client.multi()) {
+        transaction.set("from", "100");
+        Response<Long> left = transaction.decrBy("from", 30);
+        Response<Long> got = transaction.incrBy("to", 30);
+        assertThat(transaction.exec()).hasSize(3);
+        assertThat(left.get()).isEqualTo(70);
+        assertThat(got.get()).isEqualTo(30);
+      }
+      try (AbstractTransaction transaction = client.transaction(false)) {
+        transaction.watch("from", "to");
+        client.set("to", "0");
+        transaction.multi();
+        transaction.incr("from");
+        assertThat(transaction.exec()).isNull();
+      }
+      try (AbstractTransaction transaction = client.multi()) {
+        transaction.incr("from");
+        transaction.set("from", "0", SetParams.setParams().nx());
+        assertThatThrownBy(transaction::exec).isInstanceOf(JedisDataException.class);
+      }
+      assertThat(client.mget("from", "to")).containsExactly("70", "0");
+    }
+  }
+
+  @Test
+  void lettuceSeesAllOrNothing() {
+    RedisClient client = RedisClient.create(RedisURI.create("localhost", port()));
+    try (StatefulRedisConnection<String, String> connection = client.connect();
+        StatefulRedisConnection<String, String> other = client.connect()) {
+      RedisCommands<String, String> commands = connection.sync();
+      commands.watch("a");
+      commands.multi();
+      commands.set("a", "1");
+      commands.append("a", "0");
+      commands.get("a");
+      TransactionResult done = commands.exec();
+      assertThat(done.wasDiscarded()).isFalse();
+      assertThat(done.stream().map(Object::toString)).containsExactly("OK", "2", "10");
+      commands.watch("a");
+      other.sync().incr("a");
+      commands.multi();
+      commands.del("a");
+      assertThat(commands.exec().wasDiscarded()).isTrue();
+      assertThat(commands.get("a")).isEqualTo("11");
+    } finally {
+      client.shutdown(Duration.ZERO, Duration.ofSeconds(5));
+    }
+  }
+}

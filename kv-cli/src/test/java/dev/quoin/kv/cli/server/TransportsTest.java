@@ -1,0 +1,102 @@
+package dev.quoin.kv.cli.server;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.BreakerOptions;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.server.Node;
+import dev.quoin.kv.server.NodeParts;
+import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.tck.FreePorts;
+import dev.quoin.kv.transport.grpc.GrpcTransport;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a client promises, over the wires that there are, whose event loops are few. */
+@Timeout(120)
+class TransportsTest {
+  private static final int CALLS = 20;
+
+  @TempDir Path directory;
+
+  private static ClientTransport wire(String name) {
+    return name.equals("grpc") ? GrpcTransport.client() : NettyTransport.client();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void continuationsMayBlock(String wire) {
+    NodeConfig config =
+        NodeConfig.parse(
+            """
+            quoin.store { engine = mmap, data = "%s" }
+            quoin.listeners.main { transport = %s, endpoint = "localhost:0" }
+            """
+                .formatted(directory, wire),
+            "test",
+            Map.of());
+    try (Node node = Node.start(config, NodeParts.discovered());
+        Kv kv =
+            KvClient.builder()
+                .transport(wire(wire))
+                .endpoints(node.endpoints().get("main").toString())
+                .build()) {
+      Keyspace keyspace = kv.keyspace("default");
+      keyspace.put(utf8("a"), utf8("b"));
+      keyspace.put(utf8("b"), utf8("c"));
+      AsyncKeyspace async = keyspace.async();
+      List<CompletableFuture<Boolean>> chains = new ArrayList<>();
+      for (int i = 0; i < CALLS; i++) {
+        chains.add(
+            async
+                .get(utf8("a"))
+                .thenApply(found -> keyspace.get(found.orElseThrow().value()).isPresent()));
+      }
+      for (CompletableFuture<Boolean> chain : chains) {
+        assertThat(chain.orTimeout(60, TimeUnit.SECONDS).join()).isTrue();
+      }
+    }
+  }
+
+  /** Also when the breaker is open, as it is here from the second attempt on. */
+  @ParameterizedTest
+  @ValueSource(strings = {"netty", "grpc"})
+  void whereNobodyListensTheFailureSaysWhere(String wire) {
+    String endpoint = "localhost:" + FreePorts.next(1);
+    BreakerOptions breaker = BreakerOptions.defaults().calls(1, 1);
+    try (Kv kv =
+        KvClient.builder()
+            .transport(wire(wire))
+            .endpoints(endpoint)
+            .breaker(breaker.recovery(Duration.ofMinutes(1), 2))
+            .timeout(Duration.ofMillis(700))
+            .build()) {
+      Keyspace keyspace = kv.keyspace("default");
+      for (Runnable call :
+          List.<Runnable>of(
+              () -> keyspace.get(utf8("a")), () -> keyspace.put(utf8("a"), utf8("1")))) {
+        KvException failure = catchThrowableOfType(KvException.class, call::run);
+        assertThat(failure)
+            .hasMessageContaining(endpoint)
+            .hasMessageContaining("nobody listens there");
+      }
+    }
+  }
+}
