@@ -13,7 +13,7 @@
   <artifactId>kv-backup</artifactId>
 
   <name>Quoin :: kv-backup</name>
-  <description>Backups, the archive of changes, and restores to a moment.</description>
+  <description>Backups, the change archive, and point-in-time restores.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.backup</quoin.module.name>

@@ -17,7 +17,7 @@
 
   <properties>
     <quoin.module.name>dev.quoin.kv.log</quoin.module.name>
-    <!-- The second compiler moves what lock-free code must keep in order. -->
+    <!-- Test with the C2 compiler, whose reorderings can break lock-free code. -->
     <quoin.test.jit/>
   </properties>
 
@@ -32,7 +32,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The kit is run against logs that are broken on purpose. -->
+      <!-- Runs the conformance suite against deliberately broken logs. -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>

@@ -13,11 +13,11 @@
   <artifactId>kv-storage-mmap</artifactId>
 
   <name>Quoin :: kv-storage-mmap</name>
-  <description>The storage engine of our own: written through channels, read through maps.</description>
+  <description>A pure-Java, append-only storage engine with memory-mapped reads.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.storage.mmap</quoin.module.name>
-    <!-- The second compiler moves what lock-free code must keep in order. -->
+    <!-- Test with the C2 compiler, whose reorderings can break lock-free code. -->
     <quoin.test.jit/>
   </properties>
 
@@ -27,7 +27,7 @@
       <artifactId>kv-spi</artifactId>
     </dependency>
     <dependency>
-      <!-- Was a part of this module: programs that use it go on working. -->
+      <!-- For compatibility with programs that expect this module to provide the log. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-log</artifactId>
     </dependency>
@@ -60,7 +60,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Classes with @JCStressTest in the test sources get their runners. -->
+            <!-- Generates the runners for the @JCStressTest classes in the test sources. -->
             <id>default-testCompile</id>
             <configuration>
               <annotationProcessorPaths combine.children="append">

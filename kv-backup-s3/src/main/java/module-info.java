@@ -1,4 +1,4 @@
-/** Backups in an S3 bucket: provides the backup targets of the scheme {@code s3}. */
+/** Provides backup targets for {@code s3://} locations. */
 @SuppressWarnings("module") // The digit is part of the name S3, not a version.
 module dev.quoin.kv.backup.s3 {
   requires dev.quoin.kv.spi;

@@ -1,7 +1,7 @@
-/** The append-only engine, {@link dev.quoin.kv.storage.mmap.MmapEngine}. */
+/** The append-only storage engine {@link dev.quoin.kv.storage.mmap.MmapEngine}. */
 module dev.quoin.kv.storage.mmap {
   requires transitive dev.quoin.kv.spi;
-  // Its package was a part of this module.
+  // For compatibility with programs that expect this module to provide the log.
   requires transitive dev.quoin.kv.log;
   requires static com.google.guice;
 

@@ -14,18 +14,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the changes of a store as segments, each beginning where the last one ended. All it needs
- * to go on is in the last segment, so any node can take over. {@link #step} is for one thread.
+ * Archives a store's changes as a chain of segments, each starting where the previous one ended.
+ * The last segment holds all the state needed to continue, so any node can take over. {@link #step}
+ * must not be called concurrently.
  */
 final class Archiver {
-  /** No run is being written. */
+  /** The value of {@link #runFrom} while this archiver is not writing. */
   static final long NO_RUN = Long.MAX_VALUE;
 
   /**
-   * How often an open segment is sealed: a burst that overflows the history costs no more before
-   * it.
+   * How often the open segment is sealed. If a burst of writes overflows the nodes' change history,
+   * the changes up to the last seal can still be archived.
    */
-  private static final Duration SEALING = Duration.ofSeconds(1);
+  private static final Duration SEAL_INTERVAL = Duration.ofSeconds(1);
 
   private final AtomicLong gaps = new AtomicLong();
   private final Export source;
@@ -43,20 +44,20 @@ final class Archiver {
     this.source = source;
     this.repository = repository;
     this.interval = interval;
-    this.sealedNanos = repository.platform.clock().nanos() - SEALING.toNanos();
+    this.sealedNanos = repository.platform.clock().nanos() - SEAL_INTERVAL.toNanos();
   }
 
-  /** Returns since when the archive has no gap: it is of no use without a backup after that. */
+  /** Returns when the current gap-free run began. Restoring from it needs a later backup. */
   long runFrom() {
     return runFrom;
   }
 
-  /** Returns the last millisecond that is archived, or 0. */
+  /** Returns the last archived time in epoch milliseconds, or 0 if there is none. */
   long archivedMillis() {
     return archivedMillis;
   }
 
-  /** Fetches changes, and ends the segment if it is due or if {@code isLast}. */
+  /** Fetches new changes, and finishes the segment if it is due or {@code isLast} is true. */
   void step(boolean isLast) {
     try {
       ChangeCapture open = capture == null ? resume() : capture;
@@ -65,17 +66,17 @@ final class Archiver {
       long now = repository.platform.clock().nanos();
       if (isLast || now - dueNanos >= 0) {
         Manifest segment = open.end();
-        // From here on its parts stay: a write that fails may have taken effect.
+        // Never delete the parts from here on: a failed manifest write may still have succeeded.
         capture = null;
         commit(segment);
-      } else if (open.hasUnsealed() && now - sealedNanos >= SEALING.toNanos()) {
+      } else if (open.hasUnsealed() && now - sealedNanos >= SEAL_INTERVAL.toNanos()) {
         open.seal();
         sealedNanos = now;
       }
     } catch (KvException e) {
       try {
         if (capture != null) {
-          saveWhatIsSealed(capture, e);
+          commitUpToLastSeal(capture, e);
         }
       } finally {
         stop();
@@ -86,12 +87,12 @@ final class Archiver {
       hasGap = true;
       gaps.incrementAndGet();
       repository.warnings.accept(
-          "the nodes do not have the changes after %s any more; the archive has a gap from there until the backup that is made now"
+          "the nodes no longer have the changes after %s; the archive has a gap from then until the new backup that starts now"
               .formatted(Instant.ofEpochMilli(archivedMillis)));
     }
   }
 
-  private void saveWhatIsSealed(ChangeCapture open, KvException failure) {
+  private void commitUpToLastSeal(ChangeCapture open, KvException failure) {
     Optional<Manifest> sealed = Optional.empty();
     try {
       sealed = open.endAtLastSeal();
@@ -101,12 +102,12 @@ final class Archiver {
     sealed.ifPresentOrElse(this::commit, () -> open.upload().abandon(failure));
   }
 
-  /** Returns how often changes were gone before they were fetched. */
+  /** Returns how many times the nodes discarded changes before they could be archived. */
   long gaps() {
     return gaps.get();
   }
 
-  /** Forgets the open segment; the next step looks in the target where to go on. */
+  /** Discards the open segment. The next step reads the target to find where to resume. */
   void stop() {
     capture = null;
     last = null;
@@ -114,7 +115,7 @@ final class Archiver {
   }
 
   private ChangeCapture resume() {
-    Layout layout = repository.retries.ask(source::layout);
+    Layout layout = repository.retries.callNodes(source::layout);
     repository.newestOf(layout.store());
     dueNanos = repository.platform.clock().nanos();
     Optional<Timelines.Run> run =
@@ -122,7 +123,7 @@ final class Archiver {
             .filter(each -> !hasGap && each.timeline().equals(layout.timeline()))
             .max(Comparator.comparingLong(Timelines.Run::until));
     Manifest newest =
-        run.map(each -> Collections.max(each.segments(), Name.BY_END))
+        run.map(each -> Collections.max(each.segments(), ManifestName.BY_END))
             .flatMap(
                 name ->
                     Repository.unlessDamaged(() -> repository.segment(name), repository.warnings))
@@ -137,7 +138,7 @@ final class Archiver {
     return ChangeCapture.after(newest, source, repository);
   }
 
-  /** An idle store keeps replacing one empty segment instead of adding a file each time. */
+  /** Writes a segment's manifest. Consecutive empty segments are merged into one file. */
   private void commit(Manifest ended) {
     Manifest idle =
         last != null

@@ -10,16 +10,17 @@ import dev.quoin.kv.spi.backup.BackupSource;
 import java.nio.file.Path;
 
 /**
- * Backs a store up while it serves: {@code Backup.of(kv).to(directory)}. Immutable.
+ * Backs up a store while it stays online: {@code Backup.of(kv).to(directory)}. Immutable.
  *
- * <p>A backup holds all keyspaces as of one moment during the call. Only what differs from the last
- * backup in the same place is written.
+ * <p>A backup is a consistent copy of all keyspaces as of one moment during the call. It is
+ * incremental by default: only the differences from the previous backup in the same location are
+ * written.
  */
 public final class Backup {
-  /** How many bytes of entries are read a second, unless told otherwise. */
+  /** The default read rate: 32 MiB of entries per second. */
   public static final long USUAL_RATE = 32 << 20;
 
-  /** Below this the changes made meanwhile would be collected too rarely. */
+  /** The minimum read rate, 1 MiB per second. A slower backup would poll for changes too rarely. */
   public static final long LEAST_RATE = 1 << 20;
 
   private final Kv kv;
@@ -32,17 +33,26 @@ public final class Backup {
     this.full = full;
   }
 
-  /** Returns the backup of an {@code EmbeddedKv}, or of what a {@code KvClient} is connected to. */
+  /**
+   * Returns a backup of an {@code EmbeddedKv}, or of the node or cluster that a {@code KvClient} is
+   * connected to. Nothing is read until {@code to} is called.
+   *
+   * @throws KvException UNSUPPORTED if {@code kv} is of any other type
+   */
   public static Backup of(Kv kv) {
     if (!(kv instanceof EmbeddedKv || kv instanceof BackupSource)) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "store: " + kv.getClass().getName() + " (expected: an EmbeddedKv or a KvClient)");
+          "cannot back up a " + kv.getClass().getName() + "; use an EmbeddedKv or a KvClient");
     }
     return new Backup(kv, USUAL_RATE, false);
   }
 
-  /** Returns the same, reading at most so many bytes a second. */
+  /**
+   * Returns a copy of this backup that reads at most {@code bytesPerSecond} from the store.
+   *
+   * @throws KvException INVALID_ARGUMENT if the rate is below {@link #LEAST_RATE}
+   */
   public Backup rate(long bytesPerSecond) {
     return new Backup(kv, checkRate(bytesPerSecond), full);
   }
@@ -51,17 +61,17 @@ public final class Backup {
     if (rate < LEAST_RATE) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "rate: " + rate + " bytes a second (expected: at least 1 MiB)");
+          "rate: " + rate + " bytes per second (expected: at least 1 MiB)");
     }
     return rate;
   }
 
-  /** Returns the same, sharing no file with earlier backups. */
+  /** Returns a copy of this backup that writes all entries and reuses no earlier files. */
   public Backup full() {
     return new Backup(kv, rate, true);
   }
 
-  /** Makes the backup in a directory, as {@link #to(Backups)}. */
+  /** Writes the backup to a directory. Otherwise behaves like {@link #to(Backups)}. */
   public BackupInfo to(Path directory) {
     try (Backups backups = Backups.open(directory)) {
       return to(backups);
@@ -69,10 +79,11 @@ public final class Backup {
   }
 
   /**
-   * Makes the backup, which is durable on return. Blocks; an interrupt cancels it.
+   * Writes the backup, blocking until it is durable. Interrupting the thread cancels it. An
+   * incomplete backup is never listed.
    *
-   * @throws KvException if it fails despite retries, and then no half of it is listed;
-   *     INVALID_ARGUMENT if the place holds the backups of another store
+   * @throws KvException INVALID_ARGUMENT if the location holds the backups of another store, or
+   *     another code if the backup fails despite retries
    */
   public BackupInfo to(Backups backups) {
     if (kv instanceof EmbeddedKv embedded) {

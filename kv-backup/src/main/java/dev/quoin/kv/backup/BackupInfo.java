@@ -4,17 +4,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A backup that is complete.
+ * Describes a completed backup.
  *
- * @param moment the moment that it holds, by which it is restored
- * @param keyspaces the names of its keyspaces
- * @param entries how many entries it has read, not counting changes made meanwhile
- * @param bytes the size of the files that it needs, shared ones included
- * @param addedBytes the size of those that it has added
+ * @param moment the point in time that the backup captures; pass it to {@link Backups#at} to
+ *     restore the backup
+ * @param keyspaces the names of the keyspaces in the backup
+ * @param entries the number of entries scanned, excluding changes made during the backup
+ * @param bytes the total size of the backup's files, including those shared with other backups
+ * @param addedBytes the size of the files that this backup wrote
  */
 public record BackupInfo(
     Instant moment, List<String> keyspaces, long entries, long bytes, long addedBytes) {
-  /** Keeps a copy. */
+  /** Makes an immutable copy of {@code keyspaces}. */
   public BackupInfo {
     keyspaces = List.copyOf(keyspaces);
   }

@@ -21,21 +21,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One backup in the making: scans each slice beside the index of the last backup, writes what
- * differs, and collects the changes made meanwhile. For one thread.
+ * A backup in progress. It scans each slice (one keyspace in one group), writes the entries that
+ * differ from the previous backup's key index, and captures concurrent changes. Not thread-safe.
  */
 final class BackupRun {
-  /** Bounds the work of a restore, and the index parts that are in memory at once. */
+  /** Limits the work of a restore, and the number of index parts in memory at once. */
   private static final int MAX_LAYERS = 32;
 
-  private record Place(long group, int keyspace) {}
+  private record SliceId(long group, int keyspace) {}
 
   private final Export source;
   private final Repository repository;
   private final Clock clock;
   private final long rate;
   private final ChangeCapture capture;
-  private final Map<Place, List<Manifest.Layer>> reusable = new HashMap<>();
+  private final Map<SliceId, List<Manifest.Layer>> reusable = new HashMap<>();
   private Manifest.@Nullable Part pin;
   private long sinceMillis;
   private long polledNanos;
@@ -62,11 +62,11 @@ final class BackupRun {
           ? e
           : KvException.notApplied(
               ErrorCode.UNAVAILABLE,
-              "the nodes lost track of the changes made during the backup, because they restarted"
-                  + " or were written to faster than it could follow; start it again",
+              "the nodes no longer have the changes made during the backup, because they restarted"
+                  + " or the backup could not keep up with writes; start it again",
               e);
     }
-    // From here on the parts stay: a write that fails may have taken effect.
+    // Never delete the parts from here on: a failed manifest write may still have succeeded.
     Bytes content = manifest.encode();
     repository.write(Repository.BACKUPS, manifest.name().file(), content);
     repository.write(Repository.BACKUPS, manifest.name().copy(), content);
@@ -82,13 +82,13 @@ final class BackupRun {
     List<Manifest.Slice> slices = new ArrayList<>();
     for (KeyspaceRoute keyspace : layout.routes().values()) {
       for (long group : layout.pool(keyspace).groups()) {
-        slices.add(slice(new Place(group, keyspace.number())));
+        slices.add(slice(new SliceId(group, keyspace.number())));
       }
     }
     slices.removeIf(slice -> slice.layers().isEmpty());
     Manifest manifest = capture.end().withSlices(slices);
     Map<String, Long> files = repository.list(Repository.DATA);
-    if (!manifest.parts().allMatch(part -> isAmong(part, files))) {
+    if (!manifest.parts().allMatch(part -> isIntact(part, files))) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
           "files in "
@@ -98,7 +98,7 @@ final class BackupRun {
     return manifest;
   }
 
-  private static boolean isAmong(Manifest.Part part, Map<String, Long> files) {
+  private static boolean isIntact(Manifest.Part part, Map<String, Long> files) {
     return files.getOrDefault(part.name(), -1L) == part.bytes()
         && !files.containsKey(part.name() + Repository.DAMAGED);
   }
@@ -106,7 +106,7 @@ final class BackupRun {
   private void buildOn(Manifest last) {
     pin = capture.upload().write(Repository.PIN, last.encode());
     if (!repository.backups().contains(last.name())) {
-      // Whoever prunes it may have looked for pins already.
+      // The previous backup is being pruned, and the pruner may not have seen the pin.
       return;
     }
     sinceMillis = last.from() + 1;
@@ -116,22 +116,22 @@ final class BackupRun {
       long added = layers.stream().skip(1).mapToLong(Manifest.Layer::bytes).sum();
       if (layers.size() < MAX_LAYERS
           && added <= layers.get(0).bytes()
-          && slice.parts().allMatch(part -> isAmong(part, files))) {
-        reusable.put(new Place(slice.group(), slice.keyspace()), layers);
+          && slice.parts().allMatch(part -> isIntact(part, files))) {
+        reusable.put(new SliceId(slice.group(), slice.keyspace()), layers);
       }
     }
   }
 
-  private Manifest.Slice slice(Place place) {
-    return Optional.ofNullable(reusable.get(place))
+  private Manifest.Slice slice(SliceId id) {
+    return Optional.ofNullable(reusable.get(id))
         .flatMap(
             layers ->
                 Repository.unlessDamaged(
-                    () -> new Comparison(place, layers).run(), repository.warnings))
-        .orElseGet(() -> new Comparison(place, List.of()).run());
+                    () -> new Comparison(id, layers).run(), repository.warnings))
+        .orElseGet(() -> new Comparison(id, List.of()).run());
   }
 
-  private Export.Entries page(Place place, @Nullable Bytes from, long since) {
+  private Export.Entries page(SliceId id, @Nullable Bytes from, long since) {
     if (clock.nanos() - polledNanos >= ChangeCapture.POLL.toNanos()) {
       capture.poll();
       polledNanos = clock.nanos();
@@ -142,36 +142,35 @@ final class BackupRun {
     }
     long began = clock.nanos();
     Export.Entries page =
-        repository.retries.ask(
+        repository.retries.callNodes(
             () ->
-                source.scan(
-                    place.group(), place.keyspace(), from, since, capture.position(place.group())));
+                source.scan(id.group(), id.keyspace(), from, since, capture.position(id.group())));
     nextPageNanos = began + TimeUnit.SECONDS.toNanos(page.bytes()) / rate;
     return page;
   }
 
-  /** Walks through a slice and its index side by side. */
+  /** Compares a scan of a slice with its key index, advancing through both in key order. */
   private final class Comparison {
-    private final Place place;
+    private final SliceId id;
     private final List<Manifest.Layer> layers;
     private final KeyIndex index;
     private final Upload.RowWriter rows = capture.upload().rows();
     private final KeyIndex.Writer keys = new KeyIndex.Writer(capture.upload());
-    private KeyIndex.@Nullable Known known;
+    private KeyIndex.@Nullable IndexEntry indexed;
     private long entries;
 
-    Comparison(Place place, List<Manifest.Layer> layers) {
-      this.place = place;
+    Comparison(SliceId id, List<Manifest.Layer> layers) {
+      this.id = id;
       this.layers = new ArrayList<>(layers);
       this.index = new KeyIndex(repository, layers);
-      this.known = index.next();
+      this.indexed = index.next();
     }
 
     Manifest.Slice run() {
       Bytes from = null;
       boolean needsValues = layers.isEmpty();
       do {
-        Export.Entries page = page(place, from, needsValues ? 0 : sinceMillis);
+        Export.Entries page = page(id, from, needsValues ? 0 : sinceMillis);
         from = page.next();
         needsValues = layers.isEmpty();
         for (Export.Scanned entry : page.entries()) {
@@ -188,23 +187,25 @@ final class BackupRun {
         layers.add(layer);
       }
       return new Manifest.Slice(
-          place.group(), place.keyspace(), entries, entries == 0 ? List.of() : layers);
+          id.group(), id.keyspace(), entries, entries == 0 ? List.of() : layers);
     }
 
     /**
-     * An entry is unchanged only if its time and its checksum both say so. An old one can be new to
-     * the backups: after a repair in an eventual pool, or a restore to an earlier moment.
+     * Adds an entry to the backup unless both its timestamp and its checksum show it to be
+     * unchanged. An old timestamp is not enough: a repair in an eventual pool, or a restore to an
+     * earlier moment, can bring back an entry that the previous backup lacks.
      *
-     * @return false if its value is needed and was left out
+     * @return false if the entry must be written but the scan omitted its value
      */
     private boolean compare(Export.Scanned entry) {
       removeBefore(entry.key());
-      KeyIndex.Known same = known != null && known.key().equals(entry.key()) ? known : null;
+      KeyIndex.IndexEntry same =
+          indexed != null && indexed.key().equals(entry.key()) ? indexed : null;
       Bytes stored = entry.stored();
       boolean isOld =
           stored == null
               || HybridLogicalClock.millis(
-                      ValueHeader.decode(StoreLayout.table(place.keyspace()), entry.key(), stored)
+                      ValueHeader.decode(StoreLayout.table(id.keyspace()), entry.key(), stored)
                           .timestamp())
                   < sinceMillis;
       if (!isOld || same == null || same.checksum() != entry.checksum()) {
@@ -214,21 +215,21 @@ final class BackupRun {
         add(entry.key(), stored);
       }
       if (same != null) {
-        known = index.next();
+        indexed = index.next();
       }
       entries++;
       return true;
     }
 
     private void removeBefore(@Nullable Bytes key) {
-      while (known != null && (key == null || known.key().compareTo(key) < 0)) {
-        add(known.key(), null);
-        known = index.next();
+      while (indexed != null && (key == null || indexed.key().compareTo(key) < 0)) {
+        add(indexed.key(), null);
+        indexed = index.next();
       }
     }
 
     private void add(Bytes key, @Nullable Bytes stored) {
-      Row row = new Row(place.group(), place.keyspace(), key, 0, stored);
+      Row row = new Row(id.group(), id.keyspace(), key, 0, stored);
       rows.add(row);
       keys.add(row);
     }

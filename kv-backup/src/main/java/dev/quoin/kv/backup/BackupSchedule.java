@@ -8,20 +8,24 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When {@link ScheduledBackups} do what. Immutable.
+ * The immutable schedule of a {@link ScheduledBackups}.
  *
- * @param next tells when the next backup is due after one at a given time
- * @param logInterval how often changes are archived, which is what a disaster may cost; null for
- *     never
- * @param retention what is kept after each backup
- * @param rate see {@link Backup#rate}
+ * @param next maps the time of a backup to the time at which the next one is due
+ * @param logInterval how often changes are archived, and so roughly how much recent data a disaster
+ *     can lose; null disables archiving
+ * @param retention what the pruning after each backup keeps
+ * @param rate the maximum read rate in bytes per second; see {@link Backup#rate}
  */
 public record BackupSchedule(
     UnaryOperator<Instant> next, @Nullable Duration logInterval, Retention retention, long rate) {
-  /** The longest {@link #logInterval}. */
+  /** The maximum {@link #logInterval}: 10 minutes. */
   public static final Duration LONGEST_INTERVAL = Duration.ofMinutes(10);
 
-  /** Rejects what is out of range with INVALID_ARGUMENT. */
+  /**
+   * Validates the schedule.
+   *
+   * @throws KvException INVALID_ARGUMENT if {@code rate} or {@code logInterval} is out of range
+   */
   public BackupSchedule {
     Backup.checkRate(rate);
     if (logInterval != null
@@ -33,8 +37,9 @@ public record BackupSchedule(
   }
 
   /**
-   * Returns a backup each period, kept as a node keeps them by default, and a week of changes
-   * archived every ten seconds.
+   * Returns a schedule with one backup per {@code period} and a node's defaults otherwise: it keeps
+   * the last seven backups and seven daily ones, archives changes every ten seconds, and keeps them
+   * for a week.
    */
   public static BackupSchedule every(Duration period) {
     return new BackupSchedule(

@@ -16,14 +16,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The backups of one store in one place, with the archive of its changes. Thread-safe; every method
- * blocks. What fails for a passing reason is logged and retried for some seconds, and then thrown
- * as a {@link KvException}.
+ * The backups and the change archive of one store in one location, such as a directory or an S3
+ * bucket. Thread-safe; every method blocks. Transient failures are logged and retried for a few
+ * seconds before they are thrown as a {@link KvException}.
  */
 public final class Backups implements AutoCloseable {
   private static final Pattern URI = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+):/.*");
 
-  /** Moments that can be restored: from the first to the last, both included. */
+  /** A range of time, inclusive at both ends, in which every moment can be restored. */
   public record Window(Instant first, Instant last) {
     @Override
     public String toString() {
@@ -32,13 +32,19 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * What {@link #verify} has read.
+   * The result of {@link #verify}.
    *
-   * @param problems one sentence for each file that is missing or damaged, and what needs it
+   * @param backups the number of backups checked
+   * @param files the number of files checked
+   * @param bytes the total size of the intact files
+   * @param problems a description of each missing or damaged file, and of what depends on it
    */
   public record Verified(int backups, long files, long bytes, List<String> problems) {}
 
-  /** What {@link #prune} removes: these backups, and so many files with so many bytes in all. */
+  /**
+   * The result of {@link #prune} or {@link #prunable}: the moments of the removed backups, and the
+   * number and total size of the removed files.
+   */
   public record Pruned(List<Instant> backups, long files, long bytes) {}
 
   private final Repository repository;
@@ -47,38 +53,40 @@ public final class Backups implements AutoCloseable {
     this.repository = repository;
   }
 
-  /** Opens a directory, which the first backup creates. */
+  /** Opens the backups in a directory. If it does not exist, the first backup creates it. */
   public static Backups open(Path directory) {
     Platform platform = Platform.system();
     return open(new DirectoryTarget(platform.files(), directory), platform);
   }
 
   /**
-   * Opens a directory, or a URI such as {@code s3://bucket/prefix} with the variables of this
-   * process.
+   * Opens the backups in a directory or at a URI such as {@code s3://bucket/prefix}. Credentials
+   * come from the environment variables of this process.
    */
   public static Backups open(String location) {
     return open(target(location, System.getenv(), Platform.system()), Platform.system());
   }
 
-  /** Opens a target, and closes it when this is closed. */
+  /** Opens the backups in {@code target}, which is closed when the result is closed. */
   public static Backups open(BackupTarget target, Platform platform) {
     System.Logger log = System.getLogger(Backups.class.getName());
     return open(target, platform, warning -> log.log(System.Logger.Level.WARNING, warning));
   }
 
   /**
-   * As {@link #open(BackupTarget, Platform)}; retries and skipped files are told to {@code
-   * warnings}.
+   * Like {@link #open(BackupTarget, Platform)}, but passes warnings, such as retries and skipped
+   * files, to {@code warnings} instead of logging them.
    */
   public static Backups open(BackupTarget target, Platform platform, Consumer<String> warnings) {
     return new Backups(new Repository(target, platform, warnings));
   }
 
   /**
-   * Returns the target of a directory or a URI, without touching it.
+   * Returns the target for a directory or URI, without accessing that location.
    *
-   * @param environment the variables in which a target finds its credentials
+   * @param environment the environment variables from which the target reads its credentials
+   * @throws KvException INVALID_ARGUMENT if the location is blank, starts with {@code ~}, or has an
+   *     unsupported scheme
    */
   public static BackupTarget target(
       String location, Map<String, String> environment, Platform platform) {
@@ -92,7 +100,9 @@ public final class Backups implements AutoCloseable {
     } else if (location.startsWith("~")) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "backup location: " + location + " (expected: the whole path; only a shell expands ~)");
+          "backup location "
+              + location
+              + " starts with ~, which only a shell expands; use the full path");
     } else if (!location.isBlank()) {
       return new DirectoryTarget(platform.files(), Path.of(location));
     }
@@ -106,9 +116,7 @@ public final class Backups implements AutoCloseable {
     return repository;
   }
 
-  /**
-   * Returns the backups, oldest first. One whose manifest is unreadable is left out with a warning.
-   */
+  /** Returns the backups, oldest first, skipping with a warning any that are unreadable. */
   public List<BackupInfo> list() {
     return repository.backups().stream()
         .flatMap(name -> repository.intactBackup(name).stream())
@@ -116,39 +124,49 @@ public final class Backups implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the moments that can be restored, oldest first. */
+  /** Returns the time ranges that can be restored, oldest first. */
   public List<Window> windows() {
     return Timelines.of(repository).windows();
   }
 
   /**
-   * Reads every file that a backup or the archive needs, and checks every checksum. Damaged files
-   * are marked, so that the next backup does not share them.
+   * Reads every file that a backup or the archive needs, and verifies its checksum. Damaged files
+   * are marked so that later backups do not reuse them.
    *
-   * @throws KvException NOT_FOUND if there is no backup
+   * @throws KvException NOT_FOUND if there are no backups
    */
   public Verified verify() {
-    return new Verification(repository).run();
+    return new Verifier(repository).run();
   }
 
-  /** Removes what a retention does not keep. The newest backup always stays. */
+  /**
+   * Deletes the backups and archived changes that {@code retention} does not keep. The newest
+   * backup is always kept.
+   *
+   * @throws KvException NOT_FOUND if there are no backups
+   */
   public Pruned prune(Retention retention) {
-    return new Pruning(repository, retention, true).run();
+    return new Pruner(repository, retention, true).run();
   }
 
-  /** Returns what {@link #prune} would remove. */
+  /** Returns what {@link #prune} would delete, without deleting anything. */
   public Pruned prunable(Retention retention) {
-    return new Pruning(repository, retention, false).run();
+    return new Pruner(repository, retention, false).run();
   }
 
-  /** Returns the latest moment that can be restored, as {@link #at}. */
+  /**
+   * Like {@link #at}, for the latest moment that can be restored.
+   *
+   * @throws KvException NOT_FOUND if there are no backups; INVALID_ARGUMENT if a wrong clock has
+   *     dated the latest moment in the future
+   */
   public Restore latest() {
     Timelines timelines = Timelines.of(repository);
     Instant latest = timelines.latest();
     if (Timelines.isFuture(latest.toEpochMilli(), repository.platform.clock())) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the latest moment, %s, is in the future, so a clock was wrong and it may not be the latest; name one of the listed moments"
+          "the latest restorable moment, %s, is in the future, so a clock was wrong and it may not hold the newest data; specify one of the listed moments"
               .formatted(latest));
     }
     timelines.runs().stream()
@@ -162,16 +180,17 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * Returns the store as it was at the end of a millisecond, to be restored while this is open.
+   * Prepares a restore of the store as it was at the end of the millisecond that contains {@code
+   * moment}. The result is usable only while this object is open.
    *
-   * @throws KvException NOT_FOUND, with the nearest moments, if that is in none of the {@link
-   *     #windows}
+   * @throws KvException NOT_FOUND, naming the nearest restorable moments, if {@code moment} is
+   *     outside all {@link #windows}
    */
   public Restore at(Instant moment) {
     return Restore.plan(repository, Timelines.of(repository), moment);
   }
 
-  /** Cancels what is under way, and closes the target. May be called twice. */
+  /** Cancels operations in progress and closes the target. Idempotent. */
   @Override
   public void close() {
     repository.close();

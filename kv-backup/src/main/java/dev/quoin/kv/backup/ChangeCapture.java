@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the changes of all groups, and ends at one moment that is the same for all of them: it
- * makes a segment of the archive, or what turns the scan of a backup into one moment. For one
- * thread.
+ * Captures the changes of all groups up to one common point in time. The result is either an
+ * archive segment or the changes that turn a backup's scan into a consistent snapshot. Not
+ * thread-safe.
  *
- * <p>All writes of a transaction have one time, and what depends on a write is never earlier. So
- * the changes up to any millisecond are a state that the store has been in.
+ * <p>All writes of a transaction share one timestamp, and a write is never timestamped before a
+ * write that it depends on. The changes up to any millisecond therefore form a consistent state.
  */
 final class ChangeCapture {
-  /** Nodes keep changes in memory only, so they are fetched long before a segment ends. */
+  /** Nodes keep changes only in memory, so they are polled far more often than segments end. */
   static final Duration POLL = Duration.ofMillis(200);
 
   private final Export source;
@@ -38,11 +38,11 @@ final class ChangeCapture {
   private final Upload.RowWriter rows;
   private Layout layout;
 
-  /** The last moment that was sealed, without its parts. */
-  private @Nullable Manifest cut;
+  /** The manifest as of the last seal, without its parts. */
+  private @Nullable Manifest lastSeal;
 
-  /** Changes up to this time were taken before. */
-  private long taken;
+  /** Changes up to this time have already been captured. */
+  private long capturedMillis;
 
   private boolean hasUnsealed;
 
@@ -58,7 +58,7 @@ final class ChangeCapture {
     this.continues = continues;
     this.layout = layout;
     this.from = layout.millis();
-    this.taken = continues ? from : 0;
+    this.capturedMillis = continues ? from : 0;
     this.positions = new TreeMap<>(positions);
     this.upload = new Upload(repository, folder, from);
     this.rows = upload.rows();
@@ -67,31 +67,30 @@ final class ChangeCapture {
         .forEach(each -> keyspaces.put(each.route().number(), each));
   }
 
-  /** Begins now; parts go to {@code folder}. */
+  /** Starts capturing at the current time, writing parts to {@code folder}. */
   static ChangeCapture begin(Export source, Repository repository, String folder) {
     Retries retries = repository.retries;
     Map<Long, Long> positions = new TreeMap<>();
     long from = 0;
-    Layout before = retries.ask(source::layout);
+    Layout before = retries.callNodes(source::layout);
     for (long group : before.orderedGroups()) {
-      Export.Mark mark = retries.ask(() -> source.seal(group, 0));
+      Export.Mark mark = retries.callNodes(() -> source.seal(group, 0));
       positions.put(group, mark.position());
       from = Math.max(from, mark.millis());
     }
-    // Asked again: all entries of a keyspace that is not in it come after those positions.
+    // Read the layout again, so that any keyspace it lacks has writes only after those positions.
     Layout layout = next(before, source, retries);
     return new ChangeCapture(
         source, repository, folder, layout.at(Math.max(from, layout.millis())), positions, false);
   }
 
-  /** Begins where a segment ends. */
   static ChangeCapture after(Manifest segment, Export source, Repository repository) {
     return new ChangeCapture(
         source, repository, Repository.CHANGES, segment.layout(), segment.positions(), true);
   }
 
   private static Layout next(Layout before, Export source, Retries retries) {
-    Layout now = retries.ask(source::layout);
+    Layout now = retries.callNodes(source::layout);
     if (!now.timeline().equals(before.timeline())) {
       throw KvException.notApplied(ErrorCode.HISTORY_GONE, "the node was restarted or replaced");
     }
@@ -110,7 +109,6 @@ final class ChangeCapture {
     return positions.getOrDefault(group, 0L);
   }
 
-  /** Fetches the changes that there are. */
   void poll() {
     layout.orderedGroups().forEach(group -> fetch(group, Long.MAX_VALUE, position(group)));
   }
@@ -119,17 +117,18 @@ final class ChangeCapture {
     return hasUnsealed;
   }
 
-  /** Seals a last moment, and ends there. */
+  /** Seals the current moment and returns the manifest of the changes up to it. */
   Manifest end() {
     seal();
     return endAtLastSeal().orElseThrow();
   }
 
   /**
-   * Ends without asking the source again. The parts may hold later changes too, which do not count.
+   * Returns the manifest as of the last seal, if any, without contacting the source. Its parts may
+   * also contain later changes, which a restore ignores.
    */
   Optional<Manifest> endAtLastSeal() {
-    return Optional.ofNullable(cut)
+    return Optional.ofNullable(lastSeal)
         .map(
             last ->
                 new Manifest(
@@ -137,28 +136,28 @@ final class ChangeCapture {
   }
 
   /**
-   * Fetches all changes up to a moment not before anything that was acknowledged, scanned or
-   * fetched.
+   * Picks a moment no earlier than any write acknowledged, scanned or fetched so far, seals every
+   * group at that moment, and fetches all changes up to it.
    */
   void seal() {
-    long latest = Math.max(from, taken);
+    long latest = Math.max(from, capturedMillis);
     for (long group : layout.orderedGroups()) {
-      latest = Math.max(latest, retries.ask(() -> source.seal(group, 0)).millis());
+      latest = Math.max(latest, retries.callNodes(() -> source.seal(group, 0)).millis());
     }
     refresh();
     long until = Math.max(latest, layout.millis());
-    // Lets that millisecond pass, so that sealing it need not put a clock ahead.
+    // Let that millisecond pass, so that sealing it does not push a node's clock forward.
     retries.pause(Duration.ofMillis(1));
     Set<Long> sealed = new HashSet<>();
     while (!sealed.containsAll(layout.orderedGroups())) {
       for (long group : layout.orderedGroups()) {
         if (sealed.add(group)) {
-          fetch(group, until, retries.ask(() -> source.seal(group, until)).position());
+          fetch(group, until, retries.callNodes(() -> source.seal(group, until)).position());
         }
       }
       refresh();
     }
-    // A node may hear of a keyspace only after others have written to it.
+    // A node may learn of a keyspace after its first write, so backdate the creation time.
     firstChanges.forEach(
         (number, millis) ->
             keyspaces.computeIfPresent(
@@ -168,7 +167,7 @@ final class ChangeCapture {
                         known.route(),
                         Math.min(millis, known.createdMillis()),
                         known.droppedMillis())));
-    cut =
+    lastSeal =
         new Manifest(
             layout.withKeyspaces(keyspaces.values()).at(until),
             from,
@@ -176,49 +175,50 @@ final class ChangeCapture {
             new TreeMap<>(positions),
             List.of(),
             List.of());
-    taken = until;
+    capturedMillis = until;
     hasUnsealed = false;
   }
 
   /**
-   * Times within a group are not quite in order, as a transaction is written after its commit time.
-   * So the next segment reads again from the first page that has a change for it.
+   * Fetches a group's changes up to {@code until}. They are not strictly in timestamp order,
+   * because a transaction is applied after its commit time. The saved position therefore stops at
+   * the first page with a later change, and the next segment rereads from there.
    */
   private void fetch(long group, long until, long reached) {
-    boolean isTakenWhole = true;
+    boolean allCaptured = true;
     long next = position(group);
     boolean more = true;
     while (more) {
       long position = next;
-      Export.Changes page = retries.ask(() -> source.changes(group, position, reached));
+      Export.Changes page = retries.callNodes(() -> source.changes(group, position, reached));
       for (Row row : page.rows()) {
         if (row.millis() > until) {
-          isTakenWhole = false;
-        } else if (row.millis() > taken) {
+          allCaptured = false;
+        } else if (row.millis() > capturedMillis) {
           hasUnsealed = true;
           rows.add(row);
           firstChanges.merge(row.keyspace(), row.millis(), Math::min);
         }
       }
       next = page.position();
-      if (isTakenWhole) {
+      if (allCaptured) {
         positions.put(group, next);
       }
       more = page.more() && (until == Long.MAX_VALUE || next < reached);
     }
   }
 
-  /** Each node has times of its own for keyspaces; the first that were heard of stand. */
+  /** Reloads the layout. Nodes differ on keyspace lifetimes, so the first times seen are kept. */
   private void refresh() {
     layout = next(layout, source, retries);
     Map<Integer, Long> ends = new HashMap<>();
-    for (Layout.Lifetime told : layout.keyspaces()) {
-      ends.put(told.route().number(), told.droppedMillis());
-      if (told.droppedMillis() > from) {
-        keyspaces.putIfAbsent(told.route().number(), told);
+    for (Layout.Lifetime reported : layout.keyspaces()) {
+      ends.put(reported.route().number(), reported.droppedMillis());
+      if (reported.droppedMillis() > from) {
+        keyspaces.putIfAbsent(reported.route().number(), reported);
       }
     }
-    // A node that does not know a keyspace was started after its end, whenever that was.
+    // If the node does not list a keyspace, it was dropped at some time before the node started.
     keyspaces.replaceAll(
         (number, known) ->
             known.droppedMillis() != Layout.Lifetime.NEVER

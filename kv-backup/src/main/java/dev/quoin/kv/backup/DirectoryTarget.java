@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Backups in a directory. A file gets its name only when it is whole and synced. */
+/** Stores backups in a directory. A file gets its final name only after it is fully synced. */
 final class DirectoryTarget implements BackupTarget {
   private final FileStore files;
   private final Path root;
@@ -29,12 +29,15 @@ final class DirectoryTarget implements BackupTarget {
     this.root = root;
   }
 
-  /** A volume that is unmounted looks empty, and what is written then is hidden when it returns. */
+  /**
+   * Fails if the backup folders have vanished. An unmounted volume looks like an empty directory,
+   * and files written there would be hidden when it is mounted again.
+   */
   private void checkMounted() {
     if (!seen.isEmpty() && seen.stream().map(root::resolve).noneMatch(files::exists)) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR,
-          "the backups in %s have disappeared; mount their volume, or make a backup there by hand to begin anew"
+          "the backups in %s have disappeared; mount their volume, or create a backup there manually to start over"
               .formatted(root));
     }
   }
@@ -79,7 +82,7 @@ final class DirectoryTarget implements BackupTarget {
         try {
           found.put(file.getFileName().toString(), files.size(file));
         } catch (NoSuchFileException e) {
-          // It was renamed or pruned after the directory was read.
+          // The file was renamed or pruned after the directory was listed.
         }
       }
       seen.add(folder);
@@ -102,12 +105,12 @@ final class DirectoryTarget implements BackupTarget {
     }
   }
 
-  private KvException failed(String verb, Path file, IOException e) {
-    String what = "cannot " + verb + " " + file + ": ";
+  private KvException failed(String operation, Path file, IOException e) {
+    String what = "cannot " + operation + " " + file + ": ";
     if (e instanceof NotDirectoryException) {
       return KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          what + "a file is in the way (expected: a directory); check the path",
+          what + "part of the path is a file, not a directory; check the path",
           e);
     }
     return e instanceof AccessDeniedException

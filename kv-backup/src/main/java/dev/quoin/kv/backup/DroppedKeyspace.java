@@ -5,18 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks for the last restorable moment of a keyspace, for somebody who has named a later one. */
+/** Finds the last restorable moment of a dropped keyspace, to suggest it in an error message. */
 record DroppedKeyspace(Repository repository, String name) {
-  /**
-   * How many segments are read for a keyspace that no backup has: its name may be a typing error.
-   */
+  /** Limits the search for a keyspace that is in no backup, since its name may be a typo. */
   private static final int RECENT_SEGMENTS = 1_000;
 
   Optional<Instant> lastMoment(long before) {
     Timelines timelines = Timelines.of(repository);
     return timelines.backups().stream()
         .filter(backup -> backup.until() < before)
-        .sorted(Name.BY_END.reversed())
+        .sorted(ManifestName.BY_END.reversed())
         .filter(this::isIn)
         .findFirst()
         .map(backup -> bisect(backup, timelines.path(backup, before), before))
@@ -25,21 +23,21 @@ record DroppedKeyspace(Repository repository, String name) {
                 timelines.runs().stream()
                     .flatMap(run -> run.segments().stream())
                     .filter(segment -> segment.from() < before)
-                    .sorted(Name.BY_END.reversed())
+                    .sorted(ManifestName.BY_END.reversed())
                     .limit(RECENT_SEGMENTS)
                     .flatMap(segment -> lastIn(segment, before).stream())
                     .findFirst())
         .map(Instant::ofEpochMilli);
   }
 
-  private boolean isIn(Name backup) {
+  private boolean isIn(ManifestName backup) {
     return repository
         .intactBackup(backup)
         .filter(manifest -> manifest.layout().routes().containsKey(name))
         .isPresent();
   }
 
-  private long bisect(Name backup, List<Name> segments, long before) {
+  private long bisect(ManifestName backup, List<ManifestName> segments, long before) {
     long last = backup.until();
     int low = 0;
     int high = segments.size();
@@ -56,7 +54,7 @@ record DroppedKeyspace(Repository repository, String name) {
     return last;
   }
 
-  private Optional<Long> lastIn(Name segment, long before) {
+  private Optional<Long> lastIn(ManifestName segment, long before) {
     return Repository.unlessDamaged(() -> repository.segment(segment), repository.warnings).stream()
         .flatMap(manifest -> manifest.layout().keyspaces().stream())
         .filter(each -> each.route().name().equals(name) && each.createdMillis() < before)

@@ -23,25 +23,25 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a slice with the checksums of their entries, in key order: the next backup compares
- * against them without reading a value. Restores do not need them. For one thread.
+ * The keys of a slice with the checksums of their entries, in key order. The next backup compares
+ * against this index instead of reading old values; restores do not need it. Not thread-safe.
  *
- * <p>A part of a layer's index is deflated, and has two byte strings: the keys, each as the length
- * it shares with the one before, the rest, and whether it was removed; and four bytes of checksum
- * for each.
+ * <p>Each part of a layer's index is deflated and holds two byte strings. The first has, per key,
+ * the length of the prefix shared with the previous key, the remaining bytes, and a deletion flag.
+ * The second has a four-byte checksum per key.
  */
 final class KeyIndex {
   private static final int PART_KEYS = 16_384;
   private static final int PART_BYTES = 256 << 10;
 
-  /** By key; of equal keys the newest layer first. */
+  /** Ordered by current key, with the newest layer first among equal keys. */
   private final PriorityQueue<LayerReader> layers =
       new PriorityQueue<>(
           Comparator.<LayerReader, Bytes>comparing(layer -> layer.key)
               .thenComparingInt(layer -> -layer.number));
 
-  /** A key that the slice has. */
-  record Known(Bytes key, int checksum) {}
+  /** A key in the slice, with the checksum of its entry. */
+  record IndexEntry(Bytes key, int checksum) {}
 
   KeyIndex(Repository repository, List<Manifest.Layer> all) {
     for (int i = 0; i < all.size(); i++) {
@@ -49,11 +49,10 @@ final class KeyIndex {
     }
   }
 
-  /** Returns the next key, or null at the end. */
-  @Nullable Known next() {
+  @Nullable IndexEntry next() {
     while (!layers.isEmpty()) {
       LayerReader newest = layers.element();
-      Known found = new Known(newest.key, newest.checksum);
+      IndexEntry found = new IndexEntry(newest.key, newest.checksum);
       boolean isRemoved = newest.isRemoved;
       while (!layers.isEmpty() && layers.element().key.equals(found.key())) {
         advance(layers.remove());
@@ -110,12 +109,11 @@ final class KeyIndex {
         checksums = in.bytes("checksums", in.remaining()).asByteBuffer();
       } catch (IOException e) {
         throw repository.damaged(
-            Repository.DATA, part.name(), "cannot be inflated: " + e.getMessage());
+            Repository.DATA, part.name(), "cannot be decompressed: " + e.getMessage());
       }
     }
   }
 
-  /** Writes the index of one layer. */
   static final class Writer {
     private final Upload upload;
     private final List<Manifest.Part> parts = new ArrayList<>();

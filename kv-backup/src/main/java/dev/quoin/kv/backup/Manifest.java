@@ -15,16 +15,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes files a backup, or a segment of the archive. It is written last, and names all files
- * that are needed: no backup depends on the manifest of another. Its binary form is a byte of
- * format, the fields in their order, and a CRC32C.
+ * Describes a backup or an archive segment. It is written last, and so commits the other files. It
+ * lists every file needed, so no backup depends on another backup's manifest. The binary form is a
+ * format byte, the fields in order, and a CRC32C.
  *
- * @param layout the layout as of the last millisecond
- * @param from see {@link Name#from}
- * @param continues whether a segment begins where another one ends
- * @param positions by group, where the next segment begins to read
- * @param slices what a backup has scanned; none in a segment
- * @param changes the changes during that scan, or those of the segment
+ * @param layout the store's layout as of the last millisecond covered
+ * @param from see {@link ManifestName#from}
+ * @param continues whether this segment starts where another one ended
+ * @param positions for each group, the position at which the next segment starts reading
+ * @param slices the data scanned by a backup; empty for a segment
+ * @param changes the changes made during a backup's scan, or the changes in a segment
  */
 record Manifest(
     Layout layout,
@@ -36,17 +36,17 @@ record Manifest(
   private static final int FORMAT = 1;
   private static final int MAX_NAME_BYTES = 255;
 
-  /** A file that is never changed, with its length and CRC32C. */
+  /** An immutable data file, with its length and CRC32C. */
   record Part(String name, long bytes, int checksum) {}
 
-  /** What one backup found changed in a slice, in key order, and the {@link KeyIndex} of that. */
+  /** The changed rows that one backup wrote for a slice, in key order, with their key index. */
   record Layer(List<Part> rows, List<Part> keys) {
     long bytes() {
       return rows.stream().mapToLong(Part::bytes).sum();
     }
   }
 
-  /** The entries of one keyspace in one group: its layers, replayed oldest first. */
+  /** The entries of one keyspace in one group, as layers that a restore replays oldest first. */
   record Slice(long group, int keyspace, long entries, List<Layer> layers) {
     Stream<Part> parts() {
       return layers.stream()
@@ -54,8 +54,8 @@ record Manifest(
     }
   }
 
-  Name name() {
-    return new Name(from, layout.millis(), layout.timeline());
+  ManifestName name() {
+    return new ManifestName(from, layout.millis(), layout.timeline());
   }
 
   Manifest withSlices(List<Slice> scanned) {
@@ -66,7 +66,6 @@ record Manifest(
     return Stream.concat(slices.stream().flatMap(Slice::parts), changes.stream());
   }
 
-  /** Returns what a slice holds, for people. */
   String describe(Slice slice) {
     String name =
         layout.keyspaces().stream()
@@ -79,7 +78,7 @@ record Manifest(
   }
 
   BackupInfo info() {
-    String own = Name.stamp(from);
+    String own = ManifestName.stamp(from);
     return new BackupInfo(
         name().moment(),
         List.copyOf(layout.routes().keySet()),
@@ -119,7 +118,7 @@ record Manifest(
                 .number(Integer.toUnsignedLong(part.checksum())));
   }
 
-  /** Returns the manifest of a binary form, or null if its checksum does not hold. */
+  /** Decodes a manifest, or returns null if its checksum does not match. */
   static @Nullable Manifest decode(Bytes content) {
     int end = content.length() - Integer.BYTES;
     if (end < 1 || content.asByteBuffer().getInt(end) != checksum(content.slice(0, end))) {
@@ -160,8 +159,8 @@ record Manifest(
 
   private static Part readPart(BinaryReader in) {
     String name = in.text("part", MAX_NAME_BYTES);
-    if (Name.originOf(name).isEmpty()) {
-      throw in.malformed("part: " + name + " (expected: the name of a file of a backup)");
+    if (ManifestName.originOf(name).isEmpty()) {
+      throw in.malformed("part: " + name + " (expected: the name of a backup file)");
     }
     return new Part(name, in.number(), (int) in.number());
   }

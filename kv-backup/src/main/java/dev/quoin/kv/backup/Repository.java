@@ -14,24 +14,24 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The files in a target: where each kind is kept, read with retries and checked. Thread-safe. */
+/** Reads and writes the files of a backup target, with retries and checksum checks. Thread-safe. */
 final class Repository {
-  /** The manifests of backups, each twice: one damaged file must not cost a whole backup. */
+  /** Folder of backup manifests. Each is stored twice, in case one copy is damaged. */
   static final String BACKUPS = "backups";
 
-  /** The parts of backups. */
+  /** Folder of the parts (data files) of backups. */
   static final String DATA = "data";
 
-  /** The manifests of the archive's segments. */
+  /** Folder of the manifests of archive segments. */
   static final String LOG = "log";
 
-  /** The parts of segments. */
+  /** Folder of the parts of archive segments. */
   static final String CHANGES = "changes";
 
-  /** Among the parts, the manifest that a backup under way builds on: pruning spares its files. */
+  /** Suffix of a copy of the manifest that a running backup builds on. Pruning keeps its parts. */
   static final String PIN = ".pin";
 
-  /** After the name of a part, an empty file which says that no further backup may share it. */
+  /** Suffix of an empty marker file that stops later backups from reusing a damaged part. */
   static final String DAMAGED = ".damaged";
 
   final BackupTarget target;
@@ -63,24 +63,24 @@ final class Repository {
   }
 
   /** Returns the backups, oldest first. */
-  List<Name> backups() {
+  List<ManifestName> backups() {
     return names(BACKUPS);
   }
 
-  /** Returns the segments, in the order in which they end. */
-  List<Name> segments() {
+  /** Returns the archive segments, ordered by end time. */
+  List<ManifestName> segments() {
     return names(LOG);
   }
 
-  private List<Name> names(String folder) {
+  private List<ManifestName> names(String folder) {
     return list(folder).keySet().stream()
-        .flatMap(file -> Name.parse(file).stream())
+        .flatMap(file -> ManifestName.parse(file).stream())
         .distinct()
-        .sorted(Name.BY_END)
+        .sorted(ManifestName.BY_END)
         .toList();
   }
 
-  /** Reads one file as a manifest; DAMAGED if it is missing or not whole. */
+  /** Reads a manifest file, throwing DAMAGED if it is missing or corrupt. */
   Manifest manifest(String folder, String file) {
     return decode(
         folder, file, find(folder, file).orElseThrow(() -> damaged(folder, file, "is missing")));
@@ -88,23 +88,25 @@ final class Repository {
 
   private Manifest decode(String folder, String file, Bytes content) {
     Manifest manifest = Manifest.decode(content);
-    if (manifest == null || !Name.parse(file).equals(Optional.of(manifest.name()))) {
+    if (manifest == null || !ManifestName.parse(file).equals(Optional.of(manifest.name()))) {
       throw damaged(
           folder,
           file,
-          manifest == null ? "has a wrong checksum" : "holds the manifest " + manifest.name());
+          manifest == null
+              ? "has a wrong checksum"
+              : "contains a different manifest, " + manifest.name());
     }
     return manifest;
   }
 
-  /** Reads the manifest of a backup from either copy; damage is a warning. */
-  Optional<Manifest> intactBackup(Name name) {
+  /** Reads a backup's manifest, falling back to its copy. Damage is reported as a warning. */
+  Optional<Manifest> intactBackup(ManifestName name) {
     return unlessDamaged(() -> manifest(BACKUPS, name.file()), warnings)
         .or(() -> unlessDamaged(() -> manifest(BACKUPS, name.copy()), warnings));
   }
 
-  /** Reads the manifest of a segment, or of the longer one that has just replaced an empty one. */
-  Manifest segment(Name name) {
+  /** Reads a segment's manifest, or that of the longer empty segment that has just replaced it. */
+  Manifest segment(ManifestName name) {
     return find(LOG, name.file())
         .map(content -> decode(LOG, name.file(), content))
         .or(
@@ -115,19 +117,17 @@ final class Repository {
                             other.timeline().equals(name.timeline())
                                 && other.from() == name.from()
                                 && other.until() > name.until())
-                    .max(Name.BY_END)
+                    .max(ManifestName.BY_END)
                     .map(this::segment))
         .orElseThrow(() -> damaged(LOG, name.file(), "is missing"));
   }
 
   /**
-   * Returns the newest backup that can be read.
-   *
-   * @throws KvException INVALID_ARGUMENT if it is of another store, whose backups this one's would
-   *     push out of the retention
+   * Returns the newest readable backup. Throws INVALID_ARGUMENT if it belongs to another store,
+   * because pruning this store's backups would then delete the other store's.
    */
   Optional<Manifest> newestOf(String store) {
-    List<Name> names = backups();
+    List<ManifestName> names = backups();
     Optional<Manifest> newest = Optional.empty();
     for (int i = names.size() - 1; i >= 0 && newest.isEmpty(); i--) {
       newest = intactBackup(names.get(i));
@@ -135,31 +135,31 @@ final class Repository {
     if (newest.isPresent() && !newest.get().layout().store().equals(store)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s holds the backups of store %s (expected: of this one, %s); give each store a place of its own"
+          "%s holds the backups of store %s, not of this store (%s); use a separate location for each store"
               .formatted(target, newest.get().layout().store(), store));
     }
     return newest;
   }
 
-  /** Returns the manifests that were pinned since a time, and still are. */
+  /** Returns the manifests that are pinned by backups started at or after {@code since}. */
   List<Manifest> pinned(long since) {
     return list(DATA).keySet().stream()
-        .filter(file -> file.endsWith(PIN) && Name.originOf(file).orElse(0L) >= since)
+        .filter(file -> file.endsWith(PIN) && ManifestName.originOf(file).orElse(0L) >= since)
         .flatMap(file -> find(DATA, file).map(Manifest::decode).stream())
         .toList();
   }
 
-  /** Leaves that mark, if the target may be written to. */
+  /** Marks a part as damaged, or warns if the target is not writable. */
   void markDamaged(String part) {
     try {
       target.write(DATA, part + DAMAGED, Bytes.EMPTY);
     } catch (KvException e) {
       warnings.accept(
-          "the next backup must be a full one, as the damage cannot be marked: " + e.getMessage());
+          "cannot mark a file as damaged, so make the next backup a full one: " + e.getMessage());
     }
   }
 
-  /** Reads a part; DAMAGED if it is missing or not what its manifest says. */
+  /** Reads a part, throwing DAMAGED if it is missing or does not match its manifest entry. */
   Bytes read(String folder, Manifest.Part part) {
     Bytes content =
         find(folder, part.name()).orElseThrow(() -> damaged(folder, part.name(), "is missing"));
@@ -175,7 +175,7 @@ final class Repository {
     return content;
   }
 
-  /** Reads the rows of a part, as {@link #read}. */
+  /** Reads a part like {@link #read}, and decodes its rows. */
   List<Row> rows(String folder, Manifest.Part part) {
     BinaryReader in = new BinaryReader(read(folder, part), part.name());
     List<Row> rows = new ArrayList<>();
@@ -190,9 +190,7 @@ final class Repository {
         ErrorCode.DAMAGED, "%s/%s/%s %s".formatted(target, folder, file, how));
   }
 
-  /**
-   * Returns what was read; or nothing, having told {@code damage} why. Other failures are thrown.
-   */
+  /** Calls {@code read}. If it throws DAMAGED, reports that to {@code damage} and returns empty. */
   static <T> Optional<T> unlessDamaged(Supplier<T> read, Consumer<String> damage) {
     try {
       return Optional.of(read.get());

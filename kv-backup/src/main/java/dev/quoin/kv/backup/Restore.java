@@ -31,26 +31,26 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A store as it was at one moment, to be written somewhere: a backup, and the archived changes that
- * lead from it to that moment. Immutable. From {@link Backups#at} and {@link Backups#latest}.
+ * A restorable image of a store at one moment, consisting of a backup and the archived changes from
+ * that backup to the moment. Immutable. Obtained from {@link Backups#at} or {@link Backups#latest}.
  *
- * <p>Restoring blocks, and fails with DAMAGED, naming the file, unless {@link #skippingDamaged} was
- * asked for. Entries keep their time of expiry.
+ * <p>Restoring blocks. If a required file is missing or corrupt, it fails with DAMAGED and names
+ * the file, unless {@link #skippingDamaged} is used. Entries keep their expiry times.
  */
 public final class Restore implements Image {
-  private static final int WRITES_AT_ONCE = 256;
-  private static final int BYTES_AT_ONCE = 4 << 20;
+  private static final int MAX_PENDING_WRITES = 256;
+  private static final int MAX_PENDING_BYTES = 4 << 20;
 
   private final Repository repository;
   private final Manifest base;
-  private final List<Name> path;
+  private final List<ManifestName> path;
   private final Layout layout;
   private final Consumer<String> damage;
 
   private Restore(
       Repository repository,
       Manifest base,
-      List<Name> path,
+      List<ManifestName> path,
       Layout layout,
       Consumer<String> damage) {
     this.repository = repository;
@@ -62,7 +62,7 @@ public final class Restore implements Image {
 
   static Restore plan(Repository repository, Timelines timelines, Instant asked) {
     Instant moment = asked.truncatedTo(ChronoUnit.MILLIS);
-    List<Name> bases = timelines.basesOf(moment);
+    List<ManifestName> bases = timelines.basesOf(moment);
     Manifest base =
         bases.stream()
             .flatMap(name -> repository.intactBackup(name).stream())
@@ -72,12 +72,12 @@ public final class Restore implements Image {
                     repository.damaged(
                         Repository.BACKUPS,
                         bases.get(0).file(),
-                        "cannot be read, nor can its copy"));
-    List<Name> path = timelines.path(base.name(), moment.toEpochMilli());
-    // Damage is reported when the segments are replayed, where it may be skipped.
+                        "and its copy are both unreadable"));
+    List<ManifestName> path = timelines.path(base.name(), moment.toEpochMilli());
+    // Ignore damage here. Replay reports it, and lets the caller skip it.
     Optional<Manifest> last = Optional.empty();
     for (int i = path.size() - 1; i >= 0 && last.isEmpty(); i--) {
-      Name segment = path.get(i);
+      ManifestName segment = path.get(i);
       last = Repository.unlessDamaged(() -> repository.segment(segment), problem -> {});
     }
     return new Restore(
@@ -91,38 +91,40 @@ public final class Restore implements Image {
   }
 
   /**
-   * Returns the same, going on past files that are damaged or missing. The keys in those are then
-   * absent or out of date, and transactions may be split.
+   * Returns a copy of this restore that skips missing and damaged files. The keys in those files
+   * are then absent or stale, and transactions may be partly restored.
    *
-   * @param skipped is told of each such file, and what it held
+   * @param skipped receives a description of each skipped file and its content
    */
   public Restore skippingDamaged(Consumer<String> skipped) {
     return new Restore(repository, base, path, layout, skipped);
   }
 
-  /** Returns the moment. */
+  /** Returns the point in time that is restored. */
   public Instant moment() {
     return Instant.ofEpochMilli(layout.millis());
   }
 
   /**
-   * Returns the moment of the backup that this builds on; eventual pools are as that found them.
+   * Returns the moment of the base backup. Keyspaces in eventual pools are restored as that backup
+   * found them, because their changes are not archived.
    */
   public Instant backup() {
     return base.name().moment();
   }
 
   /**
-   * Returns the pool, route and limits that a keyspace had.
+   * Returns the pool, route and limits that a keyspace had at the restored moment.
    *
-   * @throws KvException NOT_FOUND, with when it last existed if the archive knows
+   * @throws KvException NOT_FOUND if the keyspace did not exist then; the message gives the last
+   *     moment at which it did, if known
    */
   public KeyspaceRoute keyspace(String name) {
     KeyspaceRoute route = layout.routes().get(name);
     if (route == null) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "there was no keyspace %s at %s (expected: one of %s)%s"
+          "there was no keyspace %s at %s (available: %s)%s"
               .formatted(
                   name,
                   moment(),
@@ -136,29 +138,30 @@ public final class Restore implements Image {
   }
 
   /**
-   * Makes the store anew in an empty engine of any kind, which {@code EmbeddedKv.open} then takes.
-   * Entries keep their versions. Durable on return; after a failure the engine is of no use.
+   * Restores the whole store into an empty engine of any type, which can then be passed to {@code
+   * EmbeddedKv.open}. Entries keep their versions. The data is durable on return; after a failure,
+   * discard the engine's contents.
    *
-   * @throws KvException UNSUPPORTED if the backup is of a cluster
+   * @throws KvException UNSUPPORTED if the backup was taken from a cluster
    */
   public void into(StorageEngine engine) {
     StoreExport.restore(this, engine, repository.platform.random());
   }
 
   /**
-   * Writes the entries of one keyspace into an empty keyspace of any store, with new versions.
-   * Until this has returned, readers see a part of them and older values; so they do after a
-   * failure.
+   * Restores the keyspace named {@code keyspace} into an empty keyspace of any store. Entries get
+   * new versions. The restore is not atomic: while it runs, and after a failure, readers may see
+   * missing entries and outdated values.
    *
-   * @throws KvException CONDITION_FAILED if the target has entries
+   * @throws KvException CONDITION_FAILED if {@code target} is not empty; NOT_FOUND if the keyspace
+   *     did not exist at the restored moment
    */
   public void into(Keyspace target, String keyspace) {
     KeyspaceRoute route = keyspace(keyspace);
     if (new ScanIterator(target, Scan.all().keysOnly().limit(1)).hasNext()) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
-          "keyspace %s has entries (expected: none); restore under another name"
-              .formatted(target.name()));
+          "keyspace %s is not empty; restore under another name".formatted(target.name()));
     }
     KeyspaceWriter writer = new KeyspaceWriter(target);
     replay(Set.of(route.number()), writer::add);
@@ -195,7 +198,7 @@ public final class Restore implements Image {
     Predicate<Row> wanted = row -> keyspaces.contains(row.keyspace());
     replay(Repository.DATA, base.changes(), "changes made during the backup", wanted, sink);
     long reached = base.layout().millis();
-    for (Name segment : path) {
+    for (ManifestName segment : path) {
       long after = reached;
       long until = Math.min(segment.until(), layout.millis());
       Predicate<Row> due = wanted.and(row -> after < row.millis() && row.millis() <= until);
@@ -224,7 +227,7 @@ public final class Restore implements Image {
         file, problem -> damage.accept(problem + "; it holds " + content));
   }
 
-  /** Writes many rows at once through the API, but never two of one key. */
+  /** Writes rows concurrently through the keyspace API, never two for the same key at once. */
   private final class KeyspaceWriter {
     private final Keyspace target;
     private final Map<Bytes, Row> pending = new LinkedHashMap<>();
@@ -237,7 +240,7 @@ public final class Restore implements Image {
     void add(Row row) {
       pending.put(row.key(), row);
       bytes += row.bytes();
-      if (pending.size() >= WRITES_AT_ONCE || bytes >= BYTES_AT_ONCE) {
+      if (pending.size() >= MAX_PENDING_WRITES || bytes >= MAX_PENDING_BYTES) {
         flush();
       }
     }

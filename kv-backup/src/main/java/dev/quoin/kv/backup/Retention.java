@@ -14,17 +14,22 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * What pruning keeps: a backup stays if any of these rules wants it. Days, weeks and months are
- * those of UTC, and only those count that have a backup, so an outage ages nothing out.
+ * The rules for pruning. A backup is kept if any rule selects it. Days, weeks and months are in
+ * UTC, and only those that have a backup count, so an outage does not expire anything.
  *
- * @param last the newest so many backups; the very newest stays in any case
- * @param days the newest backup of each of so many days
- * @param weeks the same of weeks, which begin on Monday
- * @param months the same of months
- * @param log every archived moment so far back from the latest, with the backups that it builds on
+ * @param last the number of most recent backups to keep; the newest is kept even if this is 0
+ * @param days the number of days for which to keep the day's last backup
+ * @param weeks the number of weeks, starting on Monday, for which to keep the week's last backup
+ * @param months the number of months for which to keep the month's last backup
+ * @param log how far back from the latest moment to keep archived changes, and the backups needed
+ *     to restore them
  */
 public record Retention(int last, int days, int weeks, int months, Duration log) {
-  /** Rejects what is negative with INVALID_ARGUMENT. */
+  /**
+   * Validates the rules.
+   *
+   * @throws KvException INVALID_ARGUMENT if any value is negative
+   */
   public Retention {
     if (last < 0 || days < 0 || weeks < 0 || months < 0 || log.isNegative()) {
       throw KvException.notApplied(
@@ -34,10 +39,11 @@ public record Retention(int last, int days, int weeks, int months, Duration log)
     }
   }
 
-  /** Returns the backups that the rules by count keep. */
-  Set<Name> select(List<Name> backups) {
-    List<Name> newestFirst = backups.stream().sorted(Name.BY_END.reversed()).toList();
-    Set<Name> kept =
+  /** Returns the backups selected by every rule except {@link #log}. */
+  Set<ManifestName> select(List<ManifestName> backups) {
+    List<ManifestName> newestFirst =
+        backups.stream().sorted(ManifestName.BY_END.reversed()).toList();
+    Set<ManifestName> kept =
         new HashSet<>(newestFirst.subList(0, Math.min(backups.size(), Math.max(1, last))));
     kept.addAll(onePer(newestFirst, days, day -> day));
     kept.addAll(onePer(newestFirst, weeks, day -> day.with(DayOfWeek.MONDAY)));
@@ -45,9 +51,9 @@ public record Retention(int last, int days, int weeks, int months, Duration log)
     return kept;
   }
 
-  private static List<Name> onePer(
-      List<Name> newestFirst, int count, UnaryOperator<LocalDate> period) {
-    Map<LocalDate, Name> newest = new LinkedHashMap<>();
+  private static List<ManifestName> onePer(
+      List<ManifestName> newestFirst, int count, UnaryOperator<LocalDate> period) {
+    Map<LocalDate, ManifestName> newest = new LinkedHashMap<>();
     newestFirst.forEach(
         backup ->
             newest.putIfAbsent(

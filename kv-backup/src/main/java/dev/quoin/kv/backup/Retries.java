@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Pauses and retries, both of which end when the work is cancelled. Thread-safe. */
+/** Cancellable pauses, and retries with exponential backoff. Thread-safe. */
 final class Retries {
-  /** With pauses that double, about six seconds: long enough for an election. */
+  /** With doubling pauses this spans about six seconds, enough for a leader election. */
   private static final int ATTEMPTS = 7;
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -21,7 +21,7 @@ final class Retries {
   private final Scheduler scheduler;
   private final Consumer<String> warnings;
   private final Set<CountDownLatch> pauses = ConcurrentHashMap.newKeySet();
-  private volatile boolean isEnding;
+  private volatile boolean retriesDisabled;
   private volatile boolean cancelled;
 
   Retries(Scheduler scheduler, Consumer<String> warnings) {
@@ -29,13 +29,13 @@ final class Retries {
     this.warnings = warnings;
   }
 
-  /** Makes a call that may be repeated. Its failure changes nothing that counts: NOT_APPLIED. */
+  /** Runs an idempotent call, retrying transient failures. Any exception is NOT_APPLIED. */
   <T extends @Nullable Object> T call(Supplier<T> call) {
     return call(call, 0);
   }
 
-  /** As {@link #call(Supplier)}, to nodes: the time of an election passes without a warning. */
-  <T> T ask(Supplier<T> call) {
+  /** Like {@link #call(Supplier)}, but stays silent long enough for the nodes to elect a leader. */
+  <T> T callNodes(Supplier<T> call) {
     return call(call, ATTEMPTS - 2);
   }
 
@@ -46,11 +46,11 @@ final class Retries {
       try {
         return call.get();
       } catch (KvException e) {
-        boolean mayPass =
+        boolean isTransient =
             e.code().isRetryable()
                 || e.code() == ErrorCode.IO_ERROR
                 || e.code() == ErrorCode.NO_SPACE;
-        if (!mayPass || attempt == ATTEMPTS || isEnding) {
+        if (!isTransient || attempt == ATTEMPTS || retriesDisabled) {
           throw KvException.notApplied(e.code(), String.valueOf(e.getMessage()), e);
         }
 
@@ -90,13 +90,13 @@ final class Retries {
   private void checkCancelled() {
     if (cancelled || Thread.currentThread().isInterrupted()) {
       throw KvException.notApplied(
-          ErrorCode.CANCELLED, cancelled ? "the backups are closed" : "interrupted");
+          ErrorCode.CANCELLED, cancelled ? "the backup location was closed" : "interrupted");
     }
   }
 
-  /** Gives each call one attempt from now on. */
+  /** Disables retries, and ends the pauses in progress. */
   void stopRetrying() {
-    isEnding = true;
+    retriesDisabled = true;
     pauses.forEach(CountDownLatch::countDown);
   }
 

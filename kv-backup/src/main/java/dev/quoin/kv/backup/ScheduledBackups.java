@@ -20,34 +20,35 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs a store up on a schedule and archives its changes, in the background, until it is closed.
- * What is due is read from the target, so a backup that was missed is made at once. Failures are
- * warnings of the {@link Backups}, show in {@link #status}, and are retried for ever. Thread-safe.
+ * Backs up a store on a schedule and archives its changes, in the background, until closed. The
+ * next due time is derived from the backups in the target, so a missed backup starts immediately.
+ * Failures are reported as warnings of the {@link Backups}, appear in {@link #status}, and are
+ * retried indefinitely. Thread-safe.
  */
 public final class ScheduledBackups implements AutoCloseable {
-  /** How often the target is looked at although nothing is due: files may have been lost. */
-  private static final Duration LOOK = Duration.ofMinutes(10);
+  /** How often the target is listed even when no backup is due, to detect lost files. */
+  private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
-  private static final Duration CLOSING = Duration.ofSeconds(5);
+  private static final Duration MAX_RETRY = Duration.ofMinutes(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * How it is going.
+   * The state of scheduled backups.
    *
-   * @param backup the moment of the newest backup, or null
-   * @param archived up to when changes are archived, or null
-   * @param gaps how often changes were gone before they could be archived
-   * @param failures what has failed and not succeeded since
+   * @param backup the moment of the newest backup, or null if none is known
+   * @param archived the time up to which changes are archived, or null if none is known
+   * @param gaps how many times the nodes discarded changes before they could be archived
+   * @param failures the error message of each task whose latest attempt failed
    */
   public record Status(
       @Nullable Instant backup, @Nullable Instant archived, long gaps, List<String> failures) {}
 
   /**
-   * A trial restore of the latest moment, after which all other files are verified.
+   * A periodic trial restore of the latest moment, followed by verification of all other files.
    *
-   * @param next tells when one is due after a given time
-   * @param restore restores to a scratch place and removes the result; throws if it fails
+   * @param next maps the time of a trial to the time at which the next one is due
+   * @param restore restores to a scratch location and deletes the result; throws on failure
    */
   public record Trial(UnaryOperator<Instant> next, Consumer<Restore> restore) {}
 
@@ -59,11 +60,11 @@ public final class ScheduledBackups implements AutoCloseable {
   private final @Nullable Archiver archiver;
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
   private final List<CountDownLatch> tasks = new ArrayList<>();
-  private volatile @Nullable Name newest;
+  private volatile @Nullable ManifestName newest;
   private volatile boolean closing;
 
-  // Of the task that makes backups.
-  private Instant nextLook = Instant.MIN;
+  // Accessed only by the backup task.
+  private Instant nextRefresh = Instant.MIN;
   private Instant lastTrial;
   private boolean needsFull;
   private Instant lastBackup = Instant.EPOCH;
@@ -81,15 +82,20 @@ public final class ScheduledBackups implements AutoCloseable {
     this.lastTrial = Instant.ofEpochMilli(repository.platform.clock().wallMillis());
   }
 
-  /** Starts for a store in this process. Close this before the store; it closes {@code backups}. */
+  /**
+   * Starts scheduled backups of an embedded store. Close the result before closing the store; doing
+   * so also closes {@code backups}.
+   */
   public static ScheduledBackups start(EmbeddedKv kv, Backups backups, BackupSchedule schedule) {
     return start(StoreExport.live(kv), backups, schedule, () -> true, null);
   }
 
   /**
-   * Starts for a node.
+   * Starts scheduled backups on a node. Closing the result also closes {@code backups}.
    *
-   * @param isOnDuty whether it is this node's turn; two that both think so do no harm
+   * @param isOnDuty whether this node is currently responsible for backups; it is safe for two
+   *     nodes to be responsible at once
+   * @param trial the trial restore to run periodically, or null for none
    */
   public static ScheduledBackups start(
       Export source,
@@ -109,34 +115,38 @@ public final class ScheduledBackups implements AutoCloseable {
     return started;
   }
 
-  /** Repeats a step, which is told whether it is the last before closing. */
-  private void repeat(String what, Consumer<Boolean> step) {
+  /** Runs {@code step} repeatedly. Its argument is true for the last run before closing. */
+  private void repeat(String taskName, Consumer<Boolean> step) {
     CountDownLatch ended = new CountDownLatch(1);
     tasks.add(ended);
     repository
         .platform
         .scheduler()
-        .execute(() -> turn(what, step, ended, FIRST_RETRY, Duration.ZERO));
+        .execute(() -> runStep(taskName, step, ended, FIRST_RETRY, Duration.ZERO));
   }
 
-  private void turn(
-      String what, Consumer<Boolean> step, CountDownLatch ended, Duration retry, Duration wait) {
+  private void runStep(
+      String taskName,
+      Consumer<Boolean> step,
+      CountDownLatch ended,
+      Duration retry,
+      Duration wait) {
     boolean isLast = closing;
     boolean isOver = isLast;
     Runnable next;
     if (!isLast && wait.compareTo(Duration.ZERO) > 0) {
-      next = () -> turn(what, step, ended, retry, wait.minus(ChangeCapture.POLL));
-    } else if (attempt(what, () -> step.accept(isLast))) {
-      next = () -> turn(what, step, ended, FIRST_RETRY, Duration.ZERO);
+      next = () -> runStep(taskName, step, ended, retry, wait.minus(ChangeCapture.POLL));
+    } else if (attempt(taskName, () -> step.accept(isLast))) {
+      next = () -> runStep(taskName, step, ended, FIRST_RETRY, Duration.ZERO);
     } else {
       isOver = closing;
       next =
           () ->
-              turn(
-                  what,
+              runStep(
+                  taskName,
                   step,
                   ended,
-                  Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY)),
+                  Collections.min(List.of(retry.multipliedBy(2), MAX_RETRY)),
                   retry);
     }
     if (isOver) {
@@ -146,18 +156,18 @@ public final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  private boolean attempt(String what, Runnable work) {
+  private boolean attempt(String taskName, Runnable work) {
     try {
       work.run();
-      failures.remove(what);
+      failures.remove(taskName);
       return true;
     } catch (RuntimeException | Error e) {
-      String failure = what + " failed: " + (e instanceof KvException ? e.getMessage() : e);
-      failures.put(what, failure);
+      String failure = taskName + " failed: " + (e instanceof KvException ? e.getMessage() : e);
+      failures.put(taskName, failure);
       repository.warnings.accept(
           closing
-              ? what
-                  + " ends unfinished, and is made up for after the next start: "
+              ? taskName
+                  + " did not finish before shutdown, and will run again after the next start: "
                   + e.getMessage()
               : failure);
       return false;
@@ -175,13 +185,13 @@ public final class ScheduledBackups implements AutoCloseable {
   private void backUp(@Nullable Trial trial) {
     Instant now = Instant.ofEpochMilli(repository.platform.clock().wallMillis());
     if (!isOnDuty.getAsBoolean()) {
-      nextLook = Instant.MIN;
+      nextRefresh = Instant.MIN;
       lastTrial = now;
       failures.clear();
       return;
     }
     if (archiver != null && archiver.runFrom() == Archiver.NO_RUN && failures.isEmpty()) {
-      // The archive is about to begin, and could not build on a backup made before.
+      // Wait for archiving to start, because the archive cannot build on an earlier backup.
       return;
     }
     if (Timelines.isFuture(
@@ -192,32 +202,32 @@ public final class ScheduledBackups implements AutoCloseable {
       lastBackup = now;
       lastTrial = now;
     }
-    if (now.isAfter(nextLook) || isDue(now)) {
-      look(now);
+    if (now.isAfter(nextRefresh) || isDue(now)) {
+      refresh(now);
     }
     if (isDue(now)) {
       BackupRun.run(source, repository, schedule.rate(), needsFull);
       needsFull = false;
-      look(now);
+      refresh(now);
       attempt("pruning", () -> backups.prune(schedule.retention()));
     }
     if (trial != null && !trial.next().apply(lastTrial).isAfter(now)) {
       lastTrial = now;
-      attempt("the trial restore", () -> tryOut(trial));
+      attempt("the trial restore", () -> runTrial(trial));
     }
   }
 
-  private void look(Instant now) {
-    String timeline = repository.retries.ask(source::layout).timeline();
+  private void refresh(Instant now) {
+    String timeline = repository.retries.callNodes(source::layout).timeline();
     Timelines found = Timelines.of(repository);
-    Name last =
+    ManifestName last =
         found.backups().stream()
             .filter(name -> name.timeline().equals(timeline))
-            .max(Name.BY_END)
+            .max(ManifestName.BY_END)
             .orElse(null);
     if (last != null && !last.equals(newest)) {
-      // The times of a store never go back, even when its clock does.
-      boolean isAhead = !attempt("dating the backup", () -> checkPresent(last));
+      // A store's timestamps never go back, so they stay ahead after its clock is corrected.
+      boolean isAhead = !attempt("checking the backup's timestamp", () -> checkNotFuture(last));
       lastBackup = isAhead ? now : last.moment();
     }
     newest = last;
@@ -227,20 +237,20 @@ public final class ScheduledBackups implements AutoCloseable {
             .mapToLong(Timelines.Run::from)
             .max()
             .orElse(0);
-    nextLook = now.plus(LOOK);
+    nextRefresh = now.plus(REFRESH_INTERVAL);
   }
 
-  private void checkPresent(Name backup) {
+  private void checkNotFuture(ManifestName backup) {
     if (Timelines.isFuture(backup.until(), repository.platform.clock())) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
-          "its moment is %s (expected: about now), as a clock was ahead; backups go on, but only the listed moments can be restored"
+          "the backup is dated %s, in the future, because a clock was ahead; backups continue, but only the listed moments can be restored"
               .formatted(backup.moment()));
     }
   }
 
   private boolean isDue(Instant now) {
-    Name last = newest;
+    ManifestName last = newest;
     long runFrom = archiver == null ? Archiver.NO_RUN : archiver.runFrom();
     return last == null
         || needsFull
@@ -248,24 +258,25 @@ public final class ScheduledBackups implements AutoCloseable {
         || (runFrom != Archiver.NO_RUN && last.until() < Math.max(runFrom, lastRunFrom));
   }
 
-  private void tryOut(Trial trial) {
+  private void runTrial(Trial trial) {
     try {
       trial.restore().accept(backups.latest());
     } catch (KvException e) {
-      // Further backups would share the damaged file.
+      // An incremental backup would reuse the damaged file.
       needsFull = e.code() == ErrorCode.DAMAGED;
       throw e;
     }
     List<String> problems = backups.verify().problems();
     if (!problems.isEmpty()) {
       throw KvException.notApplied(
-          ErrorCode.DAMAGED, "%s (%s damaged in all)".formatted(problems.get(0), problems.size()));
+          ErrorCode.DAMAGED,
+          "%s (%s damaged in total)".formatted(problems.get(0), problems.size()));
     }
   }
 
-  /** Returns how it is going. */
+  /** Returns the current status. Does not block. */
   public Status status() {
-    Name last = newest;
+    ManifestName last = newest;
     long archived = archiver == null ? 0 : archiver.archivedMillis();
     return new Status(
         last == null ? null : last.moment(),
@@ -274,18 +285,21 @@ public final class ScheduledBackups implements AutoCloseable {
         List.copyOf(failures.values()));
   }
 
-  /** Archives the last changes, and cancels a backup under way. Blocks for ten seconds at most. */
+  /**
+   * Archives the remaining changes, cancels any backup in progress, and closes the {@link Backups}.
+   * Blocks for at most ten seconds.
+   */
   @Override
   public void close() {
     closing = true;
     repository.retries.stopRetrying();
     try {
       for (CountDownLatch task : tasks) {
-        if (!task.await(CLOSING.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (!task.await(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
           repository.warnings.accept(
-              "the last changes may not be archived: "
+              "the latest changes may not be archived: "
                   + repository.target
-                  + " or the nodes did not answer in time");
+                  + " or the nodes did not respond in time");
         }
         repository.retries.cancel();
       }

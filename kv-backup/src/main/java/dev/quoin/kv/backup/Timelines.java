@@ -14,20 +14,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Which backups and segments there are and how they join, by their names alone. Immutable.
- *
- * @param place where they are, for messages
- * @param backups oldest first
+ * The backups (oldest first) and archive segments in a target and how they connect, derived from
+ * their file names alone. Immutable. The location is used only in messages.
  */
-record Timelines(String place, List<Name> backups, List<Run> runs) {
+record Timelines(String location, List<ManifestName> backups, List<Run> runs) {
 
   /**
-   * Segments of one timeline that leave no gap, in the order in which they begin. They may overlap:
-   * while leaders change, two nodes can archive the same changes.
+   * A gap-free sequence of segments of one timeline, ordered by start time. Segments may overlap,
+   * because two nodes can archive the same changes during a leader change.
    */
-  record Run(String timeline, long from, long until, List<Name> segments) {
-    /** Returns whether this can carry a backup forward. */
-    boolean reaches(Name backup) {
+  record Run(String timeline, long from, long until, List<ManifestName> segments) {
+    /** Returns whether this run covers the backup's moment, and so can roll the backup forward. */
+    boolean reaches(ManifestName backup) {
       return backup.timeline().equals(timeline)
           && from <= backup.until()
           && backup.until() <= until;
@@ -35,17 +33,17 @@ record Timelines(String place, List<Name> backups, List<Run> runs) {
   }
 
   static Timelines of(Repository repository) {
-    List<Name> backups = repository.backups();
-    List<Name> segments = new ArrayList<>(repository.segments());
+    List<ManifestName> backups = repository.backups();
+    List<ManifestName> segments = new ArrayList<>(repository.segments());
     segments.sort(
-        Comparator.comparing(Name::timeline)
-            .thenComparingLong(Name::from)
-            .thenComparing(Name.BY_END.reversed()));
+        Comparator.comparing(ManifestName::timeline)
+            .thenComparingLong(ManifestName::from)
+            .thenComparing(ManifestName.BY_END.reversed()));
     List<Run> runs = new ArrayList<>();
     int end = 0;
     while (end < segments.size()) {
       int begin = end;
-      Name first = segments.get(end++);
+      ManifestName first = segments.get(end++);
       long until = first.until();
       while (end < segments.size()
           && segments.get(end).timeline().equals(first.timeline())
@@ -57,27 +55,27 @@ record Timelines(String place, List<Name> backups, List<Run> runs) {
     return new Timelines(repository.target.toString(), backups, runs);
   }
 
-  /** Returns this, unless there is no backup at all. */
+  /** Returns this object, or throws NOT_FOUND if there are no backups. */
   Timelines nonEmpty() {
     if (backups.isEmpty()) {
       throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, "there is no backup in " + place + "; check the location");
+          ErrorCode.NOT_FOUND, "there is no backup in " + location + "; check the location");
     }
     return this;
   }
 
-  private Optional<Run> runOf(Name backup) {
+  private Optional<Run> runOf(ManifestName backup) {
     return runs.stream().filter(run -> run.reaches(backup)).findFirst();
   }
 
-  private Instant reach(Name backup) {
+  private Instant reach(ManifestName backup) {
     return Instant.ofEpochMilli(runOf(backup).map(Run::until).orElse(backup.until()));
   }
 
   List<Backups.Window> windows() {
     List<Backups.Window> windows = new ArrayList<>();
     Map<String, Instant> ends = new HashMap<>();
-    for (Name backup : backups) {
+    for (ManifestName backup : backups) {
       if (!reach(backup).equals(ends.put(backup.timeline(), reach(backup)))) {
         windows.add(new Backups.Window(backup.moment(), reach(backup)));
       }
@@ -92,19 +90,17 @@ record Timelines(String place, List<Name> backups, List<Run> runs) {
         .orElseThrow();
   }
 
-  /** Returns whether a time is so far ahead of now that one of the two clocks must be wrong. */
+  /** Returns whether a timestamp is so far in the future that a clock must have been wrong. */
   static boolean isFuture(long millis, Clock clock) {
     return millis - clock.wallMillis() > Duration.ofMinutes(5).toMillis();
   }
 
-  /**
-   * Returns the backups from which a moment is reached, newest first; NOT_FOUND if there is none.
-   */
-  List<Name> basesOf(Instant moment) {
-    List<Name> bases =
+  /** Returns the backups from which a moment can be restored, newest first, or throws NOT_FOUND. */
+  List<ManifestName> basesOf(Instant moment) {
+    List<ManifestName> bases =
         nonEmpty().backups.stream()
             .filter(backup -> !backup.moment().isAfter(moment) && !reach(backup).isBefore(moment))
-            .sorted(Name.BY_END.reversed())
+            .sorted(ManifestName.BY_END.reversed())
             .toList();
     if (bases.isEmpty()) {
       List<Backups.Window> all = windows();
@@ -115,18 +111,16 @@ record Timelines(String place, List<Name> backups, List<Run> runs) {
               .collect(Collectors.joining(", or "));
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "the backups in %s do not cover %s (nearest: %s)".formatted(place, moment, nearest));
+          "the backups in %s do not cover %s (nearest: %s)".formatted(location, moment, nearest));
     }
     return bases;
   }
 
-  /**
-   * Returns the segments that lead from a backup to a millisecond; each ends later than the last.
-   */
-  List<Name> path(Name backup, long millis) {
-    List<Name> path = new ArrayList<>();
+  /** Returns the segments that roll a backup forward to {@code millis}, ordered by end time. */
+  List<ManifestName> path(ManifestName backup, long millis) {
+    List<ManifestName> path = new ArrayList<>();
     long reached = backup.until();
-    for (Name segment : runOf(backup).map(Run::segments).orElse(List.of())) {
+    for (ManifestName segment : runOf(backup).map(Run::segments).orElse(List.of())) {
       if (reached < millis && segment.until() > reached) {
         path.add(segment);
         reached = segment.until();

@@ -7,11 +7,9 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The parts that one backup or segment writes, under names that nobody else uses. For one thread.
- */
+/** Writes the parts of one backup or segment, under unique names. Not thread-safe. */
 final class Upload {
-  /** Small enough to hold a few in memory, large enough that a request for each costs little. */
+  /** Small enough to keep a few parts in memory, large enough to amortize one request per part. */
   private static final int PART_BYTES = 2 << 20;
 
   private final Repository repository;
@@ -22,7 +20,8 @@ final class Upload {
   Upload(Repository repository, String folder, long from) {
     this.repository = repository;
     this.folder = folder;
-    this.prefix = "%s_%016x_".formatted(Name.stamp(from), repository.platform.random().nextLong());
+    this.prefix =
+        "%s_%016x_".formatted(ManifestName.stamp(from), repository.platform.random().nextLong());
   }
 
   Manifest.Part write(String extension, Bytes content) {
@@ -32,7 +31,7 @@ final class Upload {
     return new Manifest.Part(name, content.length(), Manifest.checksum(content));
   }
 
-  /** Gives the space back after a failure, as far as the target allows; pruning does the rest. */
+  /** Tries to delete the written parts after a failure. Pruning removes any that remain. */
   void abandon(RuntimeException failure) {
     try {
       names.forEach(name -> repository.target.delete(folder, name));
@@ -45,7 +44,7 @@ final class Upload {
     return new RowWriter();
   }
 
-  /** Cuts a sequence of rows into parts. */
+  /** Splits a sequence of rows into parts. */
   final class RowWriter {
     private final List<Manifest.Part> parts = new ArrayList<>();
     private BinaryWriter out = new BinaryWriter();

@@ -217,10 +217,11 @@ final class BackupTest extends Fixture {
     Path data = files(Repository.DATA).get(0).getParent();
     Path notes = Files.writeString(data.resolve("notes.txt"), "mine");
     Path abandoned =
-        Files.writeString(data.resolve(Name.stamp(0) + "_0123456789abcdef_0.rows"), "old");
+        Files.writeString(data.resolve(ManifestName.stamp(0) + "_0123456789abcdef_0.rows"), "old");
     Path inFlight =
         Files.writeString(
-            data.resolve(Name.stamp(System.currentTimeMillis()) + "_0123456789abcdef_0.rows"),
+            data.resolve(
+                ManifestName.stamp(System.currentTimeMillis()) + "_0123456789abcdef_0.rows"),
             "new");
     Retention one = new Retention(1, 0, 0, 0, Duration.ZERO);
 
@@ -234,9 +235,9 @@ final class BackupTest extends Fixture {
   @Test
   void retentionKeepsTheNewestOfEachPeriod() {
     long last = Instant.parse("2027-01-06T18:00:00Z").toEpochMilli();
-    List<Name> twiceADay =
+    List<ManifestName> twiceADay =
         LongStream.range(0, 200)
-            .mapToObj(i -> new Name(0, last - Duration.ofHours(12 * i).toMillis(), "t"))
+            .mapToObj(i -> new ManifestName(0, last - Duration.ofHours(12 * i).toMillis(), "t"))
             .toList();
     assertThat(new Retention(2, 2, 3, 3, Duration.ZERO).select(twiceADay))
         .map(name -> name.moment().toString().substring(0, 13))
@@ -259,16 +260,17 @@ final class BackupTest extends Fixture {
           ErrorCode.INVALID_ARGUMENT, "a place of its own", () -> Backup.of(other).to(backups));
     }
     Path file = Files.writeString(directory.resolve("file"), "");
-    assertFails(ErrorCode.INVALID_ARGUMENT, "a file is in the way", () -> Backup.of(kv).to(file));
+    assertFails(
+        ErrorCode.INVALID_ARGUMENT, "is a file, not a directory", () -> Backup.of(kv).to(file));
     assertFails(ErrorCode.NOT_FOUND, "nearest: " + moment, () -> backups.at(moment.plusMillis(1)));
     assertFails(ErrorCode.NOT_FOUND, "[users]", () -> backups.latest().keyspace("user"));
     assertFails(
-        ErrorCode.CONDITION_FAILED, "has entries", () -> backups.latest().into(users, "users"));
+        ErrorCode.CONDITION_FAILED, "is not empty", () -> backups.latest().into(users, "users"));
     assertFails(ErrorCode.INVALID_ARGUMENT, "scheme ftp", () -> Backups.open("ftp://place"));
     assertFails(ErrorCode.INVALID_ARGUMENT, "rate", () -> Backup.of(kv).rate(0));
     assertFails(
         ErrorCode.INVALID_ARGUMENT, "last -1", () -> new Retention(-1, 0, 0, 0, Duration.ZERO));
-    assertFails(ErrorCode.INVALID_ARGUMENT, "whole path", () -> Backups.open("~/backups"));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "full path", () -> Backups.open("~/backups"));
     backups.close();
     assertFails(ErrorCode.CANCELLED, "closed", this::backUp);
   }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The variables that configure a target. An empty variable counts as unset. Thread-safe. */
+/** The environment variables that configure a target. An empty one counts as unset. Thread-safe. */
 final class Environment {
   private static final Pattern PRINTABLE = Pattern.compile("[ -~]*");
 
@@ -23,27 +23,26 @@ final class Environment {
     this.files = files;
   }
 
-  /** Returns a variable, or the empty string. */
+  /** Returns a variable's trimmed value, or the empty string if it is unset. */
   String get(String name) {
     return variables.getOrDefault(name, "").strip();
   }
 
-  /** Returns the preferred name if that variable is set, and otherwise the fallback. */
   String choose(String preferred, String fallback) {
     return get(preferred).isEmpty() ? fallback : preferred;
   }
 
-  /** Fails with INVALID_ARGUMENT unless there are credentials. */
+  /** Throws INVALID_ARGUMENT if the credentials are missing or malformed. */
   void checkCredentials() {
     read(ErrorCode.INVALID_ARGUMENT);
   }
 
   /**
-   * Returns the current credentials. A file that is missing or empty may be in the middle of a
-   * rotation, so this fails with IO_ERROR, which callers retry.
+   * Returns the current credentials. A missing or empty credentials file may be in the middle of a
+   * rotation, so failures have the code IO_ERROR, which callers retry.
    */
   Credentials credentials() {
-    // A rotation between two files would pair the old id with the new secret.
+    // Read twice, because a rotation between two files would pair the old ID with the new secret.
     Credentials first = read(ErrorCode.IO_ERROR);
     return first.equals(read(ErrorCode.IO_ERROR)) ? first : read(ErrorCode.IO_ERROR);
   }
@@ -62,9 +61,9 @@ final class Environment {
       throw KvException.notApplied(
           code,
           file.isEmpty()
-              ? "%s is not set (expected: credentials for S3); set it or %s_FILE"
-                  .formatted(name, name)
-              : "%s_FILE: %s is empty (expected: the value of %s)".formatted(name, file, name));
+              ? "%s is not set, but S3 needs credentials; set it or %s_FILE".formatted(name, name)
+              : "%s_FILE: %s is empty; it must contain the value of %s"
+                  .formatted(name, file, name));
     }
     return value;
   }
@@ -75,22 +74,22 @@ final class Environment {
     if (!file.isEmpty()) {
       if (!value.isEmpty()) {
         throw KvException.notApplied(
-            code, "%s and %s_FILE are both set (expected: one of them)".formatted(name, name));
+            code, "%s and %s_FILE are both set; set only one of them".formatted(name, name));
       }
       try {
         value = new String(files.readAll(Path.of(file)), UTF_8).strip();
       } catch (IOException | InvalidPathException e) {
         throw KvException.notApplied(
-            code,
-            "%s_FILE: cannot read %s (expected: a readable file): %s".formatted(name, file, e),
-            e);
+            code, "%s_FILE: cannot read %s: %s".formatted(name, file, e), e);
       }
     }
-    // The HTTP client would refuse it too, but with the secret in its message.
+    // The HTTP client would reject the value too, but would include the secret in its message.
     if (!PRINTABLE.matcher(value).matches()) {
       throw KvException.notApplied(
           code,
-          name + " has line breaks or special characters (expected: one line of printable ASCII)");
+          name
+              + " contains line breaks or special characters; it must be one line of printable"
+              + " ASCII");
     }
     return value;
   }

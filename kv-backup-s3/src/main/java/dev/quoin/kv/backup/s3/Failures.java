@@ -9,15 +9,15 @@ import java.security.cert.CertificateException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what went wrong with one request into a failure that says what to do.
+ * Creates the exceptions for one failed S3 request, with advice for the operator.
  *
- * @param action what was tried, such as {@code read s3://bucket/folder/name}
- * @param location where it was tried
- * @param changes whether the request changes the bucket
+ * @param action the attempted operation, such as {@code read s3://bucket/folder/name}
+ * @param location the bucket and endpoint of the request
+ * @param mutates whether the request modifies the bucket
  */
-record Failures(String action, Location location, boolean changes) {
-  private static final int LONGEST_QUOTE = 300;
-  private static final String CHECK_ENDPOINT = "check that AWS_ENDPOINT_URL names an S3 server";
+record Failures(String action, Location location, boolean mutates) {
+  private static final int MAX_QUOTE_LENGTH = 300;
+  private static final String CHECK_ENDPOINT = "check that AWS_ENDPOINT_URL points to an S3 server";
   private static final String CHECK_NETWORK = "check the server and the network";
 
   private record Diagnosis(ErrorCode code, String advice) {}
@@ -27,7 +27,7 @@ record Failures(String action, Location location, boolean changes) {
         ErrorCode.INVALID_ARGUMENT, "%s: %s (expected: %s)".formatted(what, found, expected));
   }
 
-  /** The request was given up, and may have reached the server. */
+  /** Returns the exception for a request that was abandoned but may have reached the server. */
   KvException abandoned(ErrorCode code, String reason) {
     return failure(code, true, reason, null);
   }
@@ -36,21 +36,21 @@ record Failures(String action, Location location, boolean changes) {
     return abandoned(ErrorCode.DEADLINE_EXCEEDED, reason + "; " + CHECK_NETWORK);
   }
 
-  /** The server reported success, but not in the way S3 does. */
+  /** Returns the exception for a success response that is not a valid S3 response. */
   KvException malformed(String found, String expected) {
     return abandoned(
         ErrorCode.IO_ERROR,
         "received %s (expected: %s); %s".formatted(found, expected, CHECK_ENDPOINT));
   }
 
-  /** The connection failed. */
+  /** Returns the exception for a connection or TLS failure. */
   KvException broken(Throwable thrown) {
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException) {
         return failure(
             ErrorCode.INVALID_ARGUMENT,
             false,
-            "the server's certificate was rejected (%s); it must name the host, and its authority must be in the JVM's trust store"
+            "the server's certificate was rejected (%s); it must match the host name, and its CA must be in the JVM's trust store"
                 .formatted(cause.getMessage()),
             thrown);
       }
@@ -59,16 +59,16 @@ record Failures(String action, Location location, boolean changes) {
         ? failure(
             ErrorCode.UNAVAILABLE,
             false,
-            "the host is unknown or accepts no connections; " + CHECK_NETWORK,
+            "the host is unknown or does not accept connections; " + CHECK_NETWORK,
             thrown)
         : failure(
             ErrorCode.UNAVAILABLE,
             true,
-            "the connection broke (" + thrown + "); " + CHECK_NETWORK,
+            "the connection failed (" + thrown + "); " + CHECK_NETWORK,
             thrown);
   }
 
-  /** The server answered with an error. */
+  /** Returns the exception for an HTTP error response. */
   KvException refused(HttpResponse<byte[]> response) {
     int status = response.statusCode();
     Xml error = Xml.parse(response.body(), "Error");
@@ -84,7 +84,7 @@ record Failures(String action, Location location, boolean changes) {
                 ErrorCode.INVALID_ARGUMENT,
                 "set AWS_REGION to %s instead of %s".formatted(quote(region), location.region()))
             : diagnose(status, name);
-    // The other fields of an error can repeat the request, including its token.
+    // Quote only the code and message: other fields can echo the request, including its token.
     String details = error == null ? "" : " " + quote(name + " (" + error.text("Message") + ")");
     return failure(
         diagnosis.code(),
@@ -108,7 +108,7 @@ record Failures(String action, Location location, boolean changes) {
       case "RequestTimeTooSkewed" ->
           new Diagnosis(ErrorCode.UNAUTHENTICATED, "correct the clock of this machine");
       case "InvalidObjectState" ->
-          new Diagnosis(ErrorCode.FORBIDDEN, "bring the object back from archive storage first");
+          new Diagnosis(ErrorCode.FORBIDDEN, "restore the object from archive storage first");
       case "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" ->
           new Diagnosis(ErrorCode.IO_ERROR, CHECK_NETWORK);
       case "RequestTimeout" -> diagnose(408);
@@ -126,7 +126,9 @@ record Failures(String action, Location location, boolean changes) {
               "the access key needs s3:ListBucket, s3:GetObject, s3:PutObject and s3:DeleteObject");
       case 408, 504 -> new Diagnosis(ErrorCode.DEADLINE_EXCEEDED, CHECK_NETWORK);
       case 413 ->
-          new Diagnosis(ErrorCode.TOO_LARGE, "let the server and its proxies accept 64 MiB");
+          new Diagnosis(
+              ErrorCode.TOO_LARGE,
+              "configure the server and its proxies to accept requests of 64 MiB");
       case 429 -> new Diagnosis(ErrorCode.OVERLOADED, "try again later");
       default ->
           status == 307 || status == 409 || (status >= 500 && status != 501)
@@ -136,14 +138,15 @@ record Failures(String action, Location location, boolean changes) {
   }
 
   private static String quote(String text) {
-    return text.substring(0, Math.min(text.length(), LONGEST_QUOTE)).replaceAll("\\p{Cntrl}", " ");
+    return text.substring(0, Math.min(text.length(), MAX_QUOTE_LENGTH))
+        .replaceAll("\\p{Cntrl}", " ");
   }
 
   private KvException failure(
       ErrorCode code, boolean mayHaveRun, String reason, @Nullable Throwable cause) {
     return new KvException(
         code,
-        changes && mayHaveRun ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
+        mutates && mayHaveRun ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
         "cannot %s at %s: %s".formatted(action, location.base().getRawAuthority(), reason),
         cause);
   }

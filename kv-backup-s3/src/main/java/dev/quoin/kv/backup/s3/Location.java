@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the objects of a target are.
+ * The bucket, key prefix and endpoint of a target.
  *
  * @param bucket the name of the bucket
- * @param prefix what all keys begin with: empty, or ending in a slash
+ * @param prefix the prefix of all object keys; either empty or ending in a slash
  * @param region the region that requests are signed for
- * @param base the URL of the bucket, without a default port or a final slash
+ * @param base the URL of the bucket, without a default port or a trailing slash
  */
 record Location(String bucket, String prefix, String region, URI base) {
   private static final Pattern FORM =
@@ -30,7 +30,8 @@ record Location(String bucket, String prefix, String region, URI base) {
       throw Failures.invalid(
           "backup location",
           redacted(text),
-          "s3://bucket or s3://bucket/prefix, with a bucket name of 3 to 63 lower-case letters, digits, dots and hyphens");
+          "s3://bucket or s3://bucket/prefix, with a bucket name of 3 to 63 lower-case letters,"
+              + " digits, dots and hyphens");
     }
     String bucket = parts.group(1);
     String path = Objects.requireNonNullElse(parts.group(2), "");
@@ -70,7 +71,7 @@ record Location(String bucket, String prefix, String region, URI base) {
       throw Failures.invalid(
           variable, redacted(endpoint), "https://host[:port] or http://host[:port]");
     }
-    // The client leaves a default port out of the Host header, which is signed.
+    // The HTTP client omits a default port from the Host header, which is signed.
     boolean defaultPort =
         url.getPort() < 0 || url.getPort() == (url.getScheme().equals("https") ? 443 : 80);
     return URI.create(
@@ -94,17 +95,16 @@ record Location(String bucket, String prefix, String region, URI base) {
     }
   }
 
-  /** Other tools take credentials in the URL, so users may try that here. */
+  /** Masks credentials in a URL, where users of other tools may have put them. */
   private static String redacted(String url) {
     return url.replaceFirst("^(\\w+://)?.*@", "$1***@").replaceFirst("\\?.*", "?***");
   }
 
-  /** Returns the URL of the object at a path below the prefix. */
   URI object(String path) {
     return URI.create(base + "/" + encode(prefix + path).replace("%2F", "/"));
   }
 
-  /** Returns the URL of one page of a folder; the token is empty for the first page. */
+  /** Returns the URL of one page of a folder listing. The token is empty for the first page. */
   URI listing(String folder, String token) {
     // Parameters are in alphabetical order, as the signature requires.
     return URI.create(

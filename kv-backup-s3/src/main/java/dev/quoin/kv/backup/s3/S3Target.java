@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps each file as one object, written by a single PUT, which S3 applies whole or not at all. */
+/** Stores each file as one S3 object, written atomically by a single PUT. */
 final class S3Target implements BackupTarget {
   private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[A-Za-z0-9._-]+");
 
@@ -29,7 +29,7 @@ final class S3Target implements BackupTarget {
   private final Environment environment;
   private final Clock clock;
 
-  /** Null once closed. It follows no redirects, which would take the token to another host. */
+  /** Null once closed. Does not follow redirects, which would leak the token to another host. */
   private volatile @Nullable HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -55,9 +55,9 @@ final class S3Target implements BackupTarget {
     if (response.statusCode() != 200) {
       throw failures.refused(response);
     }
-    // Some web servers answer 200 to everything, and store nothing.
+    // Some web servers respond with 200 to every request without storing anything.
     if (response.headers().firstValue("ETag").isEmpty()) {
-      throw failures.malformed("no ETag", "one for the stored object");
+      throw failures.malformed("no ETag", "the ETag of the stored object");
     }
   }
 
@@ -109,7 +109,7 @@ final class S3Target implements BackupTarget {
             "an invalid entry", "a size, and a key that begins with " + prefix);
       }
       String name = key.substring(prefix.length());
-      // Other tools leave folder markers and the like.
+      // Skip objects created by other tools, such as folder markers.
       if (NAME.matcher(name).matches()) {
         files.put(name, Long.parseLong(size));
       }
@@ -131,7 +131,7 @@ final class S3Target implements BackupTarget {
   public void close() {
     HttpClient open = client;
     client = null;
-    // Before Java 21 a client has no close method, and ends when it is garbage collected.
+    // Before Java 21, HttpClient has no close method and shuts down when garbage collected.
     if (open instanceof AutoCloseable closeable) {
       try {
         closeable.close();
@@ -166,11 +166,11 @@ final class S3Target implements BackupTarget {
     return transfer.run(open, request.build(), () -> client == null);
   }
 
-  private Failures failures(String verb, String path, boolean changes) {
-    return new Failures(verb + " " + location + "/" + path, location, changes);
+  private Failures failures(String operation, String path, boolean mutates) {
+    return new Failures(operation + " " + location + "/" + path, location, mutates);
   }
 
-  /** A missing bucket, or a proxy's own 404, must not pass for a missing file. */
+  /** Checks for NoSuchKey, since a missing bucket or a proxy can also cause a 404. */
   private static boolean isMissingKey(HttpResponse<byte[]> response) {
     Xml error = response.statusCode() == 404 ? Xml.parse(response.body(), "Error") : null;
     return error != null && error.text("Code").equals("NoSuchKey");

@@ -6,8 +6,9 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Map;
 
 /**
- * Opens targets of the form {@code s3://bucket/prefix}. Credentials, region and endpoint come from
- * the standard {@code AWS_…} variables and from nowhere else; docs/backup-s3.md lists them.
+ * Opens backup targets of the form {@code s3://bucket/prefix}. Credentials, region and endpoint
+ * come only from the standard {@code AWS_…} environment variables, which {@code docs/backup-s3.md}
+ * lists.
  */
 public final class S3TargetFactory implements BackupTargetFactory {
   @Override

@@ -21,17 +21,17 @@ import java.util.TreeMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** AWS Signature Version 4 for S3, with the payload signed as a whole. */
+/** Signs S3 requests with AWS Signature Version 4, hashing the payload as a single chunk. */
 record Signer(Credentials credentials, String region, Instant now) {
   private static final String ALGORITHM = "AWS4-HMAC-SHA256";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /**
-   * Returns all headers to send, except Host, which the client adds.
+   * Returns all headers to send except Host, which the HTTP client adds.
    *
-   * @param url in canonical form: escaped, and with sorted parameters
-   * @param extra further headers, with lower-case names
+   * @param url the URL in canonical form: escaped, and with sorted query parameters
+   * @param extra additional headers, with lower-case names
    */
   Map<String, String> sign(String method, URI url, Map<String, String> extra, Bytes body) {
     String time = TIME.format(now);
@@ -72,7 +72,8 @@ record Signer(Credentials credentials, String region, Instant now) {
       digest.update(content.asByteBuffer());
       return digest.digest();
     } catch (GeneralSecurityException e) {
-      throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this JVM lacks " + algorithm, e);
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED, "this JVM does not support " + algorithm, e);
     }
   }
 
@@ -86,7 +87,8 @@ record Signer(Credentials credentials, String region, Instant now) {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac.doFinal(text.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
-      throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this JVM lacks HmacSHA256", e);
+      throw KvException.notApplied(
+          ErrorCode.UNSUPPORTED, "this JVM does not support HmacSHA256", e);
     }
   }
 }

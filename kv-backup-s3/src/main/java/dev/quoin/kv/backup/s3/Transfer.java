@@ -24,13 +24,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * One request and its response, bounded in time and memory. The JDK's own timeout cannot do this:
- * it ends with the response's headers, and does not tell a slow upload from a stalled one.
+ * One HTTP exchange with limits on time and response size. The JDK's request timeout is not enough:
+ * it stops applying once the response headers arrive, and cannot distinguish a slow upload from a
+ * stalled one.
  */
 final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
   static final int MAX_BYTES = 64 << 20;
 
-  private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MAX_TIME = Duration.ofMinutes(10);
   private static final int CHECK_MILLIS = 50;
 
@@ -48,7 +49,7 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
     this.progressNanos = startNanos;
   }
 
-  /** Returns a request body that counts as progress while it is sent. */
+  /** Returns a request body that resets the stall timer as it is sent. */
   BodyPublisher publisher(Bytes body) {
     return body.isEmpty()
         ? BodyPublishers.noBody()
@@ -101,17 +102,19 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
   private void checkSize() {
     if (tooLarge) {
       throw failures.abandoned(
-          ErrorCode.TOO_LARGE, "the response exceeds 64 MiB, which no file of a backup does");
+          ErrorCode.TOO_LARGE, "the response exceeds 64 MiB, the maximum size of a backup file");
     }
   }
 
   private void checkTime() {
     long now = clock.nanos();
     if (now - startNanos > MAX_TIME.toNanos()) {
-      throw failures.timedOut("not finished after " + MAX_TIME.toMinutes() + " minutes");
+      throw failures.timedOut(
+          "the request did not finish within " + MAX_TIME.toMinutes() + " minutes");
     }
-    if (now - progressNanos > MAX_SILENCE.toNanos()) {
-      throw failures.timedOut("no progress for " + MAX_SILENCE.toSeconds() + " seconds");
+    if (now - progressNanos > STALL_TIMEOUT.toNanos()) {
+      throw failures.timedOut(
+          "the request made no progress for " + STALL_TIMEOUT.toSeconds() + " seconds");
     }
   }
 
@@ -136,7 +139,7 @@ final class Transfer implements Flow.Subscriber<List<ByteBuffer>> {
 
   @Override
   public void onError(Throwable failure) {
-    // The response fails with it as well.
+    // The response future fails with the same error.
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** An element of a response. */
+/** An element of an XML response. */
 record Xml(Element element) {
   /** Returns the root element, or null if the body is not a complete document with that root. */
   static @Nullable Xml parse(byte[] body, String root) {
@@ -30,7 +30,7 @@ record Xml(Element element) {
     } catch (SAXException | IOException e) {
       return null;
     } catch (ParserConfigurationException e) {
-      throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this JVM lacks an XML parser", e);
+      throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this JVM has no suitable XML parser", e);
     }
   }
 

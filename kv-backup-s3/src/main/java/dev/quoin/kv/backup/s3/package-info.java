@@ -1,5 +1,5 @@
 /**
- * Keeps backups in a bucket of Amazon S3 or a compatible server. Depends on kv-spi and the JDK's
+ * Stores backups in a bucket of Amazon S3 or a compatible server. Depends on kv-spi and the JDK's
  * HTTP client. Start at {@link dev.quoin.kv.backup.s3.S3TargetFactory}.
  */
 @NullMarked

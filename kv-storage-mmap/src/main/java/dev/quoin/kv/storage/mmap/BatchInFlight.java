@@ -1,32 +1,27 @@
 package dev.quoin.kv.storage.mmap;
 
 /**
- * The batch whose records are being entered into the indexes, so that readers see it as a whole or
- * not at all without waiting for the writer. While it is announced, a reader that finds a record of
- * it through an index reads instead what was there before. A tombstone of a batch also stands in
- * the index until the batch is published.
+ * The batch whose records are currently being added to the hash indexes. It makes the batch atomic
+ * for readers without blocking them: a reader that finds one of the batch's records reads the key's
+ * previous record instead. For the same reason, the batch's tombstones stay in the index until the
+ * batch is published.
  */
 final class BatchInFlight {
   private final long firstSequence;
   private final long[] previous;
 
-  /**
-   * Announces a batch.
-   *
-   * @param previous what the key of each record pointed to before, or 0
-   */
+  /** {@code previous} holds each key's address before the batch, or 0 if the key was absent. */
   BatchInFlight(long firstSequence, long[] previous) {
     this.firstSequence = firstSequence;
     this.previous = previous;
   }
 
-  /** Returns whether the record of this sequence is of this batch. */
   boolean covers(long sequence) {
     return sequence >= firstSequence && sequence < firstSequence + previous.length;
   }
 
-  /** Returns what the key of that record pointed to before the batch, or 0. */
-  long before(long sequence) {
+  /** Returns the address that the record's key had before the batch, or 0 if it was absent. */
+  long previousAddress(long sequence) {
     return previous[(int) (sequence - firstSequence)];
   }
 }

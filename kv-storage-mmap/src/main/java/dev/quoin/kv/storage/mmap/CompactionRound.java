@@ -21,46 +21,47 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a set of sealed segments (the victims), in steps:
+ * Rewrites a set of sealed segments (the victims) incrementally, in five phases:
  *
  * <ol>
- *   <li>Copy what is live in them into new segments, in the order of the keys, by walking the
- *       trees.
- *   <li>Copy the tombstones that may still hide an older record. One is dropped if its key has a
- *       newer record, or if no segment that stays was born before it: there is then no older record
- *       in any. A copy keeps its sequence, so it never wins over what was written meanwhile.
- *   <li>Install: sync the copies, then the log (what made a record garbage is durable before the
- *       record goes), then enter the copies into the manifest, beside the victims.
- *   <li>Switch the indexes, a few entries at a time under the write lock, where they still lead to
- *       the victims; the trees learn of it through the delta, like of any write.
- *   <li>Retire: take the victims out of the manifest. Their files are removed, or written anew once
- *       nobody reads from them; see {@link SpareSegments}.
+ *   <li>Copy their live records to new segments in key order, by walking the trees.
+ *   <li>Copy the tombstones that may still hide an older record. A tombstone is dropped if its key
+ *       has a newer record, or if it is no newer than the birth sequence of every remaining
+ *       segment, in which case no older record exists. Copies keep their sequence numbers, so they
+ *       never override a concurrent write.
+ *   <li>Install: sync the copies, then sync the log, so that the write that made a record obsolete
+ *       is durable before that record is removed. Then add the copies to the manifest, which still
+ *       lists the victims.
+ *   <li>Switch the index entries that still point to the victims, a few at a time under the write
+ *       lock. The trees receive these changes through the delta, like any other write.
+ *   <li>Retire: remove the victims from the manifest. Their files are deleted or reused once they
+ *       have no readers; see {@link SpareSegments}.
  * </ol>
  *
- * A crash before the third step leaves files that are not in the manifest; after it, both copies of
- * a record, which are the same.
+ * <p>A crash before the third phase leaves files that are not in the manifest. A crash after it
+ * leaves two identical copies of each record.
  */
 final class CompactionRound {
   private static final int STEP_BYTES = 512 << 10;
   private static final int STEP_ENTRIES = 16 << 10;
 
-  /** Entries switched in one hold of the write lock. */
+  /** Number of index entries switched per acquisition of the write lock. */
   private static final int GROUP = 32;
 
-  private final Compaction context;
+  private final CompactionContext context;
   private final List<Segment> victims;
   private final Set<Segment> victimSet;
   private final CompactionOutput output;
   private final View view;
-  private final long droppable;
+  private final long droppableSequence;
 
   private final Iterator<MmapTable> tables;
   private @Nullable TreeWalk walk;
-  private int tombstonesOf;
-  private int tombstoneAt = SegmentHeader.BYTES;
+  private int victimIndex;
+  private int tombstoneOffset = SegmentHeader.BYTES;
   private Phase phase = Phase.COPY;
-  private int switched;
-  private int switchAt = SegmentHeader.BYTES;
+  private int outputIndex;
+  private int switchOffset = SegmentHeader.BYTES;
 
   private enum Phase {
     COPY,
@@ -71,7 +72,7 @@ final class CompactionRound {
     DONE
   }
 
-  CompactionRound(Compaction context, List<Segment> victims, long lastSequence) {
+  CompactionRound(CompactionContext context, List<Segment> victims, long lastSequence) {
     this.context = context;
     this.victims = victims;
     this.victimSet = new HashSet<>(victims);
@@ -80,33 +81,33 @@ final class CompactionRound {
     this.output =
         new CompactionOutput(
             context.files(), context.roller(), context.segmentBytes(), lastSequence);
-    long born = Long.MAX_VALUE;
+    long birthSequence = Long.MAX_VALUE;
     for (Segment segment : context.segments().all()) {
       if (!victimSet.contains(segment)) {
-        born = Math.min(born, segment.born());
+        birthSequence = Math.min(birthSequence, segment.birthSequence());
       }
     }
-    this.droppable = born;
+    this.droppableSequence = birthSequence;
   }
 
   long written() {
     return output.written();
   }
 
-  /** Returns whether nothing refers to the outputs yet, so that the round can be given up. */
-  boolean isRevocable() {
+  /** Returns whether the round can still be aborted, because nothing refers to its output yet. */
+  boolean canAbort() {
     return phase == Phase.COPY || phase == Phase.TOMBSTONES || phase == Phase.INSTALL;
   }
 
-  /** Removes what was written. */
-  void revoke() throws IOException {
+  /** Deletes the output segments, unless the manifest on disk may already list them. */
+  void abort() throws IOException {
     if (!context.manifest().isUncertain()) {
       context.segments().remove(output.segments());
       output.discard();
     }
   }
 
-  /** Does a millisecond's worth or so; returns whether there is more to do. */
+  /** Performs about a millisecond of work and returns whether more remains. */
   boolean step() throws IOException {
     switch (phase) {
       case COPY -> copy();
@@ -116,7 +117,7 @@ final class CompactionRound {
       case RETIRE -> retire();
       case DONE -> {}
     }
-    MapFaults.surface(); // what could not be read must not be taken for garbage
+    MapFaults.surface(); // an unreadable record must not be mistaken for garbage
     return phase != Phase.DONE;
   }
 
@@ -151,26 +152,26 @@ final class CompactionRound {
 
   private void copyTombstones() throws IOException {
     for (int i = 0; i < STEP_ENTRIES; i++) {
-      if (tombstonesOf == victims.size()) {
+      if (victimIndex == victims.size()) {
         phase = Phase.INSTALL;
         return;
       }
-      Segment victim = victims.get(tombstonesOf);
-      if (victim.tombstones() == 0 || tombstoneAt >= victim.limit()) {
-        tombstonesOf++;
-        tombstoneAt = SegmentHeader.BYTES;
+      Segment victim = victims.get(victimIndex);
+      if (victim.tombstones() == 0 || tombstoneOffset >= victim.limit()) {
+        victimIndex++;
+        tombstoneOffset = SegmentHeader.BYTES;
         continue;
       }
-      if (victim.isTombstone(tombstoneAt) && isNeeded(victim, tombstoneAt)) {
-        output.append(victim.read(tombstoneAt));
+      if (victim.isTombstone(tombstoneOffset) && isNeeded(victim, tombstoneOffset)) {
+        output.append(victim.read(tombstoneOffset));
       }
-      tombstoneAt += RecordFormat.size(victim.shapeAt(tombstoneAt));
+      tombstoneOffset += RecordFormat.size(victim.shapeAt(tombstoneOffset));
     }
   }
 
   private boolean isNeeded(Segment victim, int offset) {
     MmapTable table = context.tables().byId(RecordFormat.table(victim.shapeAt(offset)));
-    if (table == null || victim.sequenceAt(offset) <= droppable) {
+    if (table == null || victim.sequenceAt(offset) <= droppableSequence) {
       return false;
     }
     byte[] key = victim.keyAt(offset);
@@ -200,14 +201,14 @@ final class CompactionRound {
   private void switchOver() {
     int left = STEP_ENTRIES / 16;
     while (left > 0) {
-      if (switched == output.segments().size()) {
+      if (outputIndex == output.segments().size()) {
         phase = Phase.RETIRE;
         return;
       }
-      Segment copy = output.segments().get(switched);
-      if (switchAt >= copy.limit()) {
-        switched++;
-        switchAt = SegmentHeader.BYTES;
+      Segment copy = output.segments().get(outputIndex);
+      if (switchOffset >= copy.limit()) {
+        outputIndex++;
+        switchOffset = SegmentHeader.BYTES;
       } else {
         switchGroup(copy);
         left -= GROUP;
@@ -218,9 +219,9 @@ final class CompactionRound {
   private void switchGroup(Segment copy) {
     int[] offsets = new int[GROUP];
     int count = 0;
-    for (; count < GROUP && switchAt < copy.limit(); count++) {
-      offsets[count] = switchAt;
-      switchAt += RecordFormat.size(copy.shapeAt(switchAt));
+    for (; count < GROUP && switchOffset < copy.limit(); count++) {
+      offsets[count] = switchOffset;
+      switchOffset += RecordFormat.size(copy.shapeAt(switchOffset));
     }
     long[] hashes = new long[count];
     long[] from = new long[count];
@@ -268,7 +269,7 @@ final class CompactionRound {
     for (Segment victim : victims) {
       if (victim.live() != 0) {
         throw new IllegalStateException(
-            victim + " still holds " + victim.live() + " live bytes after it was rewritten");
+            "segment " + victim + " still has " + victim.live() + " live bytes after compaction");
       }
     }
     Set<Long> ids = new HashSet<>();

@@ -23,72 +23,70 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to compact, and drives rounds of it: in the background by steps with a pause between
- * them, so that readers keep the processor and the disk; without pauses for who calls {@link
- * #compact}. There is one round at a time, whoever drives it.
+ * Decides when to compact and runs the compaction rounds, one at a time. Background compaction
+ * pauses between steps to leave CPU and disk bandwidth to readers; {@link #compact} does not pause.
  *
- * <p>What is garbage now will be more garbage soon while keys are overwritten, and then frees more
- * space for less copying. So garbage may grow while writes keep coming, up to a higher part of the
- * disk space than is left when they pause. Beyond a third one writers do a step of the work
- * themselves before each write, which is what bounds the disk space.
+ * <p>While keys are being overwritten, segments keep accumulating garbage, so compacting them later
+ * frees more space for less copying. The compactor therefore tolerates a higher garbage ratio under
+ * write load than when idle. Above a third, higher threshold, writers perform compaction steps
+ * before each write, which bounds disk usage.
  */
 final class Compactor {
   private static final Duration PAUSE = Duration.ofNanos(500_000);
 
-  /** For so many bytes a writer does one step, which frees several times as many on average. */
-  private static final long HELP = 64 << 10;
+  /** A throttled writer runs one step per this many bytes; a step usually frees much more. */
+  private static final long BYTES_PER_WRITER_STEP = 64 << 10;
 
-  /** How many segments of garbage there may be before writers help, however little is live. */
-  private static final long LAG = 2L * CompactionPlan.ROUND;
+  /** Garbage, in segments, below which writers are never throttled, however little data is live. */
+  private static final long MAX_LAG_SEGMENTS = 2L * CompactionPlan.ROUND;
 
-  private final Compaction context;
+  private final CompactionContext context;
   private final Platform platform;
   private final StorageListener listener;
   private final Path directory;
   private final double garbageRatio;
   private final double busyGarbageRatio;
-  private final IdleDetector lull;
+  private final IdleDetector idleDetector;
   private final boolean inBackground;
   private final DisorderCounter disorder;
 
-  private final ReentrantLock stepping = new ReentrantLock();
+  private final ReentrantLock stepLock = new ReentrantLock();
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final AtomicBoolean watching = new AtomicBoolean();
+  private final AtomicBoolean idleCheckScheduled = new AtomicBoolean();
   private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
   private @Nullable CompactionRound round;
   private List<Segment> victims = List.of();
   private long began;
 
-  /** Whether there is no room to copy anything, which is told once. */
-  private boolean waits;
+  /** Whether compaction is blocked by lack of disk space; used to report that only once. */
+  private boolean waitingForSpace;
 
   private volatile boolean closed;
 
-  /** Whether writes paused, so that what is garbage will not become more of it. */
-  private volatile boolean settling;
+  /** Whether writes have paused, in which case the lower garbage ratio applies. */
+  private volatile boolean idle;
 
-  /** Whether there is so much garbage that writers help. */
+  /** Whether there is so much garbage that writers must help to compact. */
   private volatile boolean behind;
 
-  Compactor(MmapOptions options, Compaction context, DisorderCounter disorder) {
+  Compactor(MmapOptions options, CompactionContext context, DisorderCounter disorder) {
     this.context = context;
     this.platform = options.platform();
     this.listener = options.listener();
     this.directory = options.directory();
     this.garbageRatio = options.garbageRatio();
     this.busyGarbageRatio = options.busyGarbageRatio();
-    this.lull = new IdleDetector(context.log()::appended, context.segmentBytes() / 16);
+    this.idleDetector = new IdleDetector(context.log()::appended, context.segmentBytes() / 16);
     this.inBackground = options.compactInBackground();
     this.disorder = disorder;
   }
 
-  /** Chooses what to rewrite; empty for nothing. */
-  private interface Choice {
+  private interface Selector {
     List<Segment> of(CompactionPlan plan);
   }
 
-  /** Begins a round in the background if there is something to do. */
-  void consider() {
+  /** Starts a background round if any segment needs compaction. */
+  void maybeCompact() {
     if (inBackground && !closed) {
       CompactionPlan plan = plan();
       behind = isBehind(plan);
@@ -99,54 +97,54 @@ final class Compactor {
   }
 
   private boolean isBehind(CompactionPlan plan) {
-    return plan.hasGarbage((1 + busyGarbageRatio) / 2, LAG * context.segmentBytes());
+    return plan.hasGarbage((1 + busyGarbageRatio) / 2, MAX_LAG_SEGMENTS * context.segmentBytes());
   }
 
-  /** Makes a writer of so many bytes help when garbage grows faster than it is removed. */
-  void awaitRoom(long bytes) {
+  /** Runs compaction steps in a thread that is about to write, if compaction has fallen behind. */
+  void throttle(long bytes) {
     if (behind) {
       long start = platform.clock().nanos();
       try {
-        for (long done = 0; behind && done <= bytes; done += HELP) {
+        for (long done = 0; behind && done <= bytes; done += BYTES_PER_WRITER_STEP) {
           behind = step(this::chooseNow) && behind;
         }
       } catch (IOException | RuntimeException e) {
-        behind = false; // the write itself may well succeed
+        behind = false; // do not fail the caller's write
         listener.backgroundFailed(e);
       }
       listener.stalled(platform.clock().nanos() - start);
     }
   }
 
-  /** Looks again in a while whether writes have paused, and removes garbage if they have. */
-  void watch() {
-    if (!closed && watching.compareAndSet(false, true)) {
-      lull.lasts();
-      platform.scheduler().schedule(this::look, IdleDetector.WATCH);
+  /** Schedules a check that truncates spare files and compacts further if writes have paused. */
+  void scheduleIdleCheck() {
+    if (!closed && idleCheckScheduled.compareAndSet(false, true)) {
+      idleDetector.checkIdle();
+      platform.scheduler().schedule(this::onIdleCheck, IdleDetector.CHECK_INTERVAL);
     }
   }
 
-  private void look() {
-    watching.set(false);
-    settling = lull.lasts();
+  private void onIdleCheck() {
+    idleCheckScheduled.set(false);
+    idle = idleDetector.checkIdle();
     try {
-      emptySpares(settling ? 0 : SpareSegments.MAX, -1);
+      truncateSpares(idle ? 0 : SpareSegments.MAX, -1);
     } catch (IOException e) {
       listener.backgroundFailed(e);
     }
-    context.forgotten().look();
-    consider();
+    context.leakDetector().check();
+    maybeCompact();
   }
 
-  /** Gives the disk its room back from those files that nobody but this caller may be reading. */
-  private void emptySpares(int most, int ticket) throws IOException {
-    context.files().emptySpares(most, context.gate().emptyStripes(ticket));
+  /** Truncates the spare files beyond {@code max} that no other thread can be reading. */
+  private void truncateSpares(int max, int ticket) throws IOException {
+    context.files().truncateSpares(max, context.gate().emptyStripes(ticket));
     if (context.files().hasSpares()) {
-      watch();
+      scheduleIdleCheck();
     }
   }
 
-  private long least() {
+  private long minGarbageBytes() {
     return context.segmentBytes() / 4;
   }
 
@@ -172,8 +170,10 @@ final class Compactor {
   }
 
   private List<Segment> chooseNow(CompactionPlan plan) {
-    List<Segment> chosen = plan.byGarbage(settling ? garbageRatio : busyGarbageRatio, least());
-    boolean disorderly = disorder.count() > Math.max(1000, Parts.entries(context.tables()) / 2);
+    List<Segment> chosen =
+        plan.byGarbage(idle ? garbageRatio : busyGarbageRatio, minGarbageBytes());
+    boolean disorderly =
+        disorder.count() > Math.max(1000, EngineParts.entries(context.tables()) / 2);
     if (chosen.isEmpty() && disorderly) {
       chosen = plan.byDisorder();
       if (chosen.isEmpty()) {
@@ -181,33 +181,32 @@ final class Compactor {
       }
     }
     if (chosen.isEmpty()) {
-      settling = false;
-      if (plan.hasGarbage(garbageRatio, least()) || context.files().hasSpares()) {
-        watch();
+      idle = false;
+      if (plan.hasGarbage(garbageRatio, minGarbageBytes()) || context.files().hasSpares()) {
+        scheduleIdleCheck();
       }
     }
     return chosen;
   }
 
   /**
-   * Rewrites all that is worth it and was written before this call.
-   *
-   * @param ticket of the caller, who is within the engine's gate
+   * Rewrites every segment written before this call that is unordered or has enough garbage. The
+   * caller passes its {@code CloseGate} ticket.
    */
   void compact(int ticket) throws IOException {
     sealOpenSegment();
     long lastId = context.manifest().current().nextSegment() - 1;
-    while (step(plan -> plan.byAnything(lastId))) {
+    while (step(plan -> plan.forFullCompaction(lastId))) {
       if (closed) {
         return;
       }
     }
-    emptySpares(0, ticket);
+    truncateSpares(0, ticket);
   }
 
   /**
-   * Only sealed segments are compacted, so on a full disk a dropped table may be stuck in the open
-   * one.
+   * Starts reclaiming the space of a dropped table. If the disk is nearly full, first seals the
+   * active segment, because only sealed segments are compacted.
    */
   void tableDropped() throws IOException {
     if (usableBytes() < 2L * context.segmentBytes()) {
@@ -216,9 +215,9 @@ final class Compactor {
       } catch (KvException e) {
         listener.backgroundFailed(e);
       }
-      settling = true;
+      idle = true;
     }
-    consider();
+    maybeCompact();
   }
 
   private void sealOpenSegment() throws IOException {
@@ -232,29 +231,29 @@ final class Compactor {
     context.roller().sealAll();
   }
 
-  /** Does one step of the round under way, or of a new one; false if there is nothing to do. */
-  private boolean step(Choice choice) throws IOException {
-    stepping.lock();
+  /** Runs one step, starting a new round if necessary. Returns false if there is nothing to do. */
+  private boolean step(Selector selector) throws IOException {
+    stepLock.lock();
     try {
-      if (closed || (round == null && !begin(choice))) {
+      if (closed || (round == null && !begin(selector))) {
         return false;
       }
       CompactionRound current = round;
       if (current != null) {
-        stepOf(current);
+        runStep(current);
         if (round == null) {
           behind = inBackground && isBehind(plan());
-          settling = settling && lull.lasts();
+          idle = idle && idleDetector.checkIdle();
         }
       }
       return true;
     } finally {
-      stepping.unlock();
+      stepLock.unlock();
     }
   }
 
-  private boolean begin(Choice choice) throws IOException {
-    List<Segment> chosen = choice.of(plan());
+  private boolean begin(Selector selector) throws IOException {
+    List<Segment> chosen = selector.of(plan());
     if (chosen.isEmpty() || context.manifest().isUncertain()) {
       return false;
     }
@@ -262,7 +261,7 @@ final class Compactor {
     if (chosen.isEmpty()) {
       return false;
     }
-    long live = CompactionPlan.kept(chosen);
+    long live = CompactionPlan.bytesToCopy(chosen);
     listener.compactionStarted(live);
     began = platform.clock().nanos();
     victims = chosen;
@@ -270,24 +269,23 @@ final class Compactor {
     return true;
   }
 
-  /** Leaves out what there is no room to copy; tries again in a while if that is all. */
+  /** Keeps the chosen segments whose copies fit on the disk; schedules a retry if none do. */
   private List<Segment> fitting(List<Segment> chosen) throws IOException {
-    long kept = CompactionPlan.kept(chosen);
-    if (kept == 0 || usableBytes() >= kept + context.segmentBytes()) {
-      waits = false;
+    long bytesToCopy = CompactionPlan.bytesToCopy(chosen);
+    if (bytesToCopy == 0 || usableBytes() >= bytesToCopy + context.segmentBytes()) {
+      waitingForSpace = false;
       return chosen;
     }
-    emptySpares(0, -1);
+    truncateSpares(0, -1);
     List<Segment> fitting =
         CompactionPlan.fitting(chosen, usableBytes() - context.segmentBytes() / 16);
     if (fitting.isEmpty()) {
-      if (!waits) {
+      if (!waitingForSpace) {
         listener.hint(
-            "compaction waits for disk space: it needs %s bytes beside what is there"
-                .formatted(kept));
+            "Compaction is waiting for %s bytes of free disk space".formatted(bytesToCopy));
       }
-      waits = true;
-      watch();
+      waitingForSpace = true;
+      scheduleIdleCheck();
     }
     return fitting;
   }
@@ -305,7 +303,7 @@ final class Compactor {
     }
   }
 
-  private void stepOf(CompactionRound current) throws IOException {
+  private void runStep(CompactionRound current) throws IOException {
     boolean done = false;
     try {
       if (!current.step()) {
@@ -316,7 +314,7 @@ final class Compactor {
       done = true;
     } catch (KvException e) {
       if (e.code() == ErrorCode.DAMAGED) {
-        damaged.addAll(victims); // left as they are until the engine is opened again
+        damaged.addAll(victims); // skip these segments until the engine is reopened
       }
       throw e;
     } catch (InternalError e) {
@@ -324,15 +322,15 @@ final class Compactor {
       throw MapFaults.unreadable("compaction of " + directory, Outcome.NOT_APPLIED, e);
     } finally {
       if (!done) {
-        giveUp(current);
+        abandon(current);
       }
     }
   }
 
-  private void giveUp(CompactionRound current) throws IOException {
+  private void abandon(CompactionRound current) throws IOException {
     round = null;
-    if (current.isRevocable()) {
-      current.revoke();
+    if (current.canAbort()) {
+      current.abort();
     }
   }
 
@@ -346,63 +344,62 @@ final class Compactor {
     }
     List<Segment> sealed = new ArrayList<>();
     long otherBytes = 0;
-    long otherBorn = Long.MAX_VALUE;
+    long otherBirth = Long.MAX_VALUE;
     for (Segment segment : context.segments().all()) {
       if (sealedIds.contains(segment.id) && !damaged.contains(segment)) {
         sealed.add(segment);
       } else {
         otherBytes += segment.limit() < segment.capacity() ? segment.limit() : 0;
-        otherBorn = Math.min(otherBorn, segment.born());
+        otherBirth = Math.min(otherBirth, segment.birthSequence());
       }
     }
-    return new CompactionPlan(sealed, otherBytes, otherBorn);
+    return new CompactionPlan(sealed, otherBytes, otherBirth);
   }
 
-  /** Returns how many bytes compaction would free. */
+  /** Returns the number of bytes that compaction could free. */
   long pendingBytes() {
-    stepping.lock();
+    stepLock.lock();
     try {
       return plan().garbage();
     } finally {
-      stepping.unlock();
+      stepLock.unlock();
     }
   }
 
-  /** Something during which no file of a segment is removed. */
+  /** A task during which no segment file may be deleted. */
   interface Action {
     void run() throws IOException;
   }
 
-  /** Does something while compaction stands still. */
-  void whileStill(Action action) throws IOException {
-    stepping.lock();
+  void runPaused(Action action) throws IOException {
+    stepLock.lock();
     try {
       action.run();
     } finally {
-      stepping.unlock();
+      stepLock.unlock();
     }
   }
 
-  /** Ends background work; a round under way is given up if it can be, else finished. */
+  /** Stops background work. Aborts the current round if possible, and otherwise finishes it. */
   void close() throws IOException {
-    stepping.lock();
+    stepLock.lock();
     try {
       closed = true;
       CompactionRound current = round;
       round = null;
       if (current != null) {
-        if (current.isRevocable()) {
-          current.revoke();
+        if (current.canAbort()) {
+          current.abort();
         } else {
           while (current.step()) {
-            // to the end: what is left is quick
+            // The remaining phases are short.
           }
         }
       }
     } catch (KvException e) {
       listener.backgroundFailed(e);
     } finally {
-      stepping.unlock();
+      stepLock.unlock();
     }
   }
 }

@@ -2,40 +2,40 @@ package dev.quoin.kv.storage.mmap;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts how many entries cursors met that do not lie in the order of their keys. */
+/** Counts the entries that cursors have read from segments that are not sorted by key. */
 final class DisorderCounter {
   private static final int PERIOD = 1000;
 
-  private final LongAdder met = new LongAdder();
-  private volatile long judged;
-  private volatile Runnable judge = () -> {};
+  private final LongAdder total = new LongAdder();
+  private volatile long lastNotified;
+  private volatile Runnable callback = () -> {};
 
-  /** Sets who decides whether that is too many, whenever a cursor that met some is closed. */
-  void onCursorClosed(Runnable judging) {
-    judge = judging;
+  /** Sets the callback that decides whether to compact after cursors have read such entries. */
+  void onCursorClosed(Runnable action) {
+    callback = action;
   }
 
-  /** Asks for that decision, at most once per so many entries. */
-  void judge() {
+  /** Runs the callback if the count has grown by at least {@link #PERIOD} since it last ran. */
+  void maybeNotify() {
     long now = count();
-    if (now >= judged + PERIOD) {
-      judged = now;
-      judge.run();
+    if (now >= lastNotified + PERIOD) {
+      lastNotified = now;
+      callback.run();
     }
   }
 
-  void met(int entries) {
+  void add(int entries) {
     if (entries > 0) {
-      met.add(entries);
+      total.add(entries);
     }
   }
 
   long count() {
-    return met.sum();
+    return total.sum();
   }
 
   void reset() {
-    met.reset();
-    judged = 0;
+    total.reset();
+    lastNotified = 0;
   }
 }

@@ -3,32 +3,26 @@ package dev.quoin.kv.storage.mmap;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Tells whether writes have all but stopped: whether little was appended since it last looked. */
+/** Detects that writes have nearly stopped, by comparing the log's size between checks. */
 final class IdleDetector {
-  /** How long to watch. */
-  static final Duration WATCH = Duration.ofSeconds(1);
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final LongSupplier appended;
-  private final long little;
-  private volatile long seen;
+  private final long idleBytes;
+  private volatile long lastAppended;
 
-  /**
-   * Makes one that has seen everything.
-   *
-   * @param appended how many bytes were appended so far
-   * @param little how many of them between two looks count as none
-   */
-  IdleDetector(LongSupplier appended, long little) {
+  /** The log is idle if {@code appended} grows by at most {@code idleBytes} between checks. */
+  IdleDetector(LongSupplier appended, long idleBytes) {
     this.appended = appended;
-    this.little = little;
-    this.seen = appended.getAsLong();
+    this.idleBytes = idleBytes;
+    this.lastAppended = appended.getAsLong();
   }
 
-  /** Looks; true if little was appended since the last time. */
-  boolean lasts() {
+  /** Returns whether the log has been idle since the previous call. */
+  boolean checkIdle() {
     long now = appended.getAsLong();
-    boolean quiet = now - seen <= little;
-    seen = now;
+    boolean quiet = now - lastAppended <= idleBytes;
+    lastAppended = now;
     return quiet;
   }
 }

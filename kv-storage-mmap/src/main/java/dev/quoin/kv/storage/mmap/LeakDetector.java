@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells, once, of a cursor or snapshot that keeps files on the disk as nobody closes it. */
+/** Reports, once, an unclosed cursor or snapshot that keeps obsolete files on disk. */
 final class LeakDetector {
-  /** Long enough for a copy of all entries, as a rule. */
+  /** Usually long enough for a legitimate scan of all entries. */
   static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final int FRAMES = 8;
-  private static final Set<String> OURS =
+  private static final Set<String> ENGINE_CLASSES =
       Set.of(
           OpenViews.class.getName(),
           OpenViews.Lease.class.getName(),
@@ -25,8 +25,8 @@ final class LeakDetector {
   private final OpenViews views;
   private final SpareSegments spares;
   private final StorageListener listener;
-  private boolean told;
-  private boolean noted;
+  private boolean reported;
+  private boolean warned;
 
   LeakDetector(OpenViews views, SpareSegments spares, StorageListener listener) {
     this.views = views;
@@ -34,28 +34,28 @@ final class LeakDetector {
     this.listener = listener;
   }
 
-  /** Looks for one. */
-  synchronized void look() {
-    OpenViews.Epoch epoch = told ? null : spares.heldFor(TIMEOUT.toNanos());
+  /** Checks for a leaked cursor or snapshot, and reports it to the listener. */
+  synchronized void check() {
+    OpenViews.Epoch epoch = reported ? null : spares.epochPinningFor(TIMEOUT.toNanos());
     if (epoch == null) {
       return;
     }
-    Throwable place = epoch.openedAt();
-    if (place != null || !noted) {
+    Throwable origin = epoch.openedAt();
+    if (origin != null || !warned) {
       listener.hint(
-          "a cursor or snapshot that was not closed for %s s keeps removed data on the disk; %s"
-              .formatted(TIMEOUT.toSeconds(), where(place)));
+          "A cursor or snapshot has been open for over %s s and keeps deleted data on disk; %s"
+              .formatted(TIMEOUT.toSeconds(), where(origin)));
     }
-    told = place != null;
-    noted = true;
-    views.noteAll();
+    reported = origin != null;
+    warned = true;
+    views.traceAll();
   }
 
-  private static String where(@Nullable Throwable place) {
-    return place == null
-        ? "where is not known, but noted for all that are opened from now on"
-        : Arrays.stream(place.getStackTrace())
-            .filter(frame -> !OURS.contains(frame.getClassName()))
+  private static String where(@Nullable Throwable origin) {
+    return origin == null
+        ? "its origin is unknown, but will be recorded for those opened from now on"
+        : Arrays.stream(origin.getStackTrace())
+            .filter(frame -> !ENGINE_CLASSES.contains(frame.getClassName()))
             .limit(FRAMES)
             .map(StackTraceElement::toString)
             .collect(Collectors.joining(", called by ", "it was opened by ", ""));

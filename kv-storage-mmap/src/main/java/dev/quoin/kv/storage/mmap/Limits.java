@@ -3,7 +3,7 @@ package dev.quoin.kv.storage.mmap;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 
-/** The largest things this engine takes. */
+/** The maximum key, value and batch sizes of this engine. */
 final class Limits {
   static final EngineLimits ALL =
       new EngineLimits(

@@ -8,7 +8,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
 
-/** A batch whose records are laid out as they are added. */
+/** A write batch that encodes each record as it is added. */
 final class MmapBatch implements WriteBatch {
   private final TableCatalog tables;
   private final RecordBuffers buffers;
@@ -25,18 +25,18 @@ final class MmapBatch implements WriteBatch {
   @Override
   public void put(Table table, Bytes key, Bytes head, Bytes body) {
     checkOpen();
-    MmapTable ours = tables.checked(table);
+    MmapTable own = tables.checked(table);
     Limits.ALL.checkKey(key);
     Limits.ALL.checkValue(head, body);
-    add(ours, key, head, body, false);
+    add(own, key, head, body, false);
   }
 
   @Override
   public void delete(Table table, Bytes key) {
     checkOpen();
-    MmapTable ours = tables.checked(table);
+    MmapTable own = tables.checked(table);
     Limits.ALL.checkKey(key);
-    add(ours, key, Bytes.EMPTY, Bytes.EMPTY, true);
+    add(own, key, Bytes.EMPTY, Bytes.EMPTY, true);
   }
 
   private void add(MmapTable table, Bytes key, Bytes head, Bytes body, boolean tombstone) {
@@ -78,7 +78,7 @@ final class MmapBatch implements WriteBatch {
   public void close() {
     if (!closed) {
       closed = true;
-      buffers.giveBack(records);
+      buffers.release(records);
     }
   }
 

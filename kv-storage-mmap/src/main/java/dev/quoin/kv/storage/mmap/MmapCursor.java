@@ -19,12 +19,11 @@ import dev.quoin.kv.storage.mmap.segment.Segment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk through the tree of one table. Looks at the headers of some records ahead of copying the
- * first of them: where records lie apart, the processor then waits for many places in memory at
- * once instead of for each in turn.
+ * A cursor over the tree of one table. It touches the headers of several records before copying the
+ * first, so that the cache misses of scattered records overlap.
  */
 final class MmapCursor implements Cursor {
-  private static final int AHEAD = 32;
+  private static final int PREFETCH = 32;
 
   private final Keys keys;
   private final OpenViews.Lease lease;
@@ -32,15 +31,15 @@ final class MmapCursor implements Cursor {
   private final Runnable checkOpen;
   private final DisorderCounter disorder;
   private final TreeWalk walk;
-  private final long[] addresses = new long[AHEAD];
+  private final long[] addresses = new long[PREFETCH];
   private int ready;
   private int used;
   private boolean ended;
   private byte @Nullable [] record;
   private long touched;
-  private boolean metDisorder;
+  private boolean sawUnordered;
 
-  /** Makes one, or ends the lease. */
+  /** Opens a cursor, or ends the lease if that fails. */
   static MmapCursor open(
       View view,
       OpenViews.Lease lease,
@@ -51,7 +50,7 @@ final class MmapCursor implements Cursor {
     boolean opened = false;
     try {
       MmapCursor cursor = new MmapCursor(view, lease, table, range, checkOpen, disorder);
-      MapFaults.surface(); // it may have gone to the wrong place
+      MapFaults.surface(); // the seek may have compared unreadable keys
       opened = true;
       return cursor;
     } catch (InternalError e) {
@@ -139,8 +138,8 @@ final class MmapCursor implements Cursor {
   private boolean fill() {
     ready = 0;
     used = 0;
-    int apart = 0;
-    while (ready < AHEAD) {
+    int unordered = 0;
+    while (ready < PREFETCH) {
       long address = range.reverse() ? walk.previous() : walk.next();
       if (address == 0) {
         break;
@@ -152,13 +151,13 @@ final class MmapCursor implements Cursor {
       int offset = Address.offset(addresses[i]);
       if (!segment.header.ordered()) {
         segment.fetch(offset, false);
-        apart++;
+        unordered++;
       }
       touched += segment.shapeAt(offset);
     }
-    MapFaults.surface(); // here, and not when the caller has gone on
-    disorder.met(apart);
-    metDisorder |= apart > 0;
+    MapFaults.surface(); // fail here, not later in the caller's code
+    disorder.add(unordered);
+    sawUnordered |= unordered > 0;
     return ready > 0;
   }
 
@@ -182,22 +181,20 @@ final class MmapCursor implements Cursor {
     byte[] now = record;
     if (now == null) {
       throw new IllegalStateException(
-          "there is no current entry: next() was not called or was not true");
+          "the cursor has no current entry; next() was not called or returned false");
     }
     return now;
   }
 
-  /**
-   * Returns a number that depends on every header looked at ahead, so that none is optimised away.
-   */
+  /** Returns the sum of the prefetched headers, which keeps the JIT from eliminating the reads. */
   long touched() {
     return touched;
   }
 
   @Override
   public void close() {
-    if (lease.end() && metDisorder) {
-      disorder.judge();
+    if (lease.end() && sawUnordered) {
+      disorder.maybeNotify();
     }
   }
 }

@@ -27,39 +27,39 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage engine that appends every write to a log of segments and keeps an index of all keys in
- * memory: for data whose keys fit into the heap (some 40 bytes each) and whose reads are to cost
- * one copy.
+ * A storage engine that appends every write to a log of segment files and keeps an index of all
+ * keys in memory. It suits data whose keys fit in the heap (about 40 bytes each); values need not
+ * fit in memory. Instances are thread-safe.
  *
- * <p>Values are read from a map of the segments, without a lock. Compaction drops what was
- * overwritten and brings what is left into the order of the keys, in the background.
+ * <p>A read copies the value once from a memory-mapped segment and takes no lock. Background
+ * compaction discards overwritten records and sorts the remaining ones by key.
  *
- * <h2>The parts</h2>
+ * <h2>Implementation notes</h2>
  *
  * <pre>
- *   put ── RecordBuffer ── Writer ──┬── SegmentLog ── Segment files ── SegmentRoller (seals, prepares)
+ *   put ── RecordBuffer ── Writer ──┬── SegmentLog ── Segment files ── SegmentRoller (sealing)
  *                                   ├── HashIndex per table            LogSyncer (group commit)
- *                                   └── Delta ── Merger ── View (a tree per table, copied on write)
+ *                                   └── Delta ── Merger ── View (a copy-on-write tree per table)
  *   get ── Reader ── HashIndex ── Segment
  *   scan, snapshot ── View ── Segment
- *   Compactor ── CompactionRound: from View and Segments to new Segments, then as a writer
- *   open ── Opening ── IndexFile, or Recovery
+ *   Compactor ── CompactionRound: copies live records to new Segments, then updates the indexes
+ *   open ── EngineOpener ── IndexFile, or Recovery
  * </pre>
  *
- * <p>A put enters the hash index alone, as a tree kept within its critical section would halve the
- * rate; the trees are fed from the delta, in the background and by whoever opens a cursor. {@code
- * docs/mmap-engine.md} has the byte maps and the rules of recovery. Maps are freed by the garbage
- * collector, so nothing a reader holds can be unmapped under him, and a file is written anew only
- * when no reader can be left.
+ * <p>A put updates only the hash index, because updating a tree in the critical section would halve
+ * throughput. The trees are updated from the delta, in the background and whenever a cursor or
+ * snapshot is opened. Mappings are released only by the garbage collector, so memory is never
+ * unmapped under a reader, and a file is reused only after all its readers have finished. {@code
+ * docs/mmap-engine.md} describes the file formats and the recovery rules.
  */
 public final class MmapEngine implements StorageEngine {
-  /** The name of this kind of engine. */
+  /** The name by which this engine is selected. */
   public static final String NAME = "mmap";
 
   private static final Set<Capability> CAPABILITIES =
       EnumSet.of(Capability.LINKED_CHECKPOINT, Capability.CHECKSUMS, Capability.MAPPED_READS);
 
-  private final Parts parts;
+  private final EngineParts parts;
   private final TableCatalog tables;
   private final Writer writer;
   private final Reader reader;
@@ -67,7 +67,7 @@ public final class MmapEngine implements StorageEngine {
   private final RecordBuffers batchBuffers;
   private final CloseGate gate;
 
-  MmapEngine(Parts parts) {
+  MmapEngine(EngineParts parts) {
     this.parts = parts;
     this.tables = parts.tables();
     this.writer = parts.writer();
@@ -79,14 +79,18 @@ public final class MmapEngine implements StorageEngine {
   }
 
   /**
-   * Opens the engine in the directory of the options, which is made if it does not exist.
+   * Opens the engine in {@link MmapOptions#directory}, creating the directory if it does not exist.
+   * After an unclean shutdown, this reads all segments to rebuild the indexes. The caller must
+   * close the engine.
    *
-   * @throws KvException IN_USE, WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, INVALID_ARGUMENT, IO_ERROR,
-   *     NO_SPACE; all are NOT_APPLIED
+   * @throws KvException with outcome NOT_APPLIED and code IN_USE if the directory is already open,
+   *     WRONG_ENGINE if it belongs to another engine, FORMAT_TOO_NEW if a newer version wrote it,
+   *     NO_SPACE if the disk is full or the index does not fit in the heap, or DAMAGED,
+   *     INVALID_ARGUMENT or IO_ERROR
    */
   public static MmapEngine open(MmapOptions options) {
     try {
-      return Opening.open(options);
+      return EngineOpener.open(options);
     } catch (OutOfMemoryError e) {
       throw IndexBudget.noHeap(options.directory(), e);
     }
@@ -110,10 +114,10 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public void keepRoomFor(Table table) {
     gate.checkOpen();
-    tables.checked(table).keepRoom();
+    tables.checked(table).markEssential();
   }
 
-  /** Says of a call that a file was cut, or has a sector that cannot be read. */
+  /** Translates a mapped-memory fault, caused by a truncated file or an unreadable sector. */
   private KvException unreadable(InternalError e) {
     return MapFaults.unreadable(parts.directory().path().toString(), Outcome.NOT_APPLIED, e);
   }
@@ -130,7 +134,7 @@ public final class MmapEngine implements StorageEngine {
     try {
       new TableDrop(parts).drop(tables.checked(table));
     } catch (IOException e) {
-      throw Failures.notApplied("table " + table.name() + " cannot be dropped", e);
+      throw Failures.notApplied("cannot drop table " + table.name(), e);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -148,12 +152,12 @@ public final class MmapEngine implements StorageEngine {
   public void write(WriteBatch batch, Durability durability) {
     int ticket = gate.enter();
     try {
-      if (!(batch instanceof MmapBatch ours) || !ours.isOf(tables)) {
+      if (!(batch instanceof MmapBatch own) || !own.isOf(tables)) {
         throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT, "the batch is not of this engine: " + batch);
+            ErrorCode.INVALID_ARGUMENT, "the batch was not created by this engine: " + batch);
       }
-      if (ours.records().count() > 0) {
-        writer.write(ours.records(), durability);
+      if (own.records().count() > 0) {
+        writer.write(own.records(), durability);
       } else if (durability == Durability.SYNC) {
         parts.syncer().syncTo(parts.log().appended());
       }
@@ -186,7 +190,7 @@ public final class MmapEngine implements StorageEngine {
         buffer.add(tables.checked(table), key, head, body, tombstone);
         writer.write(buffer, durability);
       } finally {
-        buffers.giveBack(buffer);
+        buffers.release(buffer);
       }
     } catch (InternalError e) {
       throw unreadable(e);
@@ -199,9 +203,9 @@ public final class MmapEngine implements StorageEngine {
   public @Nullable Bytes get(Table table, Bytes key) {
     int ticket = gate.enter();
     try {
-      MmapTable ours = tables.checked(table);
+      MmapTable own = tables.checked(table);
       Limits.ALL.checkKey(key);
-      return reader.get(ours, key);
+      return reader.get(own, key);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -212,14 +216,14 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public Cursor scan(Table table, ScanRange range) {
     gate.checkOpen();
-    MmapTable ours = tables.checked(table);
+    MmapTable own = tables.checked(table);
     try {
       return parts
           .views()
           .open(
               parts.merger()::current,
               (view, lease) ->
-                  MmapCursor.open(view, lease, ours, range, gate::checkOpen, parts.disorder()));
+                  MmapCursor.open(view, lease, own, range, gate::checkOpen, parts.disorder()));
     } catch (InternalError e) {
       throw unreadable(e);
     }
@@ -252,9 +256,9 @@ public final class MmapEngine implements StorageEngine {
   public void checkpoint(Path target) {
     int ticket = gate.enter();
     try {
-      new Checkpoint(parts).write(target);
+      new CheckpointWriter(parts).write(target);
     } catch (IOException e) {
-      throw Failures.notApplied("checkpoint to " + target + " failed", e);
+      throw Failures.notApplied("cannot write a checkpoint to " + target, e);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -268,7 +272,7 @@ public final class MmapEngine implements StorageEngine {
     try {
       parts.compactor().compact(ticket);
     } catch (IOException e) {
-      throw Failures.notApplied("compaction of " + parts.directory().path() + " failed", e);
+      throw Failures.notApplied("cannot compact " + parts.directory().path(), e);
     } catch (InternalError e) {
       throw unreadable(e);
     } finally {
@@ -280,7 +284,7 @@ public final class MmapEngine implements StorageEngine {
   public void verify() {
     int ticket = gate.enter();
     try {
-      new Verification(parts).run();
+      new Verifier(parts).run();
     } catch (IOException e) {
       throw Failures.notApplied("cannot read " + parts.directory().path(), e);
     } catch (InternalError e) {
@@ -309,7 +313,7 @@ public final class MmapEngine implements StorageEngine {
   @Override
   public void close() {
     if (gate.close()) {
-      new Closing(parts).close();
+      new EngineCloser(parts).close();
     }
   }
 }

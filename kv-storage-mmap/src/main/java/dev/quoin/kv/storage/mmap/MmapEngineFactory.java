@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Opens {@link MmapEngine}s by name. Settings: {@code segment-bytes}, {@code index-memory-bytes},
- * {@code garbage-ratio}, {@code busy-garbage-ratio}, {@code compact-in-background}, as in {@link
- * MmapOptions.Builder}.
+ * Opens a {@link MmapEngine} from string settings. The settings are {@code segment-bytes}, {@code
+ * index-memory-bytes}, {@code garbage-ratio}, {@code busy-garbage-ratio} and {@code
+ * compact-in-background}; each corresponds to a method of {@link MmapOptions.Builder}.
  */
 public final class MmapEngineFactory implements StorageEngineFactory {
-  /** Makes a factory; also called by {@link java.util.ServiceLoader}. */
+  /** Creates a factory. Also called by {@link java.util.ServiceLoader}. */
   public MmapEngineFactory() {}
 
   @Override

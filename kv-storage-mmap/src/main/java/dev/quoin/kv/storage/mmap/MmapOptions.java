@@ -8,7 +8,7 @@ import dev.quoin.kv.spi.runtime.SettingsReader;
 import dev.quoin.kv.storage.mmap.segment.Address;
 import java.nio.file.Path;
 
-/** How a {@link MmapEngine} is opened. Immutable; {@link #at} is enough to begin with. */
+/** Immutable options for opening a {@link MmapEngine}. Use {@link #at} for the defaults. */
 public final class MmapOptions {
   private static final int MIN_SEGMENT_BYTES = 4 << 10;
   private static final double BUSY_GARBAGE_RATIO = 0.5;
@@ -46,47 +46,50 @@ public final class MmapOptions {
     return new Builder(directory);
   }
 
-  /** Returns where the engine is. */
+  /** Returns the directory that holds the engine's files. */
   public Path directory() {
     return directory;
   }
 
-  /** Returns the length of a segment in bytes; one for a larger batch is longer. */
+  /** Returns the segment size in bytes. A batch that exceeds it gets a larger segment. */
   public int segmentBytes() {
     return segmentBytes;
   }
 
-  /** Returns how many bytes of memory both indexes may take. */
+  /** Returns the memory limit for the hash index and the ordered index together, in bytes. */
   public long indexMemoryBytes() {
     return indexMemoryBytes;
   }
 
-  /** Returns which part of the disk space may be garbage while few writes come. */
+  /** Returns the fraction of used disk space that may be garbage while the engine is idle. */
   public double garbageRatio() {
     return garbageRatio;
   }
 
-  /** Returns which part of the disk space may be garbage while writes keep coming. */
+  /** Returns the fraction of used disk space that may be garbage under sustained writes. */
   public double busyGarbageRatio() {
     return busyGarbageRatio;
   }
 
-  /** Returns whether compaction runs by itself. */
+  /** Returns whether compaction runs automatically in the background. */
   public boolean compactInBackground() {
     return compactInBackground;
   }
 
-  /** Returns the world the engine lives in. */
+  /** Returns the platform that provides the clock, scheduler, randomness and file system. */
   public Platform platform() {
     return platform;
   }
 
-  /** Returns who is told of what the engine does besides answering. */
+  /** Returns the listener for events such as syncs, compactions and background failures. */
   public StorageListener listener() {
     return listener;
   }
 
-  /** Collects options. Not thread-safe. */
+  /**
+   * A builder of {@link MmapOptions}. Not thread-safe. Setters throw a {@link KvException} with
+   * code INVALID_ARGUMENT if a value is out of range.
+   */
   public static final class Builder {
     private final Path directory;
     private int segmentBytes = 64 << 20;
@@ -102,8 +105,8 @@ public final class MmapOptions {
     }
 
     /**
-     * Sets the length of a segment: 4 KiB to 1 GiB, by default 64 MiB. Smaller ones are compacted
-     * sooner, larger ones are fewer maps.
+     * Sets the segment size, from 4 KiB to 1 GiB. The default is 64 MiB. Smaller segments are
+     * compacted sooner; larger ones need fewer memory mappings.
      */
     public Builder segmentBytes(int bytes) {
       SettingsReader.inRange("segmentBytes", bytes, MIN_SEGMENT_BYTES, Address.MAX_SEGMENT_BYTES);
@@ -112,8 +115,9 @@ public final class MmapOptions {
     }
 
     /**
-     * Sets how many bytes both indexes may take, with the copy a merge makes: some 50 per key of 16
-     * bytes; by default 70 % of the largest heap. Beyond it new keys are refused with NO_SPACE.
+     * Sets the memory limit for both indexes, including the temporary copy made by a merge. Allow
+     * about 50 bytes per 16-byte key. The minimum is 64 KiB and the default is 70% of the maximum
+     * heap size. At the limit, writes of new keys fail with NO_SPACE.
      */
     public Builder indexMemoryBytes(long bytes) {
       SettingsReader.inRange("indexMemoryBytes", bytes, 64 << 10, Long.MAX_VALUE);
@@ -122,8 +126,8 @@ public final class MmapOptions {
     }
 
     /**
-     * Sets which part of the disk space may be garbage once writes have paused: 0.01 to 0.9, by
-     * default 0.12.
+     * Sets the fraction of used disk space that may be garbage once writes have paused, from 0.01
+     * to 0.9. The default is 0.12.
      */
     public Builder garbageRatio(double ratio) {
       garbageRatio = checked("garbageRatio", ratio);
@@ -131,9 +135,9 @@ public final class MmapOptions {
     }
 
     /**
-     * Sets which part of the disk space may be garbage while writes keep coming: from {@link
-     * #garbageRatio} to 0.9, by default 0.5 or that one if it is more. Less garbage costs more
-     * copying beside the writes.
+     * Sets the fraction of used disk space that may be garbage under sustained writes, from {@link
+     * #garbageRatio} to 0.9. The default is the greater of 0.5 and {@code garbageRatio}. A lower
+     * ratio causes more compaction I/O, which competes with writes.
      */
     public Builder busyGarbageRatio(double ratio) {
       busyGarbageRatio = checked("busyGarbageRatio", ratio);
@@ -148,29 +152,32 @@ public final class MmapOptions {
       return ratio;
     }
 
-    /** Sets whether compaction runs by itself, as it does by default, or only when it is called. */
-    public Builder compactInBackground(boolean wanted) {
-      compactInBackground = wanted;
+    /**
+     * Sets whether compaction runs in the background, which is the default. If false, only {@link
+     * MmapEngine#compact} reclaims disk space.
+     */
+    public Builder compactInBackground(boolean enabled) {
+      compactInBackground = enabled;
       return this;
     }
 
-    /** Sets the world the engine lives in, by default the real one. */
-    public Builder platform(Platform world) {
-      platform = world;
+    /** Sets the platform. The default is {@link Platform#system}. */
+    public Builder platform(Platform newPlatform) {
+      platform = newPlatform;
       return this;
     }
 
-    /** Sets who is told of what the engine does besides answering, by default nobody. */
-    public Builder listener(StorageListener told) {
-      listener = StorageListener.guarded(told);
+    /** Sets the listener for engine events. By default, events are ignored. */
+    public Builder listener(StorageListener newListener) {
+      listener = StorageListener.guarded(newListener);
       return this;
     }
 
     /**
-     * Returns the options collected.
+     * Builds the options.
      *
-     * @throws KvException INVALID_ARGUMENT if {@link #busyGarbageRatio} was set to less than {@link
-     *     #garbageRatio}; NOT_APPLIED
+     * @throws KvException INVALID_ARGUMENT (NOT_APPLIED) if {@link #busyGarbageRatio} is less than
+     *     {@link #garbageRatio}
      */
     public MmapOptions build() {
       if (busyGarbageRatio < garbageRatio) {

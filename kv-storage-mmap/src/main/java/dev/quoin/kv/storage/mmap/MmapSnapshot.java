@@ -17,13 +17,13 @@ import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import org.jspecify.annotations.Nullable;
 
-/** A view, and whether it may still be used. */
+/** A snapshot backed by an immutable {@link View}, and a lease that keeps its files readable. */
 final class MmapSnapshot implements Snapshot {
   private final View view;
   private final OpenViews.Lease lease;
-  private final Parts parts;
+  private final EngineParts parts;
 
-  MmapSnapshot(View view, OpenViews.Lease lease, Parts parts) {
+  MmapSnapshot(View view, OpenViews.Lease lease, EngineParts parts) {
     this.view = view;
     this.lease = lease;
     this.parts = parts;
@@ -33,14 +33,14 @@ final class MmapSnapshot implements Snapshot {
   public @Nullable Bytes get(Table table, Bytes key) {
     enter();
     try {
-      MmapTable ours = parts.tables().checked(table);
+      MmapTable own = parts.tables().checked(table);
       Limits.ALL.checkKey(key);
       byte[] array = UnsafeBytes.array(key);
       int from = UnsafeBytes.offset(key);
       long address =
-          TreeMerge.find(view.root(ours.id), array, from, from + key.length(), view.keys());
+          TreeMerge.find(view.root(own.id), array, from, from + key.length(), view.keys());
       if (address == 0) {
-        MapFaults.surface(); // the key may stand where nothing could be read
+        MapFaults.surface(); // a failed read must not be reported as a missing key
         return null;
       }
       return Reader.value(view.keys().segment(address).read(Address.offset(address)));
@@ -55,8 +55,8 @@ final class MmapSnapshot implements Snapshot {
   public Cursor scan(Table table, ScanRange range) {
     enter();
     try {
-      MmapTable ours = parts.tables().checked(table);
-      return MmapCursor.open(view, lease.share(), ours, range, this::checkOpen, parts.disorder());
+      MmapTable own = parts.tables().checked(table);
+      return MmapCursor.open(view, lease.share(), own, range, this::checkOpen, parts.disorder());
     } finally {
       lease.leave();
     }

@@ -11,8 +11,8 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Point reads of the newest state. Takes no lock and waits for nobody: where a segment was retired
- * between the index and the look into it, the index knows the new place by then.
+ * Performs lock-free point reads of the latest state. If a segment is retired between the index
+ * lookup and the read, the lookup is retried and finds the record's new address.
  */
 final class Reader {
   private final SegmentSet segments;
@@ -41,23 +41,23 @@ final class Reader {
       }
       byte[] record = segment.read(Address.offset(address));
       if ((RecordFormat.flags(record, 0) & RecordFormat.BATCHED) != 0) {
-        long instead = writer.insteadOf(RecordFormat.sequence(record, 0));
-        if (instead == 0) {
+        long visible = writer.visibleAddress(RecordFormat.sequence(record, 0));
+        if (visible == 0) {
           return null;
         }
-        if (instead > 0) {
-          segment = segments.at(instead);
+        if (visible > 0) {
+          segment = segments.at(visible);
           if (segment == null) {
             continue;
           }
-          record = segment.read(Address.offset(instead));
+          record = segment.read(Address.offset(visible));
         }
       }
       return value(record);
     }
   }
 
-  /** Returns the value in a record, or null if it is a tombstone. */
+  /** Returns the value of a record, or null if the record is a tombstone. */
   static @Nullable Bytes value(byte[] record) {
     if ((RecordFormat.flags(record, 0) & RecordFormat.TOMBSTONE) != 0) {
       return null;
@@ -69,7 +69,6 @@ final class Reader {
         RecordFormat.valueLength(shape));
   }
 
-  /** Returns the key in a record. */
   static Bytes key(byte[] record) {
     return UnsafeBytes.wrap(
         record, RecordFormat.HEADER, RecordFormat.keyLength(RecordFormat.shape(record, 0)));

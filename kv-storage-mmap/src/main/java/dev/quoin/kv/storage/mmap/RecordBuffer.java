@@ -13,9 +13,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The records of one write, laid out as they will stand in the segment, and what the writer must
- * know of each. All that can be done before the writer is alone is done when a record is added;
- * sequence and first checksum follow in {@link #finish}. For one thread.
+ * The records of one write in their on-disk format, with the metadata that the writer needs for
+ * each. Most encoding happens in {@link #add}, outside the write lock; {@link #finish} fills in the
+ * sequence number and the header checksum. Not thread-safe.
  */
 final class RecordBuffer {
   private static final int MAX_BYTES = Address.MAX_SEGMENT_BYTES - 4096;
@@ -43,13 +43,13 @@ final class RecordBuffer {
     if (size > MAX_BYTES - end) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "batch with its headers: %s bytes (expected: <= %s)"
+          "batch size including record headers: %s bytes (expected: <= %s)"
               .formatted((long) end + size, MAX_BYTES));
     }
     bytes.clear();
     reserve(size);
     int at = end;
-    bytes.putLong(at + size - Long.BYTES, 0); // the zeros behind the value
+    bytes.putLong(at + size - Long.BYTES, 0); // zero the padding after the value
     bytes.putLong(at + 8, tombstone ? RecordFormat.TOMBSTONE : 0);
     bytes.putLong(at + 16, shape);
     crc.reset();
@@ -90,8 +90,8 @@ final class RecordBuffer {
   }
 
   /**
-   * Looks every key up, so that what the writer will touch is in the processor's cache, and he
-   * needs to compare keys only where it changed meanwhile.
+   * Looks up every key before the write lock is taken. This warms the CPU cache, and under the lock
+   * only new keys and entries that have changed since need a full lookup.
    */
   void lookUp() {
     for (int i = 0; i < count; i++) {
@@ -99,14 +99,13 @@ final class RecordBuffer {
     }
   }
 
-  /** Returns the address of the newest record of a key now. Under the write lock. */
+  /** Returns the current address of record {@code i}'s key, or 0. Requires the write lock. */
   long lookUpAgain(int i) {
     long seen = previous[i];
     previous[i] = seen != 0 && tables[i].index.pointsTo(hashes[i], seen) ? seen : find(i);
     return previous[i];
   }
 
-  /** Returns what {@link #lookUpAgain} said last. */
   long previous(int i) {
     return previous[i];
   }
@@ -117,7 +116,7 @@ final class RecordBuffer {
         hashes[i], UnsafeBytes.array(key), UnsafeBytes.offset(key), key.length());
   }
 
-  /** Writes what was not known before into a record. */
+  /** Fills in the sequence number, flags and header checksum of record {@code i}. */
   void finish(int i, long sequence, int salt) {
     int at = starts[i];
     int flags = bytes.get(at + 15) & RecordFormat.TOMBSTONE;
@@ -155,7 +154,7 @@ final class RecordBuffer {
     return (bytes.get(starts[i] + 15) & RecordFormat.TOMBSTONE) != 0;
   }
 
-  /** Returns whether nothing in here may be refused for want of room. */
+  /** Returns whether every record may use the disk space reserve; see {@link SpaceGuard}. */
   boolean isEssential() {
     for (int i = 0; i < count; i++) {
       if (!isTombstone(i) && !tables[i].isEssential()) {

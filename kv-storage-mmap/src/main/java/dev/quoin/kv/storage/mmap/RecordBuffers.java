@@ -4,38 +4,34 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers to be used again, as new ones cost fresh pages. By stripes of thread ids and not by
- * thread, as virtual threads are many; who finds his stripe empty makes a new one.
+ * A pool of record buffers, which avoids allocating direct memory for each write. It is striped by
+ * thread ID rather than thread-local, because virtual threads can be numerous. A thread whose
+ * stripe is empty allocates a new buffer.
  */
 final class RecordBuffers {
-  private static final int FIRST_BYTES = 4 << 10;
+  private static final int INITIAL_BYTES = 4 << 10;
 
   private final int stripes;
-  private final int keptBytes;
+  private final int maxPooledBytes;
   private final long seed;
   private final AtomicReferenceArray<@Nullable RecordBuffer> idle;
 
-  /**
-   * Makes an empty stock.
-   *
-   * @param stripes how many are kept at most; a power of two
-   * @param keptBytes one that has grown longer is not kept
-   */
-  RecordBuffers(int stripes, int keptBytes, long seed) {
+  /** Pools up to {@code stripes} buffers (a power of two) of at most {@code maxPooledBytes}. */
+  RecordBuffers(int stripes, int maxPooledBytes, long seed) {
     this.stripes = stripes;
-    this.keptBytes = keptBytes;
+    this.maxPooledBytes = maxPooledBytes;
     this.seed = seed;
     this.idle = new AtomicReferenceArray<>(stripes * 16);
   }
 
   RecordBuffer take() {
     RecordBuffer buffer = idle.getAndSet(stripe(), null);
-    return buffer != null ? buffer : new RecordBuffer(FIRST_BYTES, seed);
+    return buffer != null ? buffer : new RecordBuffer(INITIAL_BYTES, seed);
   }
 
-  void giveBack(RecordBuffer buffer) {
+  void release(RecordBuffer buffer) {
     buffer.clear();
-    if (buffer.capacity() <= keptBytes) {
+    if (buffer.capacity() <= maxPooledBytes) {
       idle.setRelease(stripe(), buffer);
     }
   }

@@ -9,25 +9,21 @@ import dev.quoin.kv.storage.mmap.segment.Failures;
 import java.io.IOException;
 
 /**
- * Who may write while the disk is full. Removals, and what a store needs to go on itself, take the
- * room that was put by; once any of it is gone, all other writes are refused until there is enough
- * on the disk to put it by again, which each of them looks for.
+ * Admits writes while the disk is full. Deletes and writes to essential tables may use the {@link
+ * SpaceReserve}. Once any of it has been used, every other write first tries to refill it, and is
+ * rejected if there is not enough free space.
  */
 final class SpaceGuard {
   private final SpaceReserve reserve;
   private final Runnable onShortage;
 
-  /**
-   * Makes one.
-   *
-   * @param onShortage is to make room by removing garbage; called often
-   */
+  /** {@code onShortage} asks compaction to free space, and may be called frequently. */
   SpaceGuard(SpaceReserve reserve, Runnable onShortage) {
     this.reserve = reserve;
     this.onShortage = onShortage;
   }
 
-  /** Refuses a write for which there is no room now. */
+  /** Throws NO_SPACE if the write is not essential and the reserve cannot be refilled. */
   void check(RecordBuffer records) {
     if (!reserve.isWhole() && !records.isEssential()) {
       onShortage.run();
@@ -35,17 +31,17 @@ final class SpaceGuard {
         if (!reserve.restore()) {
           throw KvException.notApplied(
               ErrorCode.NO_SPACE,
-              "the disk is full: what is left is kept for removing keys;"
-                  + " writes go on once there is room");
+              "the disk is full and the remaining space is reserved for deletes;"
+                  + " writes resume once space is freed");
         }
       } catch (IOException e) {
-        throw Failures.notApplied("no room can be put by", e);
+        throw Failures.notApplied("cannot refill the disk space reserve", e);
       }
     }
   }
 
-  /** Makes room for a write that was refused; false if it is to remain so. */
-  boolean make(RecordBuffer records, KvException refusal) {
+  /** Releases reserved space for a rejected write if it is essential; returns whether to retry. */
+  boolean releaseReserve(RecordBuffer records, KvException refusal) {
     boolean full =
         refusal.outcome() == Outcome.NOT_APPLIED && refusal.getCause() instanceof DiskFullException;
     if (full) {

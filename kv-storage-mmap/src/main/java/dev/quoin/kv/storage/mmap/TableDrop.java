@@ -8,19 +8,19 @@ import dev.quoin.kv.storage.mmap.segment.RecordFormat;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.io.IOException;
 
-/** Drops a table: durably at once, then its entries, so that compaction knows them as garbage. */
+/** Drops a table: removes it durably from the manifest, then marks its records as garbage. */
 final class TableDrop {
   private static final int GROUP = 256;
 
-  private final Parts parts;
+  private final EngineParts parts;
 
-  TableDrop(Parts parts) {
+  TableDrop(EngineParts parts) {
     this.parts = parts;
   }
 
-  /** While compaction stands still: it would miss the live bytes of a table half taken out. */
+  /** Pauses compaction while dropping, since a half-removed table has wrong live-byte counts. */
   void drop(MmapTable table) throws IOException {
-    parts.compactor().whileStill(() -> dropNow(table));
+    parts.compactor().runPaused(() -> dropNow(table));
     parts.compactor().tableDropped();
   }
 
@@ -28,13 +28,13 @@ final class TableDrop {
     if (!parts.tables().drop(table)) {
       return;
     }
-    // Whoever was writing to the table is done when we have had the lock; nobody begins any more.
+    // Wait for any write in progress. Later writes see that the table is dropped.
     parts.writeLock().lock();
     parts.writeLock().unlock();
     View view = parts.merger().current();
     TreeWalk walk = new TreeWalk(view.root(table.id), view.keys());
     walk.seek(null, 0, 0);
-    while (disown(walk, view)) {
+    while (markGarbage(walk, view)) {
       Thread.onSpinWait();
     }
     parts.writeLock().lock();
@@ -46,7 +46,7 @@ final class TableDrop {
     parts.merger().drop(table.id);
   }
 
-  private boolean disown(TreeWalk walk, View view) {
+  private boolean markGarbage(TreeWalk walk, View view) {
     parts.writeLock().lock();
     try {
       for (int i = 0; i < GROUP; i++) {

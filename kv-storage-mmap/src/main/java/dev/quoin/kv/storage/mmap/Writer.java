@@ -18,12 +18,12 @@ import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way in which records come into the engine.
+ * The engine's single write path.
  *
- * <p>Before the lock: the records are laid out, their keys looked up. Under the lock, in this
- * order: sequences and checksums of the headers, one write to the file, the hash index, the delta.
- * So the order in the log is the order in which writes became visible, and recovery finds no holes.
- * After the lock: wait for the device, if asked to.
+ * <p>Records are encoded and their keys looked up before the write lock is taken. Under the lock,
+ * the writer assigns sequence numbers, computes the header checksums, appends the records with one
+ * file write, and updates the hash index and then the delta. Log order therefore equals visibility
+ * order, and recovery finds no holes. A SYNC write waits for the disk after releasing the lock.
  */
 final class Writer {
   private final WriteLock lock;
@@ -35,10 +35,10 @@ final class Writer {
   private final SegmentRoller roller;
   private final Compactor compactor;
   private final IndexBudget budget;
-  private final SpaceGuard room;
+  private final SpaceGuard spaceGuard;
   private final PagesAhead pages;
 
-  /** The batch being entered, and the last sequence of the last batch that was entered whole. */
+  /** The batch being indexed. Batched records up to {@code batchesVisible} are fully indexed. */
   private volatile @Nullable BatchInFlight inFlight;
 
   private volatile long batchesVisible = Long.MAX_VALUE;
@@ -53,7 +53,7 @@ final class Writer {
       SegmentRoller roller,
       Compactor compactor,
       IndexBudget budget,
-      SpaceGuard room,
+      SpaceGuard spaceGuard,
       PagesAhead pages) {
     this.lock = lock;
     this.log = log;
@@ -64,26 +64,26 @@ final class Writer {
     this.roller = roller;
     this.compactor = compactor;
     this.budget = budget;
-    this.room = room;
+    this.spaceGuard = spaceGuard;
     this.pages = pages;
   }
 
-  /** Writes all records, with this durability on return. */
+  /** Writes the records atomically, and returns once they have the requested durability. */
   void write(RecordBuffer records, Durability durability) {
     records.lookUp();
-    merger.awaitRoom();
-    roller.awaitRoom();
-    compactor.awaitRoom(records.length());
-    long position = applyAlone(records);
+    merger.throttle();
+    roller.throttle();
+    compactor.throttle(records.length());
+    long position = lockAndApply(records);
     if (durability == Durability.SYNC) {
       syncer.syncTo(position);
     }
     merger.wake();
   }
 
-  private long applyAlone(RecordBuffer records) {
+  private long lockAndApply(RecordBuffer records) {
     while (true) {
-      room.check(records);
+      spaceGuard.check(records);
       KvException refusal;
       lock.lock();
       try {
@@ -95,7 +95,7 @@ final class Writer {
       } finally {
         lock.unlock();
       }
-      if (!room.make(records, refusal)) {
+      if (!spaceGuard.releaseReserve(records, refusal)) {
         throw refusal;
       }
     }
@@ -103,14 +103,14 @@ final class Writer {
 
   private long apply(RecordBuffer records) {
     log.checkWritable();
-    int fresh = 0;
+    int newKeys = 0;
     for (int i = 0; i < records.count(); i++) {
       records.table(i).checkNotDropped();
       if (records.lookUpAgain(i) == 0 && !records.isTombstone(i)) {
-        fresh++;
+        newKeys++;
       }
     }
-    budget.admit(fresh);
+    budget.admit(newKeys);
     Segment segment = log.reserve(records.length());
     long sequence = log.takeSequences(records.count());
     for (int i = 0; i < records.count(); i++) {
@@ -182,15 +182,14 @@ final class Writer {
   }
 
   /**
-   * Tells a reader who found a record of a batch whether to take it.
-   *
-   * @return -1 to take it, else the address to read instead, 0 for none
+   * Decides what a reader that found a batched record should read: returns -1 for that record, 0 if
+   * the key is absent, or else the address of the record to read instead.
    */
-  long insteadOf(long sequence) {
+  long visibleAddress(long sequence) {
     if (sequence <= batchesVisible) {
       return -1;
     }
     BatchInFlight batch = inFlight;
-    return batch != null && batch.covers(sequence) ? batch.before(sequence) : -1;
+    return batch != null && batch.covers(sequence) ? batch.previousAddress(sequence) : -1;
   }
 }

@@ -1,10 +1,11 @@
 /**
- * The storage engine of our own: values in an append-only log of segments, written through a
- * channel and read through a map, with an index in memory.
+ * Quoin's pure-Java storage engine: an append-only log of segments, written through file channels
+ * and read through memory mappings, with an in-memory index. Start at {@link
+ * dev.quoin.kv.storage.mmap.MmapEngine}.
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api}; never on another engine, on a transport or on
- * the layers above. The log in {@code dev.quoin.kv.storage.mmap.log} knows nothing of this package.
- * All files are reached through {@code dev.quoin.kv.spi.runtime}.
+ * <p>May depend on {@code kv-spi} and {@code kv-api}, but not on other engines, transports or
+ * higher layers. The log in {@code dev.quoin.kv.storage.mmap.log} is independent of this package.
+ * All file access goes through {@code dev.quoin.kv.spi.runtime}.
  */
 @NullMarked
 package dev.quoin.kv.storage.mmap;

@@ -10,9 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of the log, where records are added. What can be done before a writer knows its place,
- * copying and checksumming the payload, is done outside the lock; inside it are the 28 bytes of the
- * header, one write, and the new end.
+ * Appends records to the log. The payload is copied and checksummed outside the lock. Under the
+ * lock, a writer only fills in the header, writes the record and publishes the new end.
  */
 final class Appender {
   private final LogDirectory directory;
@@ -22,13 +21,10 @@ final class Appender {
   private final Clock clock;
   private final LongSupplier watermark;
 
-  private final ReentrantLock appending = new ReentrantLock();
+  private final ReentrantLock appendLock = new ReentrantLock();
 
-  /**
-   * Guards changes of {@link #next} and the step from one file to the next. Taken inside the other
-   * lock.
-   */
-  private final Object rolling = new Object();
+  /** Guards {@link #next} and rolling to a new file. Acquired after {@link #appendLock}. */
+  private final Object rollLock = new Object();
 
   private volatile LogFile tail;
   private volatile long end;
@@ -52,7 +48,7 @@ final class Appender {
     this.next = recovered.next();
   }
 
-  /** Returns where the next record may go. What is below can be read. */
+  /** Returns the position of the next append. All records below it are readable. */
   long end() {
     return end;
   }
@@ -66,7 +62,7 @@ final class Appender {
     byte[] bytes = new byte[Frame.sizeOf(length)];
     record.get(record.position(), bytes, Frame.HEADER_BYTES, length);
     int checksum = Frame.checksumOf(bytes, Frame.HEADER_BYTES, length);
-    appending.lock();
+    appendLock.lock();
     try {
       failures.check(Outcome.NOT_APPLIED);
       makeRoom(bytes.length);
@@ -78,13 +74,13 @@ final class Appender {
       return position;
     } catch (IOException e) {
       throw failures.latch(
-          e, Outcome.IN_DOUBT, "append of %s bytes to %s".formatted(length, tail.path()));
+          e, Outcome.IN_DOUBT, "cannot append %s bytes to %s".formatted(length, tail.path()));
     } finally {
-      appending.unlock();
+      appendLock.unlock();
     }
   }
 
-  /** Goes on to further files until a record of this size fits in. */
+  /** Rolls to new files until a record of this size fits. */
   private void makeRoom(int size) {
     while (!tail.fits(end, size)) {
       LogFile full = tail;
@@ -92,19 +88,19 @@ final class Appender {
         roll(LogFile.capacityFor(size));
       } catch (IOException e) {
         throw failures.latch(
-            e, Outcome.NOT_APPLIED, "no file after " + full.path() + " could be begun");
+            e, Outcome.NOT_APPLIED, "cannot start the next log file after " + full.path());
       }
     }
   }
 
-  private void roll(long atLeast) throws IOException {
-    synchronized (rolling) {
+  private void roll(long minBytes) throws IOException {
+    synchronized (rollLock) {
       LogFile full = tail;
       LogFile following = next;
       if (following == null) {
         long began = clock.nanos();
-        following = directory.create(full.header.sequence(), 0, atLeast);
-        next = following; // also if the seal finds no room
+        following = directory.create(full.header.sequence(), 0, minBytes);
+        next = following; // keep the new file even if writing the seal fails
         listener.stalled(clock.nanos() - began);
       }
       full.write(Frame.marker(Frame.Kind.SEAL, end, watermark.getAsLong()), end);
@@ -116,28 +112,28 @@ final class Appender {
     }
   }
 
-  /** Returns about how many bytes fit into the files that are there. */
+  /** Returns the approximate number of bytes that can be appended without creating a file. */
   long roomBytes() {
     LogFile following = next;
     return tail.roomAt(end) + (following == null ? 0 : following.roomAt(0));
   }
 
-  /** Returns whether the file after the tail will be needed soon and is not there yet. */
-  boolean wantsNext() {
+  /** Returns whether the tail file is over half full and its successor does not exist yet. */
+  boolean needsNext() {
     LogFile current = tail;
     return next == null && end - current.header.base() > current.header.capacity() / 2;
   }
 
-  /** Makes the file after the tail, so that no append has to wait for it. */
+  /** Preallocates the next file, so that no append has to wait for it. */
   void prepareNext() throws IOException {
-    synchronized (rolling) {
-      if (wantsNext()) {
-        next = directory.createEarly(tail.header.sequence());
+    synchronized (rollLock) {
+      if (needsNext()) {
+        next = directory.preallocate(tail.header.sequence());
       }
     }
   }
 
-  /** Says that the log was closed here. All below is durable, and nobody appends any more. */
+  /** Writes and syncs the clean-close marker. Appends must have stopped and been synced. */
   void markClosed() throws IOException {
     if (tail.fitsMarker(end)) {
       tail.write(Frame.marker(Frame.Kind.CLOSED, end, end), end);
@@ -146,7 +142,7 @@ final class Appender {
   }
 
   void close() throws IOException {
-    synchronized (rolling) {
+    synchronized (rollLock) {
       LogFile unused = next;
       if (unused != null) {
         unused.file.close();

@@ -9,10 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The latch of a log: the first failed append or sync, after which nothing is appended or synced
- * until the log is reopened, as nobody knows what the operating system still holds. That the disk
- * is full is no such failure: what there was no room for is not in the log, and later appends may
- * succeed.
+ * Latches the first failed append or sync. After it, the state of the page cache is unknown, so the
+ * log rejects appends and syncs until it is reopened. A full disk is not latched: the rejected
+ * record is not in the log, and later appends may succeed.
  */
 final class Failures {
   private final FailureLatch latch;
@@ -27,12 +26,12 @@ final class Failures {
     return latch.failure() != null;
   }
 
-  /** Latches a failed sync of whichever file, whoever asked for it. */
+  /** Latches a failed sync of any file or directory of the log. */
   void latchSync(IOException cause) {
-    latch.set(translate(cause, Outcome.IN_DOUBT, log));
+    latch.set(translate(cause, Outcome.IN_DOUBT, "cannot sync " + log));
   }
 
-  /** Latches a failure, unless it is that of a full disk, and returns it to be thrown. */
+  /** Translates and returns a failure, latching it unless the disk is merely full. */
   KvException latch(IOException cause, Outcome outcome, String what) {
     if (cause instanceof DiskFullException) {
       return translate(cause, Outcome.NOT_APPLIED, what);
@@ -42,12 +41,10 @@ final class Failures {
     return failure;
   }
 
-  /** Throws if an earlier call failed. */
   void check(Outcome outcome) {
     latch.check(outcome);
   }
 
-  /** Returns the failure that stands for an error of the file system. */
   static KvException translate(IOException cause, Outcome outcome, String what) {
     return new KvException(
         DiskFullException.codeOf(cause), outcome, what + ": " + cause.getMessage(), cause);

@@ -7,25 +7,26 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first bytes of a file, which say whose life this is.
+ * The header of a log file. It is rewritten each time the file is reused.
  *
  * <pre>
- *  0  "QUOINLOG"
- *  8  format
- * 12  crc32c of the 48 bytes that follow, and of those before with zeros here
- * 16  sequence
- * 24  sequence of the file before this one, 0 if there was none
- * 32  base: the virtual offset of this header
- * 40  capacity: the length of the file
- * 48  where the file before ends, or 0 if it ends by its own seal
- * 56  zeros
+ * 0  "QUOINLOG"
+ * 8  format version
+ * 12 CRC32C of all 64 bytes, computed with this field set to zero
+ * 16 sequence
+ * 24 previous
+ * 32 base
+ * 40 capacity
+ * 48 previousEnd
+ * 56 zeros
  * </pre>
  *
- * @param sequence the order of files; never used twice
- * @param previous the sequence of the file before
- * @param base the virtual offset of the file's first byte
+ * @param sequence the file's sequence number, which orders the files and is never reused
+ * @param previous the sequence number of the previous file, or 0 if there was none
+ * @param base the log position of the file's first byte
  * @param capacity the length of the file
- * @param previousEnd the virtual offset at which the file before was cut, or 0
+ * @param previousEnd the position at which recovery truncated the previous file, or 0 if that file
+ *     ends with a seal
  */
 record FileHeader(long sequence, long previous, long base, long capacity, long previousEnd) {
   static final int BYTES = 64;
@@ -33,7 +34,7 @@ record FileHeader(long sequence, long previous, long base, long capacity, long p
 
   private static final long MAGIC = 0x51554F494E4C4F47L;
 
-  /** Returns the virtual offset after the file's last byte. */
+  /** Returns the log position just past the file's last byte. */
   long limit() {
     return base + capacity;
   }
@@ -53,10 +54,8 @@ record FileHeader(long sequence, long previous, long base, long capacity, long p
   }
 
   /**
-   * Reads a header from the start of {@code source}.
-   *
-   * @return the header, or {@code null} if there is none that is whole
-   * @throws KvException FORMAT_TOO_NEW
+   * Decodes the header at the start of {@code source}, or returns null if it is truncated or
+   * corrupt. Throws FORMAT_TOO_NEW if a newer version wrote the file.
    */
   static @Nullable FileHeader decode(ByteBuffer source, Path file) {
     if (source.limit() < BYTES) {
@@ -73,7 +72,7 @@ record FileHeader(long sequence, long previous, long base, long capacity, long p
     if (header.getInt(8) > FORMAT) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
-          "%s has format %s (expected: <= %s); open it with a newer version"
+          "%s has format %s, but this version supports up to %s; open it with a newer version"
               .formatted(file, header.getInt(8), FORMAT));
     }
     return new FileHeader(

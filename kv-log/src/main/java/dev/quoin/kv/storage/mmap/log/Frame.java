@@ -5,38 +5,36 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as it stands in a file: a header, the payload, and zeros up to the next multiple of 8.
+ * A record as stored in a log file: a header, the payload, and zero padding to a multiple of 8.
  *
  * <pre>
- *  0  crc32c of the 28 bytes that follow
- *  4  length of the payload
- *  8  position: the virtual offset of this header
- * 16  watermark: below this position everything was durable when the record was appended
- * 24  crc32c of the payload
- * 28  kind
- * 32  payload
+ * 0  CRC32C of the next 28 bytes
+ * 4  payload length
+ * 8  position
+ * 16 watermark
+ * 24 CRC32C of the payload
+ * 28 kind
+ * 32 payload
  * </pre>
  *
- * The checksums are apart so that the payload's is computed before a writer knows its place. As no
- * virtual offset is ever used twice, a header with the right position cannot come from a former
- * life of its file.
+ * <p>The payload has a separate checksum so that it can be computed before the position is known.
+ * Positions are never reused, so a header with the expected position cannot be left over from an
+ * earlier use of the file.
  *
- * @param kind what it is
- * @param position where it is
- * @param watermark what it says to be durable
- * @param payload what it carries
+ * @param kind whether this is a caller's record or a marker
+ * @param position the log position of the header
+ * @param watermark the position below which the log was durable when this frame was appended
+ * @param payload the caller's bytes; empty for a marker
  */
 record Frame(Kind kind, long position, long watermark, Payload payload) {
-  /** What a record is for. */
   enum Kind {
-    /** Somebody's record. */
+    /** A record appended by a caller. */
     RECORD(0),
-    /** Nothing follows in this file; the log goes on in the next. */
+    /** Marks the end of a file; the log continues in the next one. */
     SEAL(1),
-    /** The log was closed here with everything durable. */
+    /** Marks a clean close; everything before it is durable. */
     CLOSED(2);
 
-    /** What stands for it on disk. */
     final int code;
 
     Kind(int code) {
@@ -53,7 +51,7 @@ record Frame(Kind kind, long position, long watermark, Payload payload) {
     }
   }
 
-  /** Bytes that nobody else has. */
+  /** A private copy of a payload, which can be handed to callers without copying it again. */
   static final class Payload {
     final byte[] bytes;
 
@@ -66,14 +64,13 @@ record Frame(Kind kind, long position, long watermark, Payload payload) {
   static final int ALIGNMENT = 8;
 
   private static final int CHECKED_HEADER_BYTES = HEADER_BYTES - Integer.BYTES;
-  private static final Payload NOTHING = new Payload(new byte[0]);
+  private static final Payload EMPTY = new Payload(new byte[0]);
 
-  /** Returns the bytes that a record of this length takes. */
+  /** Returns the size of a frame with this payload length, including header and padding. */
   static int sizeOf(int length) {
     return HEADER_BYTES + ((length + ALIGNMENT - 1) & -ALIGNMENT);
   }
 
-  /** Returns where the record after this one may begin. */
   long end() {
     return position + sizeOf(payload.bytes.length);
   }
@@ -84,7 +81,6 @@ record Frame(Kind kind, long position, long watermark, Payload payload) {
     return (int) crc.getValue();
   }
 
-  /** Writes a header to the start of {@code target}, whose position stays. */
   static void putHeader(
       byte[] target, Kind kind, int length, int payloadChecksum, long position, long watermark) {
     ByteBuffer header = ByteBuffer.wrap(target);
@@ -96,7 +92,6 @@ record Frame(Kind kind, long position, long watermark, Payload payload) {
     header.putInt(0, checksumOf(target, Integer.BYTES, CHECKED_HEADER_BYTES));
   }
 
-  /** Returns a record that carries nothing. */
   static ByteBuffer marker(Kind kind, long position, long watermark) {
     byte[] header = new byte[HEADER_BYTES];
     putHeader(header, kind, 0, checksumOf(header, 0, 0), position, watermark);
@@ -104,11 +99,11 @@ record Frame(Kind kind, long position, long watermark, Payload payload) {
   }
 
   /**
-   * Copies the record at {@code offset} out of the view of a file and checks the copy, so that it
-   * does not matter what is written to the file meanwhile.
+   * Copies the frame at {@code offset} out of a mapped file and verifies the copy, which makes
+   * concurrent writes to the file harmless.
    *
-   * @param base the virtual offset of the view's first byte
-   * @return the record, or {@code null} if there is none that is whole
+   * @param base the log position of the mapping's first byte
+   * @return the frame, or {@code null} if there is no valid frame at that offset
    */
   static @Nullable Frame read(ByteBuffer view, long base, int offset) {
     if (offset < 0 || offset > view.limit() - HEADER_BYTES) {
@@ -126,7 +121,7 @@ record Frame(Kind kind, long position, long watermark, Payload payload) {
         || length > view.limit() - offset - HEADER_BYTES) {
       return null;
     }
-    Payload payload = NOTHING;
+    Payload payload = EMPTY;
     if (length > 0) {
       payload = new Payload(new byte[length]);
       view.get(offset + HEADER_BYTES, payload.bytes);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The files that hold the log now, in the order of their positions. Read without a lock. */
+/** The files that currently make up the log, in position order. Reads are lock-free. */
 final class LiveFiles {
   private volatile List<LogFile> files;
 
@@ -22,16 +22,14 @@ final class LiveFiles {
     files = List.copyOf(longer);
   }
 
-  /** Takes away the oldest {@code count} files. */
+  /** Removes the oldest {@code count} files and marks them as dropped. */
   synchronized void removeFirst(int count) {
     List<LogFile> now = files;
     now.subList(0, count).forEach(LogFile::drop);
     files = List.copyOf(now.subList(count, now.size()));
   }
 
-  /**
-   * Returns the file in which {@code position} lies, or {@code null} if it lies before them all.
-   */
+  /** Returns the file that contains {@code position}, or {@code null} if it precedes all files. */
   @Nullable LogFile holding(long position) {
     List<LogFile> now = files;
     int low = 0;
@@ -47,7 +45,7 @@ final class LiveFiles {
     return high < 0 ? null : now.get(high);
   }
 
-  /** Returns the file that follows, or {@code null} if it was dropped. */
+  /** Returns the successor of {@code file}, or {@code null} if the successor was dropped. */
   @Nullable LogFile after(LogFile file) {
     for (LogFile candidate : files) {
       if (candidate.header.previous() == file.header.sequence()) {

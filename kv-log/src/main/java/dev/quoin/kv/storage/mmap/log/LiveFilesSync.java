@@ -6,7 +6,7 @@ import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.GroupSync;
 import java.io.IOException;
 
-/** Makes durable what was appended since the last time, in all files that it went to. */
+/** Syncs every file that has been appended to since the previous sync. */
 final class LiveFilesSync implements GroupSync.Device {
   private final LiveFiles live;
   private final Failures failures;
@@ -37,15 +37,15 @@ final class LiveFilesSync implements GroupSync.Device {
     long began = clock.nanos();
     try {
       for (LogFile file : live.all()) {
-        // By its limit, not by its last record: a seal must be durable before what follows it.
+        // Use the file's limit, not its last record: its seal must be durable before later data.
         if (file.header.limit() > from && file.header.base() < reached) {
           file.file.sync();
         }
       }
     } catch (IOException e) {
-      throw failures.latch(e, Outcome.IN_DOUBT, "sync up to position " + reached);
+      throw failures.latch(e, Outcome.IN_DOUBT, "cannot sync the log up to position " + reached);
     }
-    watermark.rise(reached);
+    watermark.advance(reached);
     listener.synced(clock.nanos() - began, waiting);
     return reached;
   }

@@ -22,25 +22,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names in the directory of a log. {@code <sequence>.log} is a file of the log; it gets this
- * name when its header is durable, so that one without a whole header is damaged. {@code
- * <sequence>.spare} is kept to be used again. Each file names the one before it; the log is what
- * can be reached from the newest, so that a file that was given up, and whose name came back after
- * a crash, belongs to nobody.
+ * Manages the files in a log's directory. A file is renamed to {@code <sequence>.log} only after
+ * its header is durable, so an invalid header means corruption. Files named {@code
+ * <sequence>.spare} are kept for reuse. Each header names the previous file, and the log consists
+ * of the files reachable from the newest one, so a discarded file that reappears after a crash is
+ * ignored.
  */
 final class LogDirectory {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.(log|spare)");
 
-  /** Linux caches a file in units as large as its writes, and each sync walks a whole unit. */
+  /** Kept small: Linux sizes page-cache folios by the write, and a sync walks a whole folio. */
   private static final int ZEROS_BYTES = 64 << 10;
 
-  /** Enough for the small file that is replaced when something is dropped. */
-  private static final int MAX_RESERVED = 1 << 16;
+  /** Enough reserved disk space to replace the {@code FIRST} file when records are dropped. */
+  private static final int MAX_RESERVE_BYTES = 1 << 16;
 
   private final FileStore files;
   private final Path path;
   private final int fileBytes;
-  private final int mostSpares;
+  private final int maxSpares;
   private final SpaceReserve reserve;
   private final Deque<Path> spares = new ArrayDeque<>();
   private long nextSequence = 1;
@@ -50,24 +50,22 @@ final class LogDirectory {
     this.files = options.platform().files();
     this.path = options.directory();
     this.fileBytes = options.fileBytes();
-    this.mostSpares = options.spareFiles();
-    this.reserve = new SpaceReserve(files, path, Math.min(MAX_RESERVED, fileBytes / 16));
+    this.maxSpares = options.spareFiles();
+    this.reserve = new SpaceReserve(files, path, Math.min(MAX_RESERVE_BYTES, fileBytes / 16));
   }
 
-  /** Lays out an empty log. */
-  void layOut() throws IOException {
-    FirstMark.write(files, path, nextSequence);
+  void initialize() throws IOException {
+    FirstFileMarker.write(files, path, nextSequence);
     create(0, 0, 0).file.close();
     spares.clear();
   }
 
   /**
-   * Opens the files of the log, the oldest first. What belongs to nobody is made spare, durably.
-   *
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW
+   * Opens the log's files and returns them oldest first, or throws DAMAGED or FORMAT_TOO_NEW. Files
+   * that are not part of the log are durably turned into spares or deleted.
    */
   synchronized List<LogFile> load() throws IOException {
-    long first = FirstMark.read(files, path);
+    long first = FirstFileMarker.read(files, path);
     TreeMap<Long, LogFile> found = new TreeMap<>();
     List<Path> unused = new ArrayList<>();
     boolean loaded = false;
@@ -86,7 +84,7 @@ final class LogDirectory {
         }
       }
       List<LogFile> chain = chain(found, first);
-      // A process that was killed may not have come to it: a later file must not outlive these.
+      // A crash may have left these names unsynced; they must be durable before any new file is.
       files.syncDirectory(path);
       for (LogFile file : found.values()) {
         if (!chain.contains(file)) {
@@ -112,13 +110,14 @@ final class LogDirectory {
     try {
       FileHeader header = readHeader(opened);
       if (header == null || header.sequence() != sequence) {
-        throw Failures.damaged(file, 0, "its header is not whole");
+        throw Failures.damaged(file, 0, "invalid file header");
       }
       if (opened.size() != header.capacity()) {
         throw Failures.damaged(
             file,
             header.base() + opened.size(),
-            "length: %s (expected: %s)".formatted(opened.size(), header.capacity()));
+            "the file has %s bytes, but its header says %s"
+                .formatted(opened.size(), header.capacity()));
       }
       nextBase = Math.max(nextBase, header.limit());
       live = new LogFile(header, opened);
@@ -156,25 +155,26 @@ final class LogDirectory {
   }
 
   /**
-   * Makes the next file, durably, of at least the usual length.
+   * Durably creates the next file, with at least the configured size and {@code minBytes}.
    *
-   * @param previous the sequence of the file before it
-   * @param previousEnd where that file was cut, or 0 if it will be sealed
+   * @param previous the sequence number of the previous file
+   * @param previousEnd the position at which the previous file was truncated, or 0 if it will be
+   *     sealed
    */
-  synchronized LogFile create(long previous, long previousEnd, long atLeast) throws IOException {
-    return create(previous, previousEnd, atLeast, 0);
+  synchronized LogFile create(long previous, long previousEnd, long minBytes) throws IOException {
+    return create(previous, previousEnd, minBytes, 0);
   }
 
-  /** Makes the next file before it is needed, which leaves as much room on the disk to others. */
-  synchronized LogFile createEarly(long previous) throws IOException {
+  /** Preallocates the next file, provided that space for one more file would remain on the disk. */
+  synchronized LogFile preallocate(long previous) throws IOException {
     return create(previous, 0, 0, fileBytes);
   }
 
-  private LogFile create(long previous, long previousEnd, long atLeast, long left)
+  private LogFile create(long previous, long previousEnd, long minBytes, long headroom)
       throws IOException {
-    long wanted = Math.max(fileBytes, (atLeast + 7) & -8L);
+    long wanted = Math.max(fileBytes, (minBytes + 7) & -8L);
     long sequence = nextSequence++;
-    Path spare = takeSpare(wanted, left);
+    Path spare = takeSpare(wanted, headroom);
     FileHeader header = new FileHeader(sequence, previous, nextBase, wanted, previousEnd);
     nextBase = header.limit();
     try (StorageFile file = files.open(spare, OpenMode.WRITE)) {
@@ -187,19 +187,19 @@ final class LogDirectory {
     return new LogFile(header, files.open(live, OpenMode.WRITE));
   }
 
-  private Path takeSpare(long length, long left) throws IOException {
+  private Path takeSpare(long length, long headroom) throws IOException {
     Path kept = length == fileBytes ? spares.poll() : null;
     if (kept != null) {
       return kept;
     }
     long usable = files.usableBytes(path);
-    if (usable - length < left) { // asked first, so as not to fill the disk in vain each time
+    if (usable - length < headroom) { // check first, to avoid filling the disk on every retry
       throw new DiskFullException(
-          "the disk of %s is full: a file of the log needs %s bytes, %s can be written"
-              .formatted(path, length + left, usable));
+          "the disk that holds %s is full: a new log file needs %s bytes, but only %s are free"
+              .formatted(path, length + headroom, usable));
     }
     Path fresh = path.resolve(nameOf(nextSequence++, "spare"));
-    boolean whole = false;
+    boolean complete = false;
     try (StorageFile file = files.open(fresh, OpenMode.CREATE)) {
       ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(length, ZEROS_BYTES));
       for (long at = 0; at < length; at += zeros.limit()) {
@@ -207,21 +207,21 @@ final class LogDirectory {
         file.write(zeros, at);
       }
       file.sync();
-      whole = true;
+      complete = true;
     } finally {
-      if (!whole) {
+      if (!complete) {
         files.delete(fresh);
       }
     }
     return fresh;
   }
 
-  /** Says, durably, which file is the first; what came before it is dropped. */
+  /** Durably records the log's new first file, which drops all earlier files. */
   synchronized void markFirst(LogFile first) throws IOException {
-    reserve.run(() -> FirstMark.write(files, path, first.header.sequence()));
+    reserve.run(() -> FirstFileMarker.write(files, path, first.header.sequence()));
   }
 
-  /** Lets go of files that belong to the log no more. */
+  /** Closes files that are no longer part of the log, and keeps them as spares or deletes them. */
   synchronized void retire(List<LogFile> dropped) throws IOException {
     List<Path> paths = new ArrayList<>();
     for (LogFile file : dropped) {
@@ -232,10 +232,10 @@ final class LogDirectory {
     reserve.restore();
   }
 
-  /** Durable before any of them is used again: a name and a header never disagree. */
+  /** Syncs the renames before any spare is reused, so that names always match headers. */
   private void keepOrDelete(List<Path> unused) throws IOException {
     for (Path file : unused) {
-      if (spares.size() < mostSpares && isUsable(file)) {
+      if (spares.size() < maxSpares && isReusable(file)) {
         spares.add(makeSpare(file));
       } else {
         files.delete(file);
@@ -246,8 +246,8 @@ final class LogDirectory {
     }
   }
 
-  /** A file whose former positions are not known is not used again. */
-  private boolean isUsable(Path file) throws IOException {
+  /** A file is reusable if it has the configured size and a header with its old positions. */
+  private boolean isReusable(Path file) throws IOException {
     if (files.size(file) != fileBytes) {
       return false;
     }
@@ -271,7 +271,6 @@ final class LogDirectory {
     return spare;
   }
 
-  /** Returns the bytes of everything in the directory. */
   synchronized long bytes() throws IOException {
     long sum = 0;
     for (Path file : files.list(path)) {

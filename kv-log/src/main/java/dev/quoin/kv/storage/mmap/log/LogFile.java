@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of the log in its present life. Reads go through a view that outlives the life: whoever
- * still reads when the file is used again finds no record of this life, as positions differ.
+ * One use of a log file, from creation until it is dropped. The mapping stays valid afterwards. A
+ * late reader cannot mistake the records of a reused file for the old ones, because their positions
+ * differ.
  */
 final class LogFile {
   private static final long OPEN_END = Long.MAX_VALUE;
   private static final int SLICE_BYTES = 256 << 10;
 
-  /** A file keeps room for two markers: one of a clean close, and its seal. */
+  /** Space kept free for two markers: a clean-close marker and the seal. */
   private static final int RESERVED_BYTES = 2 * Frame.HEADER_BYTES;
 
   final FileHeader header;
@@ -34,17 +35,16 @@ final class LogFile {
     return file.path();
   }
 
-  /** Returns where the first record may be. */
   long start() {
     return header.base() + FileHeader.BYTES;
   }
 
-  /** Returns the virtual offset after the last record, or a huge one while it may still grow. */
+  /** Returns the position after the last record, or {@code Long.MAX_VALUE} if not yet sealed. */
   long end() {
     return end;
   }
 
-  /** Says that nothing follows after this offset. */
+  /** Marks the file as sealed at {@code position}. */
   void endAt(long position) {
     end = position;
   }
@@ -53,7 +53,7 @@ final class LogFile {
     return end != OPEN_END;
   }
 
-  /** Says that the records of this life are gone, before anything is done to them. */
+  /** Marks the file as dropped. Must be called before it is deleted or reused. */
   void drop() {
     dropped = true;
   }
@@ -62,23 +62,21 @@ final class LogFile {
     return dropped;
   }
 
-  /** Returns how long a file must be to hold a record of this size. */
   static long capacityFor(int size) {
     return FileHeader.BYTES + size + (long) RESERVED_BYTES;
   }
 
-  /** Returns whether a record of this size fits in at {@code position}. */
   boolean fits(long position, int size) {
     return position + size + RESERVED_BYTES <= header.limit();
   }
 
-  /** Returns how many bytes of records fit in from {@code position} on. */
+  /** Returns the space available for records from {@code position} on, in bytes. */
   long roomAt(long position) {
     return Math.max(0, header.limit() - RESERVED_BYTES - Math.max(position, start()));
   }
 
-  /** Writes what is there in [from, to) once more, as it may only seem to be on the disk. */
-  void writeAgain(long from, long to) throws IOException {
+  /** Rewrites [from, to), because a failed sync may have left that range only in the page cache. */
+  void rewrite(long from, long to) throws IOException {
     ByteBuffer slice = ByteBuffer.allocate(SLICE_BYTES);
     for (long at = from; at < to; at += slice.limit()) {
       slice.clear().limit((int) Math.min(SLICE_BYTES, to - at));
@@ -87,32 +85,31 @@ final class LogFile {
     }
   }
 
-  /** Writes zeros from {@code position} on, durably: nothing that was there is found again. */
-  void blankFrom(long position) throws IOException {
+  /** Overwrites the file with zeros from {@code position} on, and syncs it. */
+  void zeroFrom(long position) throws IOException {
     for (long at = position; at < header.limit(); at += SLICE_BYTES) {
       write(ByteBuffer.allocate((int) Math.min(SLICE_BYTES, header.limit() - at)), at);
     }
     file.sync();
   }
 
-  /** Returns whether a marker fits in at {@code position}, and a seal after it. */
+  /** Returns whether a marker followed by a seal fits at {@code position}. */
   boolean fitsMarker(long position) {
     return position + RESERVED_BYTES <= header.limit();
   }
 
-  /** Returns the whole record at {@code position}, or {@code null}. */
+  /** Returns the frame at {@code position}, or {@code null} if there is no valid one. */
   @Nullable Frame read(long position) {
     Frame frame = Frame.read(view, header.base(), (int) (position - header.base()));
     if (frame == null) {
-      MapFaults.surface(); // what cannot be read must not pass for the end of the log
+      MapFaults.surface(); // a failed read must not be mistaken for the end of the log
     }
     return frame;
   }
 
   /**
-   * Looks for whole records of this life from {@code position} on, wherever they begin.
-   *
-   * @return the first of them whose watermark is the greatest, or {@code null} if there is none
+   * Searches every aligned offset from {@code position} on for valid frames. Returns the first with
+   * the highest watermark, or null if there is none.
    */
   @Nullable Frame findBeyond(long position) {
     Frame found = null;
@@ -131,7 +128,7 @@ final class LogFile {
     return found;
   }
 
-  /** Returns how many bytes of this life begin at {@code position} without making a record. */
+  /** Returns the size of the partially written frame at {@code position}, or 0 if there is none. */
   long tornBytes(long position) {
     int offset = (int) (position - header.base());
     if (offset > view.limit() - Frame.HEADER_BYTES || view.getLong(offset + 8) != position) {
@@ -141,7 +138,7 @@ final class LogFile {
     return Math.min(Frame.sizeOf(length), header.limit() - position);
   }
 
-  /** Writes in slices, as the JDK keeps a direct buffer of the longest write of each thread. */
+  /** Writes in slices, because the JDK caches a direct buffer for each thread's largest write. */
   void write(ByteBuffer bytes, long position) throws IOException {
     long offset = position - header.base();
     int limit = bytes.limit();

@@ -8,8 +8,9 @@ import dev.quoin.kv.spi.event.StorageListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records without a lock. A file may be dropped, and used again, under a reader: what it then
- * copies is not whole, or is at another position, and the file says that it was dropped.
+ * Reads records without locking. A file may be dropped and reused during a read. The copied frame
+ * then fails its checksum or position check, and the file's dropped flag distinguishes this from
+ * corruption.
  */
 final class LogReader {
   private final LiveFiles live;
@@ -35,7 +36,7 @@ final class LogReader {
     }
     Frame frame = file.read(position);
     if (frame == null) {
-      throw whyNot(file, position);
+      throw diagnose(file, position);
     }
     if (frame.kind() != Frame.Kind.RECORD) {
       throw noRecord(position);
@@ -43,7 +44,7 @@ final class LogReader {
     return UnsafeBytes.wrap(frame.payload().bytes);
   }
 
-  /** Returns the first record at or after {@code from}, where one begins, or {@code null}. */
+  /** Returns the first record at or after the frame boundary {@code from}, or {@code null}. */
   @Nullable Frame next(long from) {
     long position = from;
     long end = appender.end();
@@ -72,7 +73,7 @@ final class LogReader {
     return null;
   }
 
-  /** Returns where to go on reading so as not to miss the first record at or after {@code from}. */
+  /** Returns the position at which to start scanning for records at or after {@code from}. */
   long seek(long from) {
     long first = live.all().get(0).start();
     if (from <= first) {
@@ -97,7 +98,7 @@ final class LogReader {
     return position;
   }
 
-  /** Returns the position of the oldest record, or the end. */
+  /** Returns the position of the oldest record, or the end of the log if it is empty. */
   long firstPosition() {
     while (true) {
       long end = appender.end();
@@ -113,10 +114,8 @@ final class LogReader {
     }
   }
 
-  /**
-   * Walks through the file to tell a damaged record from a position at which there never was one.
-   */
-  private KvException whyNot(LogFile file, long wanted) {
+  /** Scans the file to distinguish a corrupt record from an invalid position. */
+  private KvException diagnose(LogFile file, long wanted) {
     long position = file.start();
     while (position < wanted) {
       Frame frame = file.read(position);
@@ -133,7 +132,7 @@ final class LogReader {
 
   private KvException damaged(LogFile file, long position) {
     listener.damaged(file.path() + " at position " + position);
-    return Failures.damaged(file.path(), position, "no whole record, although one was appended");
+    return Failures.damaged(file.path(), position, "an appended record is missing or corrupt");
   }
 
   private static KvException dropped(long position) {
@@ -144,7 +143,7 @@ final class LogReader {
   private KvException noRecord(long position) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        "position: %s (expected: where a record begins, below %s)"
+        "position: %s (expected: the start of a record, below %s)"
             .formatted(position, appender.end()));
   }
 }

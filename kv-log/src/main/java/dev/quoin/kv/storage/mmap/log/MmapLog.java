@@ -19,17 +19,18 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A log in files that are made in full beforehand and used again, written through channels and read
- * through maps.
+ * A {@link PhysicalLog} stored in preallocated, reusable files, which are written through file
+ * channels and read through memory mappings.
  *
- * <p>A position is an offset in one endless file of which each file of the log holds a stretch; no
- * offset is ever given out twice, also not one whose record was lost in a crash. Each record
- * carries its own position, by which what is left of a file's former life is told from its present
- * one, and the watermark of its time, by which a torn tail is told from damage. {@code docs/log.md}
- * has the byte maps and the reasons.
+ * <p>A position is an offset in one unbounded virtual file, of which each log file holds a range.
+ * Positions are never reused, even if their records were lost in a crash. Each record stores its
+ * position, which distinguishes it from stale data in a reused file, and the synced position at the
+ * time of its append, which distinguishes a torn tail from corruption. {@code docs/log.md}
+ * describes the format and its rationale.
  *
- * <p>Reads take no lock. Appends take turns, syncs are shared, and the next file is made in the
- * background. The log owns no thread.
+ * <p>Instances are thread-safe. Reads are lock-free, appends are serialized, and concurrent syncs
+ * share one group commit. The log starts no threads; it preallocates the next file on the
+ * platform's scheduler.
  */
 public final class MmapLog implements PhysicalLog {
   static final int MAX_RECORD_BYTES = 32 << 20;
@@ -37,11 +38,11 @@ public final class MmapLog implements PhysicalLog {
   private static final String KIND = "log";
   private static final int FORMAT = 1;
 
-  /** How long after the disk was found full it is looked at again. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  /** Delay before preallocation is retried on a full disk. */
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final MmapLogOptions options;
-  private final EngineDirectory hold;
+  private final EngineDirectory directoryLock;
   private final CloseGate gate;
   private final Failures failures;
   private final LogDirectory directory;
@@ -50,16 +51,16 @@ public final class MmapLog implements PhysicalLog {
   private final Appender appender;
   private final LogReader reader;
   private final AtomicBoolean preparing = new AtomicBoolean();
-  private final Object dropping = new Object();
+  private final Object dropLock = new Object();
 
   private MmapLog(
       MmapLogOptions options,
-      EngineDirectory hold,
+      EngineDirectory directoryLock,
       LogDirectory directory,
       FailStopFiles files,
       Recovery.Recovered recovered) {
     this.options = options;
-    this.hold = hold;
+    this.directoryLock = directoryLock;
     this.directory = directory;
     this.gate = new CloseGate("log at " + options.directory());
     this.failures = new Failures(options.directory());
@@ -74,10 +75,12 @@ public final class MmapLog implements PhysicalLog {
   }
 
   /**
-   * Opens the log in a directory, or makes one.
+   * Opens the log in {@link MmapLogOptions#directory}, creating it if it does not exist. Reads all
+   * records to find the end of the log. The caller must close the log.
    *
-   * @throws KvException IN_USE; WRONG_ENGINE; FORMAT_TOO_NEW; DAMAGED with file and position;
-   *     NO_SPACE; IO_ERROR. All are NOT_APPLIED
+   * @throws KvException with outcome NOT_APPLIED and code IN_USE if the directory is already open,
+   *     WRONG_ENGINE if it holds something other than a log, FORMAT_TOO_NEW if a newer version
+   *     wrote it, DAMAGED (naming the file and position), NO_SPACE or IO_ERROR
    */
   public static MmapLog open(MmapLogOptions options) {
     FailStopFiles files = new FailStopFiles(options.platform().files());
@@ -85,26 +88,26 @@ public final class MmapLog implements PhysicalLog {
   }
 
   private static MmapLog open(MmapLogOptions options, FailStopFiles files) {
-    EngineDirectory hold = EngineDirectory.open(files, options.directory(), KIND, FORMAT);
+    EngineDirectory directoryLock = EngineDirectory.open(files, options.directory(), KIND, FORMAT);
     boolean opened = false;
     try {
       LogDirectory directory = new LogDirectory(options);
-      if (hold.isFresh()) {
-        directory.layOut();
+      if (directoryLock.isFresh()) {
+        directory.initialize();
         EngineDirectory.mark(files, options.directory(), KIND, FORMAT);
       }
       Recovery.Recovered recovered = Recovery.recover(directory, options.listener());
-      MmapLog log = new MmapLog(options, hold, directory, files, recovered);
+      MmapLog log = new MmapLog(options, directoryLock, directory, files, recovered);
       opened = true;
       return log;
     } catch (IOException e) {
       throw Failures.translate(
-          e, Outcome.NOT_APPLIED, "log " + options.directory() + " cannot be opened");
+          e, Outcome.NOT_APPLIED, "cannot open the log at " + options.directory());
     } catch (InternalError e) {
       throw MapFaults.unreadable("log " + options.directory(), Outcome.NOT_APPLIED, e);
     } finally {
       if (!opened) {
-        hold.close();
+        directoryLock.close();
       }
     }
   }
@@ -119,7 +122,7 @@ public final class MmapLog implements PhysicalLog {
             "record: %s bytes (expected: <= %s)".formatted(record.remaining(), MAX_RECORD_BYTES));
       }
       long position = appender.append(record);
-      if (appender.wantsNext() && preparing.compareAndSet(false, true)) {
+      if (appender.needsNext() && preparing.compareAndSet(false, true)) {
         options.platform().scheduler().execute(this::prepareNext);
       }
       return position;
@@ -128,7 +131,7 @@ public final class MmapLog implements PhysicalLog {
     }
   }
 
-  /** Runs in the background. If it fails, the append that needs the file tries again and tells. */
+  /** Preallocates the next file. If that fails, the append that needs the file tries again. */
   private void prepareNext() {
     int ticket;
     try {
@@ -140,8 +143,8 @@ public final class MmapLog implements PhysicalLog {
       appender.prepareNext();
       preparing.set(false);
     } catch (DiskFullException e) {
-      // Whom it hinders is told by his append.
-      options.platform().scheduler().schedule(this::prepareNext, PAUSE);
+      // No need to report this: an append that runs out of space fails with NO_SPACE.
+      options.platform().scheduler().schedule(this::prepareNext, RETRY_DELAY);
     } catch (IOException e) {
       options.listener().backgroundFailed(e);
     } finally {
@@ -216,7 +219,7 @@ public final class MmapLog implements PhysicalLog {
   public void dropBefore(long position) {
     int ticket = gate.enter();
     try {
-      synchronized (dropping) {
+      synchronized (dropLock) {
         drop(position);
       }
     } finally {
@@ -229,7 +232,7 @@ public final class MmapLog implements PhysicalLog {
         && !failures.isLatched()) {
       syncs.syncTo(appender.end());
     }
-    // A file below the watermark is in nobody's sync, and may be closed.
+    // No sync in progress uses a file below the watermark, so it can be closed.
     int count = countBelow(position, syncs.synced());
     if (count == 0) {
       return;
@@ -240,7 +243,8 @@ public final class MmapLog implements PhysicalLog {
       live.removeFirst(count);
       directory.retire(now.subList(0, count));
     } catch (IOException e) {
-      throw Failures.translate(e, Outcome.IN_DOUBT, "drop of what is before position " + position);
+      throw Failures.translate(
+          e, Outcome.IN_DOUBT, "cannot drop the log records before position " + position);
     }
   }
 
@@ -274,7 +278,8 @@ public final class MmapLog implements PhysicalLog {
     try {
       return directory.bytes();
     } catch (IOException e) {
-      throw Failures.translate(e, Outcome.NOT_APPLIED, "cannot measure " + options.directory());
+      throw Failures.translate(
+          e, Outcome.NOT_APPLIED, "cannot compute the disk usage of " + options.directory());
     } finally {
       gate.leave(ticket);
     }
@@ -285,7 +290,7 @@ public final class MmapLog implements PhysicalLog {
     if (!gate.close()) {
       return;
     }
-    try (hold) {
+    try (directoryLock) {
       try {
         if (!failures.isLatched()) {
           syncs.syncTo(appender.end());
@@ -298,7 +303,8 @@ public final class MmapLog implements PhysicalLog {
         }
       }
     } catch (IOException e) {
-      throw Failures.translate(e, Outcome.IN_DOUBT, "close of log " + options.directory());
+      throw Failures.translate(
+          e, Outcome.IN_DOUBT, "cannot close the log at " + options.directory());
     }
   }
 }

@@ -10,7 +10,7 @@ import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import org.jspecify.annotations.Nullable;
 
-/** A walk through the records; it holds nothing but its place. */
+/** A cursor over the log's records. It holds only a position and pins no files. */
 final class MmapLogCursor implements LogCursor {
   private final LogReader reader;
   private final CloseGate gate;
@@ -71,7 +71,9 @@ final class MmapLogCursor implements LogCursor {
     if (current == null) {
       throw KvException.notApplied(
           closed ? ErrorCode.CLOSED : ErrorCode.INVALID_ARGUMENT,
-          closed ? "cursor is closed" : "there is no record before next() returned true");
+          closed
+              ? "cursor is closed"
+              : "the cursor has no current record; next() was not called or returned false");
     }
     return current;
   }

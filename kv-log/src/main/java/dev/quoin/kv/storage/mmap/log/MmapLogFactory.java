@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Opens {@link MmapLog}s with the defaults of {@link MmapLogOptions}. */
 public final class MmapLogFactory implements PhysicalLogFactory {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates a factory. Also called by {@link java.util.ServiceLoader}. */
   public MmapLogFactory() {}
 
   @Override

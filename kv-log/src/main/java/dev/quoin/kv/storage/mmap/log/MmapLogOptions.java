@@ -7,27 +7,31 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 
 /**
- * How a log is opened. Immutable; start with {@link #at}.
+ * Immutable options for opening a {@link MmapLog}. Use {@link #at} for the defaults.
  *
- * @param directory where its files are; made if need be
- * @param platform its time, threads, randomness and files
- * @param listener is told of syncs, cuts, damage and failed background work
- * @param fileBytes how long a file is made; one that must hold a longer record is longer. Files
- *     made with another setting stay as they are
- * @param spareFiles how many files at most are kept to be used again
+ * @param directory the directory that holds the log's files; created if it does not exist
+ * @param platform provides the clock, scheduler and file system
+ * @param listener notified of syncs, stalls, truncated tails, corruption and background failures
+ * @param fileBytes the size of new files, a multiple of 8. A record that exceeds it gets a larger
+ *     file. Existing files keep their size
+ * @param spareFiles the maximum number of dropped files to keep for reuse
  */
 public record MmapLogOptions(
     Path directory, Platform platform, StorageListener listener, int fileBytes, int spareFiles) {
-  /** The shortest a file may be. */
+  /** The minimum value of {@link #fileBytes}: 4 KiB. */
   public static final int LEAST_FILE_BYTES = 4 << 10;
 
-  /** The longest a file may be. */
+  /** The maximum value of {@link #fileBytes}: 1 GiB. */
   public static final int MOST_FILE_BYTES = 1 << 30;
 
   private static final int DEFAULT_FILE_BYTES = 64 << 20;
   private static final int DEFAULT_SPARE_FILES = 2;
 
-  /** Checks the numbers. */
+  /**
+   * Validates the options.
+   *
+   * @throws KvException INVALID_ARGUMENT if {@code fileBytes} or {@code spareFiles} is invalid
+   */
   public MmapLogOptions {
     listener = StorageListener.guarded(listener);
     if (fileBytes < LEAST_FILE_BYTES || fileBytes > MOST_FILE_BYTES || fileBytes % 8 != 0) {
@@ -42,7 +46,7 @@ public record MmapLogOptions(
     }
   }
 
-  /** Returns the defaults: the real world, files of 64 MiB, two of them kept to be used again. */
+  /** Returns the defaults: the system platform, no listener, 64 MiB files and two spare files. */
   public static MmapLogOptions at(Path directory) {
     return new MmapLogOptions(
         directory,
@@ -52,22 +56,22 @@ public record MmapLogOptions(
         DEFAULT_SPARE_FILES);
   }
 
-  /** Returns the same options in another world. */
+  /** Returns a copy of these options with the given platform. */
   public MmapLogOptions withPlatform(Platform other) {
     return new MmapLogOptions(directory, other, listener, fileBytes, spareFiles);
   }
 
-  /** Returns the same options with another listener. */
+  /** Returns a copy of these options with the given listener. */
   public MmapLogOptions withListener(StorageListener other) {
     return new MmapLogOptions(directory, platform, other, fileBytes, spareFiles);
   }
 
-  /** Returns the same options with another length of files. */
+  /** Returns a copy of these options with the given file size. */
   public MmapLogOptions withFileBytes(int bytes) {
     return new MmapLogOptions(directory, platform, listener, bytes, spareFiles);
   }
 
-  /** Returns the same options with another number of files kept to be used again. */
+  /** Returns a copy of these options with the given maximum number of spare files. */
   public MmapLogOptions withSpareFiles(int count) {
     return new MmapLogOptions(directory, platform, listener, fileBytes, count);
   }

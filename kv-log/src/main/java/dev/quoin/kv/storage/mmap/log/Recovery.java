@@ -8,20 +8,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a log through and finds its end: the first place without a whole record. If any record,
- * before or beyond, says that this place was durable once, the log is damaged there. Otherwise what
- * is beyond was promised to nobody and is cut. Whole records beyond a cut must never come back: the
- * log then goes on in a new file, whose header says where the one before it was cut.
+ * Scans a log to find its end, which is the first position without a valid frame. If the watermark
+ * of any frame, earlier or later, shows that this position had been synced, the log is damaged.
+ * Otherwise everything after it was never reported as durable and is discarded. Valid frames among
+ * the discarded data must never reappear, so in that case the log continues in a new file whose
+ * header records where the previous file ends.
  *
- * <p>What was found is made durable before it is shown to anybody.
+ * <p>Recovered records are synced before they become visible.
  */
 final class Recovery {
   /**
-   * A log that can be used.
+   * The result of recovery.
    *
-   * @param files all files that hold it
-   * @param end where the next record goes
-   * @param next an empty file that is to follow the last of {@code files}
+   * @param files the files that make up the log
+   * @param end the position of the next append
+   * @param next an empty, preallocated successor of the last file, if there is one
    */
   record Recovered(List<LogFile> files, long end, @Nullable LogFile next) {}
 
@@ -55,24 +56,27 @@ final class Recovery {
   private Recovered run() throws IOException {
     for (int i = 0; i < chain.size(); i++) {
       LogFile file = chain.get(i);
-      long end = readThrough(file, i);
+      long end = scanFile(file, i);
       if (!file.isSealed()) {
         return endAt(i, end);
       }
     }
     LogFile last = chain.get(chain.size() - 1);
-    throw damaged(last, last.end(), "the file that follows is missing");
+    throw damaged(last, last.end(), "the next log file is missing");
   }
 
-  /** Returns where the whole records of a file end; it is sealed if that is where they must end. */
-  private long readThrough(LogFile file, int index) {
+  /** Returns the end of a file's valid frames, and marks the file as sealed if it is complete. */
+  private long scanFile(LogFile file, int index) {
     long cut = index + 1 < chain.size() ? chain.get(index + 1).header.previousEnd() : 0;
     long position = file.start();
     while (position != cut) {
       Frame frame = file.read(position);
       if (frame == null) {
         if (cut != 0) {
-          throw damaged(file, position, "no whole record (expected: records up to " + cut + ")");
+          throw damaged(
+              file,
+              position,
+              "a record is missing or corrupt; records should continue up to position " + cut);
         }
         return position;
       }
@@ -97,7 +101,11 @@ final class Recovery {
       }
     }
     if (watermark > end) {
-      throw damaged(last, end, "no whole record, although all up to " + watermark + " was synced");
+      throw damaged(
+          last,
+          end,
+          "a record is missing or corrupt, although the log was synced up to position "
+              + watermark);
     }
     long torn = beyond == null ? last.tornBytes(end) : beyond.end() - end;
     if (torn > 0) {
@@ -105,8 +113,8 @@ final class Recovery {
     }
     for (LogFile file : chain.subList(0, index + 1)) {
       if (file.header.limit() > watermark) {
-        // After a sync that failed it may seem to be on the disk, and no sync would bring it there.
-        file.writeAgain(
+        // Rewrite first: after a failed sync, pages may be marked clean but not be on disk.
+        file.rewrite(
             Math.max(watermark, file.header.base()), file == last ? end : file.header.limit());
         file.file.sync();
       }
@@ -115,17 +123,17 @@ final class Recovery {
     if (beyond == null) {
       return new Recovered(kept, end, index + 1 < chain.size() ? chain.get(index + 1) : null);
     }
-    List<LogFile> behind = chain.subList(index + 1, chain.size());
+    List<LogFile> discarded = chain.subList(index + 1, chain.size());
     LogFile fresh;
     try {
       fresh = directory.create(last.header.sequence(), end, 0);
     } catch (DiskFullException e) {
-      // In place: should that be cut short, the next opening finds less beyond the same end.
-      directory.retire(behind);
-      last.blankFrom(end);
+      // Erase the tail in place. If a crash interrupts this, the next open finds the same end.
+      directory.retire(discarded);
+      last.zeroFrom(end);
       return new Recovered(kept, end, null);
     }
-    directory.retire(behind);
+    directory.retire(discarded);
     last.endAt(end);
     kept.add(fresh);
     return new Recovered(kept, fresh.start(), null);

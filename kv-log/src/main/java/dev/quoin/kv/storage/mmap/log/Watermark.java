@@ -1,6 +1,6 @@
 package dev.quoin.kv.storage.mmap.log;
 
-/** The position below which everything is durable, and which every record carries. */
+/** The position below which the log is durable. Every appended frame stores its current value. */
 final class Watermark {
   private volatile long position;
 
@@ -12,7 +12,7 @@ final class Watermark {
     return position;
   }
 
-  void rise(long reached) {
+  void advance(long reached) {
     position = reached;
   }
 }

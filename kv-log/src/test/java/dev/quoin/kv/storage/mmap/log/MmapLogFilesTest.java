@@ -129,8 +129,8 @@ class MmapLogFilesTest {
       assertRefused(ErrorCode.DAMAGED, file);
       real.rename(scratch.resolve("aside"), file);
     }
-    real.delete(scratch.resolve("log").resolve(FirstMark.NAME));
-    assertRefused(ErrorCode.DAMAGED, scratch.resolve("log").resolve(FirstMark.NAME));
+    real.delete(scratch.resolve("log").resolve(FirstFileMarker.NAME));
+    assertRefused(ErrorCode.DAMAGED, scratch.resolve("log").resolve(FirstFileMarker.NAME));
   }
 
   private void assertRefused(ErrorCode code, Path file) {

@@ -4,7 +4,7 @@ import dev.quoin.kv.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads what a {@link BlockWriter} wrote, and fails where a block is not what it was. */
+/** Reads a file written by {@link BlockWriter}, verifying the checksum of each block. */
 final class BlockReader {
   private final StorageFile file;
   private final ByteBuffer block =
@@ -46,7 +46,7 @@ final class BlockReader {
       fill();
     }
     if (block.remaining() < length) {
-      throw new IOException("block " + (number - 1) + " is shorter than what it should hold");
+      throw new IOException("block " + (number - 1) + " of the index file ends unexpectedly");
     }
   }
 
@@ -55,12 +55,12 @@ final class BlockReader {
     int read = file.read(block, position);
     int length = read < BlockWriter.HEADER ? -1 : block.getInt(0);
     if (length <= 0 || length > BlockWriter.BLOCK) {
-      throw new IOException("block " + number + " has no length");
+      throw new IOException("block " + number + " of the index file has an invalid length");
     }
     block.limit(BlockWriter.HEADER + length);
     read = file.read(block, position + BlockWriter.HEADER);
     if (read < length || block.getInt(4) != BlockWriter.checksum(number, block.array(), length)) {
-      throw new IOException("the checksum of block " + number + " does not hold");
+      throw new IOException("checksum mismatch in block " + number + " of the index file");
     }
     position += BlockWriter.HEADER + length;
     number++;

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Writes numbers and bytes into a file by blocks: its length, a CRC32C over its number and its
- * content, the content.
+ * Writes longs and byte arrays to a file in blocks. Each block consists of its length, a CRC32C of
+ * its block number and content, and the content.
  */
 final class BlockWriter {
   static final int BLOCK = 1 << 20;
@@ -49,7 +49,6 @@ final class BlockWriter {
     block.put(bytes);
   }
 
-  /** Writes the last block. */
   void finish() throws IOException {
     flush();
   }

@@ -3,9 +3,8 @@ package dev.quoin.kv.storage.mmap.index;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of the records that were written, in the order in which they were, from where the
- * ordered structure has not yet taken them in. One thread at a time appends, under the write lock;
- * one at a time takes, under the merger's.
+ * A queue of the addresses of written records that have not yet been merged into the trees, in
+ * write order. The producer holds the write lock, and the consumer holds the {@link Merger}'s lock.
  */
 public final class Delta {
   private static final int CHUNK = 4096;
@@ -33,7 +32,7 @@ public final class Delta {
     appended++;
   }
 
-  /** Shows what was appended, after the whole of a batch. */
+  /** Makes the appended addresses visible to the consumer. Call only after a complete batch. */
   public void publish() {
     published = appended;
   }
@@ -42,22 +41,27 @@ public final class Delta {
     return published;
   }
 
-  /** Returns how many addresses wait. */
+  /** Returns the number of published addresses that have not been taken. */
   public long pending() {
     return Math.max(0, published - taken);
   }
 
-  /** Returns up to {@code most} addresses that were published before {@code until}. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one taker, under the merger's lock
-  long[] take(long until, int most) {
-    int count = (int) Math.min(until - taken, most);
+  /** Removes and returns up to {@code max} addresses that precede position {@code until}. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single consumer, under the merger's lock
+  long[] take(long until, int max) {
+    int count = (int) Math.min(until - taken, max);
     long[] addresses = new long[count];
     for (int i = 0; i < count; i++) {
       int at = (int) ((taken + i) % CHUNK);
       if (at == 0 && taken + i > 0) {
         Chunk next = first.next;
         if (next == null) {
-          throw new IllegalStateException("published " + published + " but ends at " + (taken + i));
+          throw new IllegalStateException(
+              "the delta ends at "
+                  + (taken + i)
+                  + ", but "
+                  + published
+                  + " addresses were published");
         }
         first = next;
       }
@@ -67,29 +71,24 @@ public final class Delta {
     return addresses;
   }
 
-  /** Where taking has come to. */
-  static final class Place {
+  /** A saved position of the consumer. */
+  static final class Mark {
     private final Chunk first;
     private final long taken;
 
-    private Place(Chunk first, long taken) {
+    private Mark(Chunk first, long taken) {
       this.first = first;
       this.taken = taken;
     }
   }
 
-  Place place() {
-    return new Place(first, taken);
+  Mark mark() {
+    return new Mark(first, taken);
   }
 
-  /** Puts back what was taken since. */
-  void returnTo(Place place) {
-    first = place.first;
-    taken = place.taken;
-  }
-
-  /** Returns how many addresses were taken since the beginning. */
-  long taken() {
-    return taken;
+  /** Rewinds the consumer, so that the addresses taken since {@code mark} are taken again. */
+  void reset(Mark mark) {
+    first = mark.first;
+    taken = mark.taken;
   }
 }

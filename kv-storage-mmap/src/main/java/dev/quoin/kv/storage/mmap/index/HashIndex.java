@@ -10,19 +10,18 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From the hash of a key of one table to the address of its newest record.
+ * Maps each key of one table, by its hash, to the address of its newest record.
  *
- * <p>1024 partitions by the top bits of the hash, each an open-addressing array with one long per
- * entry: 17 further bits of the hash (the tag) above the 47 of the address. The tag also says where
- * probing begins, so a partition grows without reading a key, and each grows alone, so that the
- * pause is a few microseconds. What the tag leaves open is settled by comparing the key in the
- * segment.
+ * <p>The top bits of the hash select one of 1024 partitions. Each is an open-addressing array with
+ * one long per entry: the next 17 bits of the hash (the tag) above a 47-bit address. The tag also
+ * determines where probing starts, so a partition can grow without reading any key. Partitions grow
+ * independently, which keeps the pause to a few microseconds. A matching tag is confirmed by
+ * comparing the key in the segment.
  *
- * <p>One writer at a time, under the write lock; any number of readers without a lock. An entry
- * stays in its place until its partition grows: it is changed there, or marked as deleted, never
- * shifted, so a reader that probes meanwhile misses nothing. An array that was replaced is not
- * changed any more; whoever still reads it reads the past, and where that leads to a retired
- * segment he begins again.
+ * <p>Writers must hold the write lock; readers take no lock. Until its partition grows, an entry is
+ * updated or marked as deleted in place and never shifted, so a concurrent probe cannot miss it. A
+ * replaced array is never modified again. A reader that still uses it sees stale addresses, and
+ * retries if one points to a retired segment.
  */
 public final class HashIndex {
   private static final int PARTITIONS = 1 << KeyHash.PARTITION_BITS;
@@ -30,7 +29,7 @@ public final class HashIndex {
   private static final int MIN_SLOTS = 8;
   private static final long EMPTY = 0;
 
-  /** No address, as it would lie within the header of a segment. */
+  /** Never a valid address, because it lies within a segment header. */
   private static final long DELETED = 1;
 
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(long[].class);
@@ -52,18 +51,15 @@ public final class HashIndex {
   }
 
   /**
-   * Returns the address of the newest record of a key, or 0. Without a lock.
+   * Returns the address of a key's newest record, or 0 if the key is absent. Lock-free.
    *
-   * @throws InternalError if a record could not be read that may be the one
+   * @throws InternalError if a candidate record cannot be read from its mapping
    */
   public long find(long hash, byte[] key, int from, int length) {
     return find(hash, key, from, length, false);
   }
 
-  /**
-   * As {@link #find}, for readers: a key that was damaged on disk is not taken for one that was
-   * never written, but told.
-   */
+  /** Like {@link #find}, but throws DAMAGED instead of returning 0 for a corrupt key. */
   public long findChecked(long hash, byte[] key, int from, int length) {
     return find(hash, key, from, length, true);
   }
@@ -78,7 +74,7 @@ public final class HashIndex {
     }
   }
 
-  /** As {@link #find}; -1 if the past was read. */
+  /** Probes once. Returns -1 if a stale entry points to a retired segment. */
   private long tryFind(long hash, byte[] key, int from, int length, boolean checked) {
     long[] slots = slots(partition(hash));
     if (slots == null) {
@@ -103,14 +99,14 @@ public final class HashIndex {
           return address;
         }
         if (!segment.hasHash(offset, table, hash, seed)) {
-          tellWhy(segment, offset, checked);
+          checkMismatch(segment, offset, checked);
         }
       }
       i = i + 1 == slots.length ? 0 : i + 1;
     }
   }
 
-  private static void tellWhy(Segment segment, int offset, boolean checked) {
+  private static void checkMismatch(Segment segment, int offset, boolean checked) {
     MapFaults.surface();
     if (checked) {
       segment.read(offset);
@@ -118,9 +114,8 @@ public final class HashIndex {
   }
 
   /**
-   * Points a key to a record. Under the write lock.
-   *
-   * @param previous what {@link #find} says now
+   * Points a key at {@code address} instead of {@code previous}, the result of {@link #find}.
+   * Requires the write lock.
    */
   public void put(long hash, long address, long previous) {
     if (previous != 0) {
@@ -130,19 +125,19 @@ public final class HashIndex {
     }
   }
 
-  /** Takes a key out whose address is {@code previous}. Under the write lock. */
+  /** Removes the key whose address is {@code previous}. Requires the write lock. */
   public void remove(long hash, long previous) {
     SLOT.setRelease(slotsOf(hash), slotOf(hash, previous), DELETED);
     live[partition(hash)]--;
     count(-1);
   }
 
-  /** Returns whether a key with this hash points to {@code address}. Under the write lock. */
+  /** Returns whether an entry with this hash points to {@code address}. Requires the write lock. */
   public boolean pointsTo(long hash, long address) {
     return slots(partition(hash)) != null && slotOf(hash, address) >= 0;
   }
 
-  /** Forgets everything; whoever still looks finds nothing. Under the write lock. */
+  /** Removes all entries. Safe with concurrent readers; requires the write lock. */
   public void clear() {
     for (int p = 0; p < PARTITIONS; p++) {
       PARTITION.setRelease(partitions, p, null);
@@ -157,17 +152,15 @@ public final class HashIndex {
     return entries;
   }
 
-  /** Returns the bytes of all arrays. */
   public long bytes() {
     return slotsTotal * Long.BYTES + PARTITIONS * 16L;
   }
 
-  /** Is handed every entry of an index. */
   public interface Visitor {
     void entry(int partition, long entry);
   }
 
-  /** Visits all entries, partition by partition; no writer may be under way. */
+  /** Visits all entries, partition by partition. Must not run concurrently with a writer. */
   public void forEach(Visitor visitor) {
     for (int p = 0; p < PARTITIONS; p++) {
       long[] slots = slots(p);
@@ -185,12 +178,11 @@ public final class HashIndex {
     return PARTITIONS;
   }
 
-  /** Returns how many entries a partition has. */
   int countOf(int partition) {
     return live[partition];
   }
 
-  /** Returns the entries of a partition; no writer may be under way. */
+  /** Returns the entries of a partition. Must not run concurrently with a writer. */
   long[] entriesOf(int partition) {
     long[] entries = new long[live[partition]];
     long[] slots = slots(partition);
@@ -203,7 +195,7 @@ public final class HashIndex {
     return entries;
   }
 
-  /** Puts back the {@linkplain #entriesOf entries} of a partition, which has none yet. */
+  /** Fills an empty partition with entries previously returned by {@link #entriesOf}. */
   void restore(int partition, long[] entries) {
     long[] slots = new long[Math.max(MIN_SLOTS, entries.length * 2)];
     for (long entry : entries) {
@@ -228,7 +220,7 @@ public final class HashIndex {
   private void place(int p, long entry) {
     long[] slots = slots(p);
     if (slots == null) {
-      throw new IllegalStateException("partition " + p + " has no room");
+      throw new IllegalStateException("hash index partition " + p + " is not allocated");
     }
     int i = home(entry >>> Address.BITS, slots.length);
     while (slots[i] != EMPTY && slots[i] != DELETED) {
@@ -242,7 +234,7 @@ public final class HashIndex {
     count(1);
   }
 
-  /** What a partition that was made for its keys takes for each. */
+  /** Memory per key in a freshly sized partition, which is half full. */
   static final int BYTES_PER_KEY = 2 * Long.BYTES;
 
   private void resize(int p, int expected) {
@@ -262,7 +254,7 @@ public final class HashIndex {
     grew(next.length - (old == null ? 0 : old.length));
   }
 
-  /** Puts an entry into slots that nobody else knows yet. */
+  /** Inserts an entry into an array that is not yet visible to readers. */
   private static void fill(long[] slots, long entry) {
     int i = home(entry >>> Address.BITS, slots.length);
     while (slots[i] != EMPTY) {
@@ -284,12 +276,12 @@ public final class HashIndex {
     return i;
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer, under the write lock
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   private void count(int more) {
     entries += more;
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer, under the write lock
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   private void grew(long slots) {
     slotsTotal += slots;
   }
@@ -301,7 +293,8 @@ public final class HashIndex {
   private long[] slotsOf(long hash) {
     long[] slots = slots(partition(hash));
     if (slots == null) {
-      throw new IllegalStateException("no entry has hash " + Long.toHexString(hash));
+      throw new IllegalStateException(
+          "the hash index has no entry with hash " + Long.toHexString(hash));
     }
     return slots;
   }

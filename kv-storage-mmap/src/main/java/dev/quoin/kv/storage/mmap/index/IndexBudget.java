@@ -7,23 +7,22 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the index within the memory it may take, the copy of the trees included that a merge makes
- * in the worst case: warns when four fifths are used, and then refuses new keys, while what is
- * there can still be read, overwritten and deleted. Under the write lock, but for what is asked by
- * statistics.
+ * Enforces the memory limit of the indexes, including the worst-case copy of the trees made by a
+ * merge. Warns at 80% of the limit, and rejects new keys at the limit; existing keys can still be
+ * read, overwritten and deleted. Guarded by the write lock.
  */
 public final class IndexBudget {
-  /** How many new keys may come before the sizes are added up again. */
+  /** Maximum number of new keys admitted before memory usage is recomputed. */
   private static final int PERIOD = 1024;
 
-  /** Bytes a new key may take until then, with what the next merge copies. */
+  /** Estimated memory per new key, including its copy during the next merge. */
   private static final int BYTES_PER_NEW_KEY = 64;
 
   private final long limit;
   private final LongSupplier indexBytes;
   private final LongSupplier entries;
   private final StorageListener listener;
-  private long spare;
+  private long allowance;
   private boolean warned;
 
   public IndexBudget(
@@ -34,20 +33,20 @@ public final class IndexBudget {
     this.listener = listener;
   }
 
-  /** Returns the refusal of a store that cannot be opened with the heap of this process. */
+  /** Returns the exception for a store whose index does not fit in this JVM's heap. */
   public static KvException noHeap(Path directory, Throwable cause) {
     return KvException.notApplied(
         ErrorCode.NO_SPACE,
-        "the index of %s does not fit into the heap of %s MiB (expected: about 30 bytes for each key);"
+        "the index of %s does not fit in the heap of %s MiB (it needs about 30 bytes per key);"
                 .formatted(directory, Runtime.getRuntime().maxMemory() >> 20)
-            + " give the JVM more, as by -Xmx",
+            + " increase the heap with -Xmx",
         cause);
   }
 
-  /** Lets so many new keys in, or refuses them. */
+  /** Accounts for {@code newKeys} new keys, or throws NO_SPACE if they would exceed the limit. */
   public void admit(int newKeys) {
-    if (newKeys <= spare) {
-      spare -= newKeys;
+    if (newKeys <= allowance) {
+      allowance -= newKeys;
       return;
     }
     if (newKeys == 0) {
@@ -59,7 +58,7 @@ public final class IndexBudget {
     if (needed > limit) {
       throw KvException.notApplied(ErrorCode.NO_SPACE, refusal(used));
     }
-    spare = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
+    allowance = Math.min(PERIOD, (limit - needed) / BYTES_PER_NEW_KEY);
   }
 
   private void warn(long used) {
@@ -67,13 +66,13 @@ public final class IndexBudget {
     if (low && !warned) {
       listener.indexMemoryLow(used, limit);
     }
-    warned = low || (warned && used > limit / 5 * 3); // told once, not at each merge
+    warned = low || (warned && used > limit / 5 * 3); // hysteresis avoids repeated warnings
   }
 
   private String refusal(long used) {
     long keys = Math.max(1, entries.getAsLong());
-    return ("the index of %s keys needs %s bytes of memory, %s per key (expected: <= %s bytes in all);"
-            + " for more keys raise the limit, or the heap, by that much per key")
+    return ("the index of %s keys needs %s bytes of memory (%s per key) and has reached its limit"
+            + " of %s bytes; to store more keys, raise index-memory-bytes or the heap size")
         .formatted(keys, used, used / keys, limit);
   }
 }

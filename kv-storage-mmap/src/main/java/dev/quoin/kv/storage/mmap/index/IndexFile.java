@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both indexes in a file, written when the engine is closed, so that the next opening reads neither
- * keys nor values: the entries of the hash index by partition and the leaves of the trees, with the
- * counters of the segments. A hint, not a truth: it belongs to one generation of the manifest, and
- * is thrown away if it is not whole or not of that one. The segments are then read instead.
+ * The file in which a clean close saves both indexes, so that the next open need not scan the
+ * segments. It holds the hash entries by partition, the tree leaves and the segment counters. The
+ * file is only a cache: it is valid for one manifest generation, and if it is stale or corrupt, the
+ * indexes are rebuilt from the segments.
  */
 public final class IndexFile {
   public static final String NAME = "INDEX";
@@ -28,11 +28,11 @@ public final class IndexFile {
   private static final long FINISH = ~BEGIN;
 
   /**
-   * What stands in the file beside the indexes.
+   * The part of the file that is not loaded directly into the hash indexes and segments.
    *
-   * @param lastSequence the last one given
-   * @param end where the log ends in its last segment
-   * @param roots the trees by table
+   * @param lastSequence the last sequence number assigned
+   * @param end the offset at which the log ends in its last segment
+   * @param roots the tree roots by table ID
    */
   public record Content(long lastSequence, int end, Map<Integer, Node> roots) {}
 
@@ -60,7 +60,7 @@ public final class IndexFile {
         out.putLong(segment.id);
         out.putLong(segment.live());
         out.putLong(segment.tombstones());
-        out.putLong(segment.born());
+        out.putLong(segment.birthSequence());
         out.putLong(segment.lastSequence());
       }
       for (MmapTable table : tables) {
@@ -109,11 +109,11 @@ public final class IndexFile {
   }
 
   /**
-   * Reads the file of this generation into the hash indexes of the tables and the counters of the
-   * segments, which must be new.
+   * Loads the file into the tables' hash indexes and the segments' counters, which must be empty.
    *
-   * @return the rest of it, or null if there is no such file: the tables and counters are then to
-   *     be made anew, as some of them may have been filled
+   * @return the remaining content, or null if the file is missing, corrupt or from another
+   *     generation; the indexes and counters may then be partly filled, and the caller must reset
+   *     them
    */
   public static @Nullable Content read(
       FileStore files, Path directory, long generation, SegmentSet segments, TableCatalog tables) {
@@ -141,7 +141,7 @@ public final class IndexFile {
       MapFaults.surface();
       return in.getLong() == FINISH ? new Content(lastSequence, end, roots) : null;
     } catch (IOException | InternalError e) {
-      return null; // where a segment cannot be read, reading all of them tells which
+      return null; // if a segment is unreadable, the full scan will identify it
     }
   }
 
@@ -152,10 +152,10 @@ public final class IndexFile {
       Segment segment = byId.get(in.getLong());
       long live = in.getLong();
       long tombstones = in.getLong();
-      long born = in.getLong();
+      long birthSequence = in.getLong();
       long sequence = in.getLong();
       if (segment != null) {
-        segment.restore(live, tombstones, born, sequence);
+        segment.restore(live, tombstones, birthSequence, sequence);
       }
     }
   }
@@ -167,9 +167,9 @@ public final class IndexFile {
       counts[p] = (int) in.getLong();
       keys += counts[p];
     }
-    // As much again is for the trees.
+    // The trees need about as much memory again.
     if (keys * HashIndex.BYTES_PER_KEY > Runtime.getRuntime().maxMemory() / 2) {
-      throw new OutOfMemoryError(keys + " keys");
+      throw new OutOfMemoryError("cannot load an index of " + keys + " keys");
     }
     for (int p = 0; p < counts.length; p++) {
       if (counts[p] > 0) {

@@ -2,13 +2,13 @@ package dev.quoin.kv.storage.mmap.index;
 
 import java.util.Arrays;
 
-/** A node above others: each separator is at most the first key of the child behind it. */
+/** An inner node of the B+-tree. Each separator is at most the first key of the next child. */
 public final class Inner extends Node {
   static final int FANOUT = 64;
 
   public final Node[] children;
 
-  /** One per child but the first: greater than every key of the child before. */
+  /** {@code separators[i]} is greater than every key in {@code children[i]}. */
   final byte[][] separators;
 
   private final long entries;
@@ -40,7 +40,6 @@ public final class Inner extends Node {
     return bytes;
   }
 
-  /** Returns which child a key belongs to. */
   int childOf(byte[] key, int from, int to) {
     int low = 0;
     int high = separators.length;

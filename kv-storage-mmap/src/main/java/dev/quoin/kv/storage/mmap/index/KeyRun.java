@@ -5,9 +5,9 @@ import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.util.Arrays;
 
 /**
- * Records of one table that the tree will take in: gathered in the order in which they were
- * written, then sorted by key, the last of each key kept. Keys are copied to the heap once, as
- * sorting looks at each many times.
+ * A run of records of one table to merge into its tree. Records are added in write order and then
+ * sorted by key, keeping only the last record of each key. Keys are copied to the heap, because
+ * sorting reads each one many times.
  */
 public final class KeyRun {
   private byte[] keys = new byte[1024];
@@ -37,12 +37,11 @@ public final class KeyRun {
     count++;
   }
 
-  /** Returns how many bytes the keys gathered so far take. */
   int keyBytes() {
     return count == 0 ? 0 : ends[count - 1];
   }
 
-  /** Sorts what was gathered. */
+  /** Sorts the records by key, and drops all but the last record of each key. */
   public void sort() {
     int shared = sharedByAll();
     heads = new long[count];
@@ -70,7 +69,7 @@ public final class KeyRun {
     return shared;
   }
 
-  /** Stable, so that of equal keys the last written stays last. */
+  /** The sort is stable, so the newest of several records with the same key stays last. */
   private void mergeSort(int[] source, int[] target, int from, int to) {
     if (to - from < 12) {
       insertionSort(target, from, to);
@@ -115,7 +114,7 @@ public final class KeyRun {
     return i == 0 ? 0 : ends[i - 1];
   }
 
-  /** Returns how many keys there are after sorting. */
+  /** Returns the number of distinct keys. Valid only after {@link #sort}. */
   int size() {
     return size;
   }
@@ -156,7 +155,7 @@ public final class KeyRun {
     return low;
   }
 
-  /** Returns how many bytes a key shares with a prefix. */
+  /** Returns the length of the common prefix of {@code prefix} and the key at a sorted index. */
   int shared(int sorted, byte[] prefix) {
     return Keys.shared(prefix, 0, prefix.length, keys, keyStart(sorted), keyEnd(sorted));
   }

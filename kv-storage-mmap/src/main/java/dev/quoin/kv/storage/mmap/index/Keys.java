@@ -7,7 +7,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The keys behind addresses, as the segments of one view hold them. */
+/** Resolves record addresses to keys, using the segments of one {@link View}. */
 public final class Keys {
   private final @Nullable Segment[] segments;
 
@@ -18,8 +18,7 @@ public final class Keys {
   public Segment segment(long address) {
     Segment segment = SegmentSet.at(segments, address);
     if (segment == null) {
-      throw new IllegalStateException(
-          "no segment has slot " + Address.slot(address) + " in this view");
+      throw new IllegalStateException("this view has no segment in slot " + Address.slot(address));
     }
     return segment;
   }
@@ -38,15 +37,12 @@ public final class Keys {
     return segment;
   }
 
-  /** Returns how many bytes two keys share at their beginning. */
   static int shared(byte[] a, int aFrom, int aTo, byte[] b, int bFrom, int bTo) {
     int first = Arrays.mismatch(a, aFrom, aTo, b, bFrom, bTo);
     return first < 0 ? aTo - aFrom : first;
   }
 
-  /**
-   * Returns the 8 bytes that follow {@code from} as an unsigned number, with zeros beyond the end.
-   */
+  /** Returns the 8 bytes starting at {@code from} as a big-endian long, padded with zeros. */
   static long head(byte[] key, int from, int to) {
     if (to - from >= 8) {
       return RecordFormat.longAt(key, from);

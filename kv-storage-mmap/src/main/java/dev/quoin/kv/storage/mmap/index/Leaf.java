@@ -4,9 +4,9 @@ import dev.quoin.kv.storage.mmap.segment.Address;
 import java.util.Arrays;
 
 /**
- * Up to {@value #CAPACITY} entries in the order of their keys: what all keys begin with, once, then
- * for each the 8 bytes that follow and the address. Only where two keys share those 8 bytes are the
- * keys themselves read.
+ * A B+-tree leaf with up to {@value #CAPACITY} entries in key order. It stores the common prefix of
+ * its keys once and, per entry, the next 8 bytes of the key (the head) and the record's address. A
+ * full key is read from its segment only when two heads are equal.
  */
 public final class Leaf extends Node {
   static final int CAPACITY = 256;
@@ -17,7 +17,7 @@ public final class Leaf extends Node {
   final long[] heads;
   final long[] addresses;
 
-  /** The length of all keys, or -1 if they differ or it is not known. */
+  /** The length shared by all keys, or -1 if the lengths differ or are unknown. */
   final int keyLength;
 
   Leaf(byte[] prefix, long[] heads, long[] addresses, int keyLength) {
@@ -41,12 +41,12 @@ public final class Leaf extends Node {
     return 88 + prefix.length + addresses.length * 16L;
   }
 
-  /** Returns whether equal heads of keys of this length mean equal keys. */
+  /** Returns whether, for a key of the given length, equal heads imply equal keys. */
   boolean isDecidedByHead(int otherLength) {
     return otherLength == keyLength && keyLength <= prefix.length + 8;
   }
 
-  /** Returns the index of the first entry whose key is at least this one. */
+  /** Returns the index of the first entry whose key is greater than or equal to {@code key}. */
   int lowerBound(byte[] key, int from, int to, Keys keys) {
     int shared = Keys.shared(prefix, 0, prefix.length, key, from, to);
     if (shared < prefix.length) {
@@ -71,7 +71,7 @@ public final class Leaf extends Node {
     return low;
   }
 
-  /** Returns the address of the entry with this key, or 0. */
+  /** Returns the address of the entry with this key, or 0 if there is none. */
   long find(byte[] key, int from, int to, Keys keys) {
     int at = lowerBound(key, from, to, keys);
     if (at < size() && keys.compare(addresses[at], key, from, to - from) == 0) {
@@ -81,7 +81,7 @@ public final class Leaf extends Node {
     return 0;
   }
 
-  /** Sees to it that a key damaged on disk is not taken for one that was never written. */
+  /** Verifies adjacent records with the same head, so that a corrupt key does not appear absent. */
   private void checkNeighbours(int at, byte[] key, int from, int to, Keys keys) {
     long head = Keys.head(key, Math.min(from + prefix.length, to), to);
     for (int i = Math.max(0, at - 1); i <= at && i < size(); i++) {
@@ -91,8 +91,8 @@ public final class Leaf extends Node {
     }
   }
 
-  /** Returns the heads as they are behind a prefix that is shorter than this leaf's. */
-  long[] headsBehind(int shorter) {
+  /** Returns the heads recomputed for a prefix shortened to {@code shorter} bytes. */
+  long[] headsForPrefix(int shorter) {
     int cut = prefix.length - shorter;
     if (cut == 0) {
       return heads;
@@ -107,12 +107,12 @@ public final class Leaf extends Node {
 
   /**
    * Returns the shortest byte string that is greater than the last key of {@code left} and at most
-   * the first of {@code right}. Read from what the leaves know of the keys; where that does not
-   * tell them apart, from the keys.
+   * the first key of {@code right}. Reads the full keys only if their prefixes and heads do not
+   * distinguish them.
    */
   static byte[] separator(Leaf left, Leaf right, Keys keys) {
-    byte[] last = left.known(left.size() - 1);
-    byte[] first = right.known(0);
+    byte[] last = left.knownPrefix(left.size() - 1);
+    byte[] first = right.knownPrefix(0);
     int at = Arrays.mismatch(last, first);
     if (at < 0 || at >= Math.min(last.length, first.length)) {
       last = keys.key(left.addresses[left.size() - 1]);
@@ -122,11 +122,11 @@ public final class Leaf extends Node {
     return Arrays.copyOf(first, at + 1);
   }
 
-  private byte[] known(int i) {
-    byte[] known = Arrays.copyOf(prefix, prefix.length + 8);
+  private byte[] knownPrefix(int i) {
+    byte[] knownPrefix = Arrays.copyOf(prefix, prefix.length + 8);
     for (int b = 0; b < 8; b++) {
-      known[prefix.length + b] = (byte) (heads[i] >>> (56 - 8 * b));
+      knownPrefix[prefix.length + b] = (byte) (heads[i] >>> (56 - 8 * b));
     }
-    return known;
+    return knownPrefix;
   }
 }

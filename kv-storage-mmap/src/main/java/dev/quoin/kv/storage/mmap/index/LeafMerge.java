@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a part of a run into one leaf, which becomes none, one or several. */
+/** Merges part of a {@link KeyRun} into one leaf, producing zero or more new leaves. */
 final class LeafMerge {
-  /** Leaves are made this full, so that the next keys find room. */
+  /** Target number of entries per leaf after a split, which leaves room for inserts. */
   private static final int FILL = 192;
 
-  /** A prefix is made longer when the heads themselves all begin with so many equal bytes. */
-  private static final int WORTH_SHIFTING = 4;
+  /** The prefix is extended when all heads share at least this many leading bytes. */
+  private static final int MIN_PREFIX_GAIN = 4;
 
   private final KeyRun run;
   private final Keys keys;
@@ -28,23 +28,23 @@ final class LeafMerge {
     this.keys = keys;
   }
 
-  /** Returns the leaves that hold what {@code leaf} and the keys [from, to) of the run hold. */
+  /** Merges the run's entries in [from, to) with {@code leaf}, and returns the resulting leaves. */
   List<Leaf> merge(Leaf leaf, int from, int to) {
     start(leaf, from, to);
-    long[] old = leaf.headsBehind(prefix.length);
-    int mine = 0;
+    long[] old = leaf.headsForPrefix(prefix.length);
+    int leafIndex = 0;
     boolean fresh = leaf.size() == 0;
     for (int i = from; i < to; i++) {
       int keyStart = run.keyStart(i);
       int length = run.keyEnd(i) - keyStart;
       long head = Keys.head(run.keyArray(), keyStart + prefix.length, keyStart + length);
       int order = -1;
-      while (mine < leaf.size() && (order = compare(leaf, old, mine, head, i)) < 0) {
-        add(old[mine], leaf.addresses[mine]);
-        mine++;
+      while (leafIndex < leaf.size() && (order = compare(leaf, old, leafIndex, head, i)) < 0) {
+        add(old[leafIndex], leaf.addresses[leafIndex]);
+        leafIndex++;
       }
-      if (mine < leaf.size() && order == 0) {
-        mine++;
+      if (leafIndex < leaf.size() && order == 0) {
+        leafIndex++;
       }
       if (!run.isRemoval(i)) {
         add(head, run.address(i));
@@ -52,8 +52,8 @@ final class LeafMerge {
         fresh = false;
       }
     }
-    for (; mine < leaf.size(); mine++) {
-      add(old[mine], leaf.addresses[mine]);
+    for (; leafIndex < leaf.size(); leafIndex++) {
+      add(old[leafIndex], leaf.addresses[leafIndex]);
     }
     return split();
   }
@@ -77,16 +77,16 @@ final class LeafMerge {
     size = 0;
   }
 
-  private int compare(Leaf leaf, long[] old, int mine, long head, int theirs) {
-    int order = Long.compareUnsigned(old[mine], head);
+  private int compare(Leaf leaf, long[] old, int leafIndex, long head, int runIndex) {
+    int order = Long.compareUnsigned(old[leafIndex], head);
     if (order != 0) {
       return order;
     }
-    int length = run.keyEnd(theirs) - run.keyStart(theirs);
+    int length = run.keyEnd(runIndex) - run.keyStart(runIndex);
     if (leaf.isDecidedByHead(length) && leaf.keyLength <= prefix.length + 8) {
       return 0;
     }
-    return keys.compare(leaf.addresses[mine], run.keyArray(), run.keyStart(theirs), length);
+    return keys.compare(leaf.addresses[leafIndex], run.keyArray(), run.keyStart(runIndex), length);
   }
 
   private void add(long head, long address) {
@@ -108,7 +108,7 @@ final class LeafMerge {
 
   private Leaf leaf(int from, int to) {
     int shared = Long.numberOfLeadingZeros(heads[from] ^ heads[to - 1]) / 8;
-    if (shared >= WORTH_SHIFTING) {
+    if (shared >= MIN_PREFIX_GAIN) {
       Leaf shifted = shifted(from, to);
       if (shifted != null) {
         return shifted;
@@ -121,7 +121,7 @@ final class LeafMerge {
         keyLength);
   }
 
-  /** Returns a leaf with a longer prefix, or null if a key is too short for it. */
+  /** Returns a leaf with a longer prefix, or null if the prefix cannot be extended. */
   private @Nullable Leaf shifted(int from, int to) {
     byte[] first = key(from);
     byte[] last = key(to - 1);
@@ -144,7 +144,7 @@ final class LeafMerge {
         Arrays.copyOf(first, longer), further, Arrays.copyOfRange(addresses, from, to), keyLength);
   }
 
-  /** Reads a key from its segment only if prefix and head do not hold all of it. */
+  /** Returns a key, reading its segment only if the prefix and head do not contain all of it. */
   private byte[] key(int i) {
     if (keyLength < prefix.length || keyLength > prefix.length + Long.BYTES) {
       return keys.key(addresses[i]);

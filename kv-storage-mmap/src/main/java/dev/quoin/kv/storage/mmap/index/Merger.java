@@ -14,35 +14,35 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Keeps the ordered structure: takes what waits in the delta into the trees and publishes the
- * result as a {@link View}. In the background when enough waits to be worth the copying, and by
- * whoever opens a cursor or a snapshot, so that he sees every write that returned before.
+ * Maintains the ordered index by merging the {@link Delta} into the trees and publishing the result
+ * as a {@link View}. A merge runs in the background when enough entries are pending to justify the
+ * copying. Opening a cursor or snapshot also merges, so that it sees all completed writes.
  */
 public final class Merger {
   private static final int MIN_PENDING = 16 << 10;
   private static final int MAX_PENDING = 256 << 10;
 
-  /** What is sorted at once. */
+  /** Maximum number of entries sorted at once. */
   private static final int SLICE = 256 << 10;
 
   private static final int MAX_KEY_BYTES = 32 << 20;
 
-  /** Addresses are taken in portions, so that a slice ends soon after it has enough bytes. */
-  private static final int PORTION = 4 << 10;
+  /** Addresses taken at a time; small, so that a slice stops soon after its key-byte limit. */
+  private static final int TAKE_BATCH = 4 << 10;
 
   private final Platform platform;
   private final SegmentSet segments;
   private final Delta delta;
   private final StorageListener listener;
 
-  /** Keys are copied while they are sorted, and the array that holds them grows by copying. */
-  private final int keyBytesAtOnce;
+  /** Limits the key bytes per slice, because sorting copies the keys into a growing array. */
+  private final int maxSliceKeyBytes;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile View view;
 
-  /** What is ahead of the view while a merge is under way: its position may lie within a batch. */
+  /** The view under construction. It is not published, because it may end inside a batch. */
   private View working;
 
   private volatile long threshold = MIN_PENDING;
@@ -59,12 +59,12 @@ public final class Merger {
     this.segments = segments;
     this.delta = delta;
     this.listener = listener;
-    this.keyBytesAtOnce = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
+    this.maxSliceKeyBytes = (int) Math.min(MAX_KEY_BYTES, Math.max(1 << 16, memoryBytes / 64));
     this.view = first;
     this.working = first;
   }
 
-  /** Returns a view of everything that was written before this call. */
+  /** Returns a view that includes every write completed before this call. */
   public View current() {
     long wanted = delta.published();
     if (view.position() < wanted) {
@@ -73,26 +73,25 @@ public final class Merger {
     return view;
   }
 
-  /** Returns the last view, whatever was written since. */
+  /** Returns the most recently published view, without merging newer writes. */
   public View latest() {
     return view;
   }
 
-  /** Starts merging in the background if enough waits. */
   public void wake() {
     if (delta.pending() >= threshold && !closed && scheduled.compareAndSet(false, true)) {
       platform.scheduler().execute(this::work);
     }
   }
 
-  /** Makes a writer help when writers are far ahead, as what waits takes memory. */
-  public void awaitRoom() {
+  /** Merges in the calling writer's thread if the backlog is large, to bound its memory. */
+  public void throttle() {
     if (delta.pending() >= 2 * threshold) {
       long began = platform.clock().nanos();
       try {
         current();
       } catch (RuntimeException | InternalError e) {
-        listener.backgroundFailed(e); // the write itself may well succeed
+        listener.backgroundFailed(e); // do not fail the caller's write
       }
       listener.stalled(platform.clock().nanos() - began);
     }
@@ -123,17 +122,17 @@ public final class Merger {
   }
 
   private void mergeSlice(long wanted) {
-    Delta.Place before = delta.place();
+    Delta.Mark before = delta.mark();
     boolean merged = false;
     try {
       View next = withSlice(working.withSegments(segments.array()), wanted);
-      MapFaults.surface(); // before keys that could not be read find a place
+      MapFaults.surface(); // keep unreadable keys out of the trees
       working = next;
       merged = true;
     } finally {
       if (!merged) {
-        delta.returnTo(before);
-        threshold = 2 * delta.pending(); // who wants to scan tries again at once, others later
+        delta.reset(before);
+        threshold = 2 * delta.pending(); // delay background retries; scans retry at once
       }
     }
   }
@@ -143,8 +142,8 @@ public final class Merger {
     Map<Integer, KeyRun> runs = new TreeMap<>();
     long position = before.position();
     int keyBytes = 0;
-    for (int count = 0; count < SLICE && keyBytes < keyBytesAtOnce && position < wanted; ) {
-      long[] addresses = delta.take(wanted, PORTION);
+    for (int count = 0; count < SLICE && keyBytes < maxSliceKeyBytes && position < wanted; ) {
+      long[] addresses = delta.take(wanted, TAKE_BATCH);
       keyBytes += gather(addresses, next.keys(), runs);
       count += addresses.length;
       position += addresses.length;
@@ -176,7 +175,7 @@ public final class Merger {
     return keyBytes;
   }
 
-  /** Takes a table out. Nothing of it may be written any more. */
+  /** Removes a table's tree. Writes to the table must have stopped. */
   public void drop(int table) {
     lock.lock();
     try {
@@ -188,7 +187,7 @@ public final class Merger {
     }
   }
 
-  /** Takes segments out to which nothing in the indexes leads any more. */
+  /** Removes segments that the indexes no longer refer to. */
   public void retire(Collection<Segment> retired) {
     lock.lock();
     try {
@@ -201,10 +200,9 @@ public final class Merger {
     }
   }
 
-  /** Ends background work. */
   public void close() {
     closed = true;
-    lock.lock(); // until a merge under way has ended
+    lock.lock(); // waits for a merge in progress
     try {
       threshold = Long.MAX_VALUE / 8;
     } finally {

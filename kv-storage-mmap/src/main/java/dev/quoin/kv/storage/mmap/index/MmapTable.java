@@ -5,7 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 
-/** One ordered map: its number in records, and its hash index. */
+/** A table, with the ID that its records carry and its hash index. */
 public final class MmapTable implements Table {
   final Object engine;
   public final int id;
@@ -34,8 +34,8 @@ public final class MmapTable implements Table {
     return dropped;
   }
 
-  /** Says that writes to this table may take the room that is put by for removals. */
-  public void keepRoom() {
+  /** Allows writes to this table to use the disk space that is reserved for deletes. */
+  public void markEssential() {
     essential = true;
   }
 

@@ -1,10 +1,10 @@
 package dev.quoin.kv.storage.mmap.index;
 
-/** A node of the ordered structure, a B+-tree that is never changed but copied where it changes. */
+/** An immutable node of the ordered index, a copy-on-write B+-tree. */
 public abstract class Node {
-  /** Returns how many entries are below. */
+  /** Returns the number of entries in this subtree. */
   public abstract long entries();
 
-  /** Returns how much memory this and all below takes, nearly. */
+  /** Returns the approximate memory usage of this subtree, in bytes. */
   public abstract long bytes();
 }

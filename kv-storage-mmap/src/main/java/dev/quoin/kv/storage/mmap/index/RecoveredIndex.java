@@ -9,8 +9,8 @@ import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.util.Arrays;
 
 /**
- * The indexes while they are built from records that come in any order: of each key the record with
- * the highest sequence wins. A tombstone stands in the index until all records were seen.
+ * Rebuilds the hash indexes from records in any order. For each key, the record with the highest
+ * sequence number wins. Tombstones stay in the index until all records have been added.
  */
 public final class RecoveredIndex {
   private final TableCatalog tables;
@@ -30,11 +30,10 @@ public final class RecoveredIndex {
     return lastSequence;
   }
 
-  public void sawSequence(long sequence) {
+  public void observeSequence(long sequence) {
     lastSequence = Math.max(lastSequence, sequence);
   }
 
-  /** Takes in the record at which the scanner stands. */
   void add(Segment segment, SegmentScanner record) {
     int keyLength = RecordFormat.keyLength(record.shape());
     add(segment, record.offset(), record.sequence(), record.array(), record.keyAt(), keyLength);
@@ -42,8 +41,8 @@ public final class RecoveredIndex {
 
   private void add(
       Segment segment, int offset, long sequence, byte[] array, int keyAt, int keyLength) {
-    sawSequence(sequence);
-    segment.sawSequence(sequence);
+    observeSequence(sequence);
+    segment.observeSequence(sequence);
     long shape = segment.shapeAt(offset);
     boolean tombstone = segment.isTombstone(offset);
     if (tombstone) {
@@ -51,7 +50,7 @@ public final class RecoveredIndex {
     }
     MmapTable table = tables.byId(RecordFormat.table(shape));
     if (table == null) {
-      return; // of a table that was dropped
+      return; // the table was dropped
     }
     long hash = KeyHash.of(array, keyAt, keyLength, seed);
     long previous = table.index.find(hash, array, keyAt, keyLength);
@@ -74,7 +73,7 @@ public final class RecoveredIndex {
     }
   }
 
-  /** Takes in a record that was checked when it was seen first. */
+  /** Adds a record whose checksums have already been verified. */
   void add(Segment segment, int offset) {
     byte[] key = segment.keyAt(offset);
     add(segment, offset, segment.sequenceAt(offset), key, 0, key.length);
@@ -87,7 +86,7 @@ public final class RecoveredIndex {
     tombstones[tombstoneCount++] = tombstone;
   }
 
-  /** Takes the tombstones out again, when all records were seen. */
+  /** Removes the tombstones from the indexes. Call after all records have been added. */
   void finish() {
     for (int i = 0; i < tombstoneCount; i++) {
       long address = tombstones[i];
@@ -103,7 +102,7 @@ public final class RecoveredIndex {
     tombstoneCount = 0;
   }
 
-  /** Returns the addresses of all entries, in the order in which they lie on the disk. */
+  /** Returns the addresses of all entries, sorted by segment slot and offset. */
   public long[] addresses() {
     long count = 0;
     for (MmapTable table : tables.all()) {
@@ -121,7 +120,7 @@ public final class RecoveredIndex {
   private Segment segmentOf(long address) {
     Segment segment = segments.at(address);
     if (segment == null) {
-      throw new IllegalStateException("no segment has slot " + Address.slot(address));
+      throw new IllegalStateException("there is no segment in slot " + Address.slot(address));
     }
     return segment;
   }

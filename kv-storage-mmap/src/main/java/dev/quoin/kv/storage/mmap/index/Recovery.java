@@ -17,18 +17,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all segments of an engine that was not closed cleanly, and finds the end of its log.
+ * Scans all segments after an unclean shutdown and finds the end of the log.
  *
  * <ul>
- *   <li>A sealed segment is whole, or the engine is DAMAGED.
- *   <li>The others are the end of the log, in the order of the manifest; each but the last ends
- *       with a record that says so. Where a record is not whole, lies behind one with a higher
- *       sequence, or its batch is not complete, the log ends: what follows, in later segments too,
- *       was promised to survive at most the end of the process, and is cut, so that no later write
- *       stays where an earlier one is lost.
- *   <li>Unless that place lies below the synced watermark. It is the highest of what the manifest
- *       and all watermarks say that can still be read, before the place or behind it. Then the
- *       engine is DAMAGED there, and nothing is cut.
+ *   <li>A sealed segment must be intact; otherwise recovery fails with DAMAGED.
+ *   <li>The unsealed segments, in manifest order, form the tail of the log. All but the last finish
+ *       with an END record. The log ends at the first record that is corrupt, is out of sequence,
+ *       or belongs to an incomplete batch. Everything after it, including later segments, was never
+ *       reported as synced and is discarded, so that no write survives the loss of an earlier one.
+ *   <li>If that position is below the synced watermark, recovery fails with DAMAGED and discards
+ *       nothing. The watermark is the highest durable position recorded in the manifest or in any
+ *       readable watermark record, before or after that position.
  * </ul>
  */
 public final class Recovery {
@@ -38,11 +37,11 @@ public final class Recovery {
   private final DamageReports damages;
   private final StorageListener listener;
 
-  /** The segments of the log that are complete but not yet sealed. */
+  /** Segments that are complete but not yet sealed. */
   private final List<Segment> full = new ArrayList<>();
 
-  /** Those behind the end of the log. */
-  private final List<Segment> behind = new ArrayList<>();
+  /** Segments that lie after the end of the log. */
+  private final List<Segment> discarded = new ArrayList<>();
 
   private @Nullable Segment active;
   private int end;
@@ -65,11 +64,11 @@ public final class Recovery {
     return full;
   }
 
-  public List<Segment> behind() {
-    return behind;
+  public List<Segment> discarded() {
+    return discarded;
   }
 
-  /** Returns the segment in which the log goes on, or null if it begins anew. */
+  /** Returns the segment in which appending resumes, or null if a new one is needed. */
   public @Nullable Segment active() {
     return active;
   }
@@ -78,7 +77,7 @@ public final class Recovery {
     return end;
   }
 
-  /** Reads everything, from segments that are open. */
+  /** Scans all segments in the manifest, which must already be open. */
   public void scan(Manifest manifest) throws IOException {
     List<Segment> chain = new ArrayList<>();
     List<Integer> durable = new ArrayList<>();
@@ -93,7 +92,7 @@ public final class Recovery {
     }
     for (int i = 0; i < chain.size(); i++) {
       if (active != null) {
-        behind.add(chain.get(i));
+        discarded.add(chain.get(i));
       } else if (!scanChained(chain, i, durable.get(i))) {
         active = chain.get(i);
       }
@@ -106,20 +105,20 @@ public final class Recovery {
       SegmentScanner scanner = new SegmentScanner(file, segment.salt, SegmentHeader.BYTES, length);
       while (scanner.next()) {
         if (scanner.is(RecordFormat.WATERMARK | RecordFormat.END)) {
-          index.sawSequence(scanner.sequence());
+          index.observeSequence(scanner.sequence());
         } else {
           index.add(segment, scanner);
         }
       }
       if (scanner.offset() != length) {
-        throw damages.at(segment.path, scanner.offset(), "the record's checksum does not hold");
+        throw damages.at(segment.path, scanner.offset(), "record checksum mismatch");
       }
     }
   }
 
-  /** Reads one segment of the end of the log; returns whether the log goes on in the next. */
-  private boolean scanChained(List<Segment> chain, int place, int durable) throws IOException {
-    Segment segment = chain.get(place);
+  /** Scans one unsealed segment, and returns whether the log continues in the next. */
+  private boolean scanChained(List<Segment> chain, int chainIndex, int durable) throws IOException {
+    Segment segment = chain.get(chainIndex);
     try (StorageFile file = files.open(segment.path, OpenMode.READ)) {
       SegmentScanner scanner =
           new SegmentScanner(file, segment.salt, SegmentHeader.BYTES, segment.capacity());
@@ -127,7 +126,7 @@ public final class Recovery {
       end = SegmentHeader.BYTES;
       while (scanner.next() && scanner.sequence() > chainSequence) {
         chainSequence = scanner.sequence();
-        index.sawSequence(chainSequence);
+        index.observeSequence(chainSequence);
         if (scanner.is(RecordFormat.END) && batch.isEmpty()) {
           segment.limitTo(scanner.end());
           full.add(segment);
@@ -144,23 +143,23 @@ public final class Recovery {
           end = scanner.end();
         }
       }
-      judgeEnd(chain, place, durable);
+      checkAndTruncateTail(chain, chainIndex, durable);
     }
     return false;
   }
 
-  private void judgeEnd(List<Segment> chain, int place, int durable) throws IOException {
-    Segment segment = chain.get(place);
-    if (end < durable || isClaimed(chain, place)) {
-      throw damages.at(
-          segment.path, end, "no whole record begins there, below the synced watermark");
+  private void checkAndTruncateTail(List<Segment> chain, int chainIndex, int durable)
+      throws IOException {
+    Segment segment = chain.get(chainIndex);
+    if (end < durable || isSyncedBeyondEnd(chain, chainIndex)) {
+      throw damages.at(segment.path, end, "a record that had been synced is missing or corrupt");
     }
     int last = segment.lastWritten(end);
     if (last >= 0) {
       listener.tailCut(segment.path.toString(), last + 1L - end);
-      segment.clearBehind(end);
+      segment.clearFrom(end);
     }
-    for (Segment later : chain.subList(place + 1, chain.size())) {
+    for (Segment later : chain.subList(chainIndex + 1, chain.size())) {
       int lost = later.lastWritten(SegmentHeader.BYTES);
       if (lost >= 0) {
         listener.tailCut(later.path.toString(), lost + 1L - SegmentHeader.BYTES);
@@ -168,18 +167,19 @@ public final class Recovery {
     }
   }
 
-  /** Returns whether a watermark says that more than what was found is durable. */
-  private boolean isClaimed(List<Segment> chain, int place) throws IOException {
-    for (int i = place; i < chain.size(); i++) {
-      if (isClaimedIn(chain.get(i), i == place ? end : SegmentHeader.BYTES, chain, place)) {
+  /** Returns whether a watermark record shows that data beyond the recovered end was synced. */
+  private boolean isSyncedBeyondEnd(List<Segment> chain, int chainIndex) throws IOException {
+    for (int i = chainIndex; i < chain.size(); i++) {
+      if (hasWatermarkBeyondEnd(
+          chain.get(i), i == chainIndex ? end : SegmentHeader.BYTES, chain, chainIndex)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean isClaimedIn(Segment segment, int from, List<Segment> chain, int place)
-      throws IOException {
+  private boolean hasWatermarkBeyondEnd(
+      Segment segment, int from, List<Segment> chain, int chainIndex) throws IOException {
     int last = segment.lastWritten(from);
     try (StorageFile file = files.open(segment.path, OpenMode.READ)) {
       SegmentScanner scanner = new SegmentScanner(file, segment.salt, from, segment.capacity());
@@ -188,7 +188,7 @@ public final class Recovery {
           scanner.seek(offset);
           if (scanner.next()
               && scanner.is(RecordFormat.WATERMARK)
-              && isBeyondEnd(scanner.number(0), scanner.number(1), chain, place)) {
+              && isBeyondEnd(scanner.number(0), scanner.number(1), chain, chainIndex)) {
             return true;
           }
         }
@@ -197,10 +197,10 @@ public final class Recovery {
     return false;
   }
 
-  private boolean isBeyondEnd(long id, long offset, List<Segment> chain, int place) {
-    for (int i = place; i < chain.size(); i++) {
+  private boolean isBeyondEnd(long id, long offset, List<Segment> chain, int chainIndex) {
+    for (int i = chainIndex; i < chain.size(); i++) {
       if (chain.get(i).id == id) {
-        return i > place || offset > end;
+        return i > chainIndex || offset > end;
       }
     }
     return false;

@@ -15,16 +15,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The tables of an engine by name and by number. */
+/** The tables of an engine, by name and by ID. */
 public final class TableCatalog {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-  /** What fits into the shape of a record. */
+  /** The largest table ID that fits in a record header. */
   private static final int MAX_ID = (1 << 24) - 1;
 
   private final SegmentSet segments;
   private final ManifestFile manifest;
-  private final ReentrantLock changing = new ReentrantLock();
+  private final ReentrantLock lock = new ReentrantLock();
   private final ConcurrentHashMap<String, MmapTable> byName = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, MmapTable> byId = new ConcurrentHashMap<>();
 
@@ -42,7 +42,7 @@ public final class TableCatalog {
     return table;
   }
 
-  /** Returns the table of this name, made durably if there is none. */
+  /** Returns the table with this name, creating it durably if it does not exist. */
   public MmapTable open(String name) {
     if (!NAME.matcher(name).matches()) {
       throw KvException.notApplied(
@@ -50,11 +50,11 @@ public final class TableCatalog {
           "table name: '%s' (expected: 1 to 64 of A-Z a-z 0-9 . _ -)".formatted(name));
     }
     MmapTable known = byName.get(name);
-    return known != null ? known : make(name);
+    return known != null ? known : create(name);
   }
 
-  private MmapTable make(String name) {
-    changing.lock();
+  private MmapTable create(String name) {
+    lock.lock();
     try {
       MmapTable known = byName.get(name);
       if (known != null) {
@@ -63,40 +63,41 @@ public final class TableCatalog {
       int id = manifest.current().nextTable();
       if (id > MAX_ID) {
         throw KvException.notApplied(
-            ErrorCode.NO_SPACE, "tables ever made: " + id + " (expected: <= " + MAX_ID + ")");
+            ErrorCode.NO_SPACE,
+            "cannot create table ID " + id + "; IDs are never reused and the maximum is " + MAX_ID);
       }
-      manifest.updateOrRefuse(now -> now.withTable(name));
+      manifest.updateUnchecked(now -> now.withTable(name));
       return add(new Manifest.TableEntry(id, name));
     } finally {
-      changing.unlock();
+      lock.unlock();
     }
   }
 
-  /** Takes a table out, durably. Returns false if it was dropped before. */
+  /** Removes a table durably. Returns false if it was already dropped. */
   public boolean drop(MmapTable table) {
-    changing.lock();
+    lock.lock();
     try {
       if (table.isDropped()) {
         return false;
       }
-      manifest.updateOrRefuse(now -> now.withoutTable(table.id));
+      manifest.updateUnchecked(now -> now.withoutTable(table.id));
       table.drop();
       byName.remove(table.name());
       byId.remove(table.id);
       return true;
     } finally {
-      changing.unlock();
+      lock.unlock();
     }
   }
 
-  /** Returns a table as ours, or refuses it. */
+  /** Casts {@code table}, throwing if it belongs to another engine or was dropped. */
   public MmapTable checked(Table table) {
-    if (!(table instanceof MmapTable ours) || ours.engine != this) {
+    if (!(table instanceof MmapTable own) || own.engine != this) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "table " + table.name() + " is not of this engine");
+          ErrorCode.INVALID_ARGUMENT, "table " + table.name() + " belongs to a different engine");
     }
-    ours.checkNotDropped();
-    return ours;
+    own.checkNotDropped();
+    return own;
   }
 
   public @Nullable MmapTable byId(int id) {

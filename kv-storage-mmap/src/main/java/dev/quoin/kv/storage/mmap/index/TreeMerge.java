@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a sorted run into a tree. Only the leaves that a key of the run belongs to are made anew,
- * with the nodes above them; all others are shared with the tree before, which stays as it is.
+ * Merges a sorted run into a tree. Only the affected leaves and their ancestors are copied; all
+ * other nodes are shared with the old tree, which is not modified.
  */
 public final class TreeMerge {
-  /** Two neighbours that together hold no more than this become one. */
+  /** Adjacent leaves with at most this many entries in total are joined. */
   private static final int JOIN = Leaf.CAPACITY / 2;
 
   private final KeyRun run;
@@ -21,7 +21,7 @@ public final class TreeMerge {
     this.keys = keys;
   }
 
-  /** Nodes of one level, each with the separator before it. */
+  /** The nodes of one tree level, each with the separator that precedes it. */
   private static final class Row {
     final List<Node> nodes = new ArrayList<>();
     final List<byte[]> separators = new ArrayList<>();
@@ -32,16 +32,16 @@ public final class TreeMerge {
     }
   }
 
-  /** Returns the tree of {@code root} and the run. */
+  /** Returns the root of a tree that results from applying the run to {@code root}. */
   public static Node merge(Node root, KeyRun run, Keys keys) {
     if (run.size() == 0) {
       return root;
     }
     Row row = new TreeMerge(run, keys).mergeInto(root, new byte[0], 0, run.size());
-    return rise(row);
+    return buildRoot(row);
   }
 
-  /** Returns the tree over leaves that follow each other. */
+  /** Builds a tree from leaves that are in key order. */
   public static Node build(List<Leaf> leaves, Keys keys) {
     Row row = new Row();
     Leaf before = null;
@@ -49,10 +49,10 @@ public final class TreeMerge {
       row.add(before == null ? new byte[0] : Leaf.separator(before, leaf, keys), leaf);
       before = leaf;
     }
-    return rise(row);
+    return buildRoot(row);
   }
 
-  private static Node rise(Row lowest) {
+  private static Node buildRoot(Row lowest) {
     Row row = lowest;
     while (row.nodes.size() > 1) {
       row = pack(row);
@@ -99,7 +99,7 @@ public final class TreeMerge {
     return pack(row);
   }
 
-  /** Adds a node to a row; small leaves become one with the leaf before. */
+  /** Appends a node to a row, joining it with the previous node if both are small leaves. */
   private static void append(Row row, byte[] separator, Node node) {
     int last = row.nodes.size() - 1;
     if (last >= 0
@@ -115,7 +115,7 @@ public final class TreeMerge {
   private static Leaf join(Leaf left, Leaf right) {
     int shared =
         Keys.shared(left.prefix, 0, left.prefix.length, right.prefix, 0, right.prefix.length);
-    long[] heads = concat(left.headsBehind(shared), right.headsBehind(shared));
+    long[] heads = concat(left.headsForPrefix(shared), right.headsForPrefix(shared));
     long[] addresses = concat(left.addresses, right.addresses);
     int keyLength = left.keyLength == right.keyLength ? left.keyLength : -1;
     return new Leaf(Arrays.copyOf(left.prefix, shared), heads, addresses, keyLength);
@@ -127,7 +127,7 @@ public final class TreeMerge {
     return both;
   }
 
-  /** Puts the nodes of a row under as many new ones as are needed. */
+  /** Groups the nodes of a row under new inner nodes, and returns that parent level. */
   private static Row pack(Row row) {
     int count = row.nodes.size();
     int parts = (count + Inner.FANOUT - 1) / Inner.FANOUT;
@@ -142,7 +142,6 @@ public final class TreeMerge {
     return above;
   }
 
-  /** Returns the leaf a key belongs to. */
   static Leaf leafOf(Node root, byte[] key, int from, int to) {
     Node node = root;
     while (node instanceof Inner inner) {
@@ -151,7 +150,7 @@ public final class TreeMerge {
     return (Leaf) node;
   }
 
-  /** Returns the address of a key in a tree, or 0. */
+  /** Returns the address of a key's record, or 0 if the tree does not contain the key. */
   public static long find(@Nullable Node root, byte[] key, int from, int to, Keys keys) {
     return root == null ? 0 : leafOf(root, key, from, to).find(key, from, to, keys);
   }

@@ -2,7 +2,7 @@ package dev.quoin.kv.storage.mmap.index;
 
 import org.jspecify.annotations.Nullable;
 
-/** A place between two entries of a tree, from which one goes forward or back. For one thread. */
+/** A bidirectional iterator over a tree, positioned between two entries. Not thread-safe. */
 public final class TreeWalk {
   private static final int MAX_HEIGHT = 16;
 
@@ -13,7 +13,7 @@ public final class TreeWalk {
   private int depth;
   private Leaf leaf = Leaf.EMPTY;
 
-  /** The entry that {@link #next} would go to. */
+  /** The index in the current leaf of the entry that {@link #next} returns. */
   private int at;
 
   public TreeWalk(Node root, Keys keys) {
@@ -21,7 +21,7 @@ public final class TreeWalk {
     this.keys = keys;
   }
 
-  /** Goes before the first entry whose key is at least {@code key}, or before all. */
+  /** Moves before the first entry at or after {@code key}, or to the start if it is null. */
   public void seek(byte @Nullable [] key, int from, int to) {
     depth = 0;
     Node node = root;
@@ -33,7 +33,6 @@ public final class TreeWalk {
     at = key == null ? 0 : leaf.lowerBound(key, from, to, keys);
   }
 
-  /** Goes behind the last entry. */
   public void seekEnd() {
     depth = 0;
     Node node = root;
@@ -44,7 +43,7 @@ public final class TreeWalk {
     at = leaf.size();
   }
 
-  /** Returns the address of the next entry and goes behind it; 0 at the end. */
+  /** Advances and returns the address of the next entry, or 0 at the end. */
   public long next() {
     while (at >= leaf.size()) {
       if (!step(1)) {
@@ -55,7 +54,7 @@ public final class TreeWalk {
     return leaf.addresses[at++];
   }
 
-  /** Returns the address of the entry before and goes before it; 0 at the beginning. */
+  /** Moves back and returns the address of the previous entry, or 0 at the start. */
   public long previous() {
     while (at == 0) {
       if (!step(-1)) {

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All tables in order, as they were after the first {@code position} writes, with the segments in
- * which the records are. Immutable; whoever holds one keeps the maps of its segments alive, also
- * when compaction has long removed the files.
+ * An immutable, ordered view of all tables after the first {@code position} writes, with the
+ * segments that hold their records. A view keeps those segments mapped even after compaction has
+ * deleted their files.
  */
 public final class View {
   private final long position;
@@ -30,7 +30,6 @@ public final class View {
     return keys;
   }
 
-  /** Returns the tree of a table. */
   public Node root(int table) {
     Node root = table < roots.length ? roots[table] : null;
     return root == null ? Leaf.EMPTY : root;
@@ -42,12 +41,12 @@ public final class View {
     return new View(position, more, segments);
   }
 
-  View withPosition(long further) {
-    return new View(further, roots, segments);
+  View withPosition(long newPosition) {
+    return new View(newPosition, roots, segments);
   }
 
-  public View withSegments(@Nullable Segment[] others) {
-    return new View(position, roots, others);
+  public View withSegments(@Nullable Segment[] newSegments) {
+    return new View(position, roots, newSegments);
   }
 
   long entries() {

@@ -1,9 +1,9 @@
 /**
- * Where the records of each key are: a hash index for points, a persistent tree for scans and
- * snapshots, and how both are found again when the engine is opened.
+ * The indexes that map keys to records: a hash index for point reads, a copy-on-write tree for
+ * scans and snapshots, and the code that restores both when the engine opens.
  *
  * <p>Start at {@link dev.quoin.kv.storage.mmap.index.HashIndex} and {@link
- * dev.quoin.kv.storage.mmap.index.View}. Knows the segments, not the engine.
+ * dev.quoin.kv.storage.mmap.index.View}. Depends on the segment package, but not on the engine.
  */
 @NullMarked
 package dev.quoin.kv.storage.mmap.index;

@@ -1,20 +1,19 @@
 package dev.quoin.kv.storage.mmap.segment;
 
 /**
- * Where a record is, in 47 bits of a long: the slot of its segment (20 bits) and its offset there
- * in units of 8 bytes (27 bits, so 1 GiB). Zero is no address, as a segment begins with a header.
+ * Packs the location of a record into 47 bits of a long: the segment's slot (20 bits) and the
+ * offset in units of 8 bytes (27 bits, or 1 GiB). Zero is never a valid address, because every
+ * segment starts with a header.
  */
 public final class Address {
-  /** Bits of an address. */
   public static final int BITS = 47;
 
-  /** The bits of a long in which an address stands. */
   public static final long MASK = (1L << BITS) - 1;
 
-  /** How many segments there can be at once. */
+  /** Maximum number of segments that can exist at the same time. */
   static final int SLOTS = 1 << 20;
 
-  /** The largest segment, so that each offset has a place in an address. */
+  /** The largest segment size whose offsets fit in an address. */
   public static final int MAX_SEGMENT_BYTES = 1 << 30;
 
   private static final int OFFSET_BITS = 27;

@@ -4,29 +4,30 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 
 /**
- * Makes a random read of data that is not in memory fetch its own pages only. A page fault reads
- * the device's whole read-ahead window, often hundreds of KiB. That warms the cache fast if the
- * data fits into memory, and evicts what is needed if it does not. Java cannot advise random
- * access, but {@link MappedByteBuffer#load} asks for exactly the pages of a slice.
+ * Limits a random read of uncached data to the pages of its record. A page fault reads the device's
+ * whole read-ahead window, often hundreds of KiB. That warms the cache quickly if the data fits in
+ * memory, but evicts useful pages if it does not. Java has no {@code madvise(MADV_RANDOM)}, but
+ * {@link MappedByteBuffer#load} requests exactly the pages of a slice.
  *
- * <p>Asking whether a page is in memory is a system call, so only a sample of the reads ask until
- * misses keep coming. One for each engine. Its fields are hints, and races on them are harmless.
+ * <p>Checking whether a page is resident costs a system call, so reads are only sampled until
+ * misses become frequent. Each engine has one instance. Its fields are heuristics, so races on them
+ * are harmless.
  */
 final class ColdReads {
   /** One read in 1,024 is sampled. */
   private static final int SAMPLE_BITS = 10;
 
-  /** About 4,000 faults are left to the kernel, which is enough to warm a small store. */
+  /** Sampled misses to ignore. The resulting 4,000 or so page faults warm a small store. */
   private static final int TOLERATED_MISSES = 4;
 
-  /** After this many hits in a row, asking costs more than the faults it avoids. */
+  /** After this many consecutive hits, checking costs more than the faults it avoids. */
   private static final int HITS_TO_WARM = 1_024;
 
   private int samples;
   private int tolerance = TOLERATED_MISSES;
   private int checksLeft;
 
-  /** Call before a record is read at random; {@code limit} is where the records end. */
+  /** Prepares a random read of a record. {@code limit} is the end of the segment's records. */
   void fetch(ByteBuffer map, int offset, int limit, boolean withValue) {
     if ((checksLeft > 0 || isSampled(offset))
         && map instanceof MappedByteBuffer mapped
@@ -35,7 +36,7 @@ final class ColdReads {
     }
   }
 
-  /** Counting reads would make all readers write to one cache line. */
+  /** Samples by hashing the offset, because a shared read counter would be contended. */
   private boolean isSampled(int offset) {
     return ((offset + samples) * 0x9E37_79B9) >>> (Integer.SIZE - SAMPLE_BITS) == 0;
   }
@@ -52,7 +53,7 @@ final class ColdReads {
     if (!missed && checksLeft > 0) {
       checksLeft--;
     } else if (!missed) {
-      // Rare misses must not add up over the life of the engine.
+      // Reset periodically, so that rare misses do not accumulate.
       tolerance = samples % HITS_TO_WARM == 0 ? TOLERATED_MISSES : tolerance;
     } else if (tolerance > 0) {
       tolerance--;
@@ -61,7 +62,7 @@ final class ColdReads {
     }
   }
 
-  /** Returns whether anything had to be read. */
+  /** Loads the slice if it is not resident, and returns whether that was necessary. */
   private static boolean load(MappedByteBuffer part) {
     if (part.isLoaded()) {
       return false;

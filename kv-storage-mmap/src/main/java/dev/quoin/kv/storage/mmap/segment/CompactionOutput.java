@@ -6,31 +6,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/**
- * The segments that compaction writes. Nothing refers to them until they are installed, so that
- * they can be thrown away as long as they are not.
- */
+/** The segments written by one compaction round. Disposable until the manifest lists them. */
 public final class CompactionOutput {
   private static final int BUFFER = 256 << 10;
 
   private final SegmentFiles files;
   private final SegmentRoller roller;
   private final int segmentBytes;
-  private final long born;
+  private final long birthSequence;
   private final CRC32C crc = new CRC32C();
   private final List<Segment> segments = new ArrayList<>();
   private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
   private int end;
   private long written;
 
-  public CompactionOutput(SegmentFiles files, SegmentRoller roller, int segmentBytes, long born) {
+  public CompactionOutput(
+      SegmentFiles files, SegmentRoller roller, int segmentBytes, long birthSequence) {
     this.files = files;
     this.roller = roller;
     this.segmentBytes = segmentBytes;
-    this.born = born;
+    this.birthSequence = birthSequence;
   }
 
-  /** Appends a copy of a record, which keeps its sequence and forgets its batch. */
+  /** Appends a copy of a record, keeping its sequence number and clearing its batch flags. */
   public void append(byte[] record) throws IOException {
     int size = RecordFormat.align(record.length);
     if (segments.isEmpty() || last().capacity() - end - buffer.position() < size) {
@@ -48,13 +46,13 @@ public final class CompactionOutput {
     int flags = RecordFormat.flags(record, 0) & RecordFormat.TOMBSTONE;
     RecordFormat.finish(buffer, at, RecordFormat.sequence(record, 0), flags, last().salt, crc);
     buffer.clear().position(at + size);
-    last().sawSequence(RecordFormat.sequence(record, 0));
+    last().observeSequence(RecordFormat.sequence(record, 0));
     written += size;
   }
 
   private void begin(int needed) throws IOException {
     finish();
-    SegmentHeader header = new SegmentHeader(roller.nextId(), true, born);
+    SegmentHeader header = new SegmentHeader(roller.nextId(), true, birthSequence);
     segments.add(files.create(header, Math.max(segmentBytes, needed)));
     end = SegmentHeader.BYTES;
   }
@@ -72,7 +70,7 @@ public final class CompactionOutput {
     }
   }
 
-  /** Cuts the last segment and makes it durable. */
+  /** Truncates the last segment to its content, syncs it and closes its file. */
   public void finish() throws IOException {
     if (!segments.isEmpty()) {
       flush();
@@ -90,7 +88,6 @@ public final class CompactionOutput {
     return written;
   }
 
-  /** Removes all files. */
   public void discard() throws IOException {
     for (Segment segment : segments) {
       files.delete(segment);

@@ -4,49 +4,46 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Chooses which segments to rewrite. Looks at counters only, so it may be asked often. */
+/** Chooses the segments to compact. It reads only counters, so it is cheap to use. */
 public final class CompactionPlan {
-  /** How many segments are rewritten in one round: it needs as much free disk space. */
+  /** Maximum segments per round. A round may need free disk space for this many. */
   public static final int ROUND = 16;
 
-  /** A segment with less garbage than this is left alone. */
-  private static final double WORTH = 0.05;
+  /** Segments with a lower garbage ratio are not worth rewriting. */
+  private static final double MIN_GARBAGE_RATIO = 0.05;
 
   private final List<Segment> sealed;
   private final long diskBytes;
-  private final long oldestBorn;
-  private final long secondBorn;
+  private final long oldestBirth;
+  private final long secondOldestBirth;
 
   /**
-   * Makes a plan.
-   *
-   * @param sealed the segments that may be chosen
-   * @param logBytes what the segments hold that may not
-   * @param logBorn the least {@link Segment#born} of those
+   * Creates a plan that chooses among {@code sealed}. All other segments total {@code logBytes},
+   * and their lowest {@link Segment#birthSequence} is {@code logBirth}.
    */
-  public CompactionPlan(List<Segment> sealed, long logBytes, long logBorn) {
+  public CompactionPlan(List<Segment> sealed, long logBytes, long logBirth) {
     this.sealed = sealed;
     long bytes = logBytes;
-    long least = logBorn;
+    long oldest = logBirth;
     long second = Long.MAX_VALUE;
     for (Segment segment : sealed) {
       bytes += segment.limit();
-      if (segment.born() < least) {
-        second = least;
-        least = segment.born();
+      if (segment.birthSequence() < oldest) {
+        second = oldest;
+        oldest = segment.birthSequence();
       } else {
-        second = Math.min(second, segment.born());
+        second = Math.min(second, segment.birthSequence());
       }
     }
     this.diskBytes = bytes;
-    this.oldestBorn = least;
-    this.secondBorn = second;
+    this.oldestBirth = oldest;
+    this.secondOldestBirth = second;
   }
 
-  /** Returns how many bytes of a segment rewriting it would free. */
+  /** Returns the number of bytes that rewriting the segment would free. */
   public long garbage(Segment segment) {
-    long born = segment.born() == oldestBorn ? secondBorn : oldestBorn;
-    long needed = segment.lastSequence() <= born ? 0 : segment.tombstones();
+    long otherBirth = segment.birthSequence() == oldestBirth ? secondOldestBirth : oldestBirth;
+    long needed = segment.lastSequence() <= otherBirth ? 0 : segment.tombstones();
     return Math.max(0, segment.limit() - SegmentHeader.BYTES - segment.live() - needed);
   }
 
@@ -58,23 +55,25 @@ public final class CompactionPlan {
     return garbage;
   }
 
-  /** Returns whether the garbage is more than this part of all, and more than {@code least}. */
-  public boolean hasGarbage(double ratio, long least) {
+  /** Returns whether garbage exceeds both {@code ratio} of all bytes and {@code minBytes}. */
+  public boolean hasGarbage(double ratio, long minBytes) {
     long garbage = garbage();
-    return garbage > least && garbage > ratio * diskBytes;
+    return garbage > minBytes && garbage > ratio * diskBytes;
   }
 
-  /** Returns the segments with the most garbage, if all garbage is more than this part of all. */
-  public List<Segment> byGarbage(double ratio, long least) {
-    if (!hasGarbage(ratio, least)) {
+  /** Returns the segments with the highest garbage ratio, or none unless {@link #hasGarbage}. */
+  public List<Segment> byGarbage(double ratio, long minBytes) {
+    if (!hasGarbage(ratio, minBytes)) {
       return List.of();
     }
     long garbage = garbage();
     List<Segment> candidates = new ArrayList<>(sealed);
-    candidates.sort(Comparator.comparingDouble(this::share).reversed());
+    candidates.sort(Comparator.comparingDouble(this::garbageRatio).reversed());
     List<Segment> chosen = new ArrayList<>();
     for (Segment segment : candidates) {
-      if (chosen.size() == ROUND || garbage <= ratio / 2 * diskBytes || share(segment) < WORTH) {
+      if (chosen.size() == ROUND
+          || garbage <= ratio / 2 * diskBytes
+          || garbageRatio(segment) < MIN_GARBAGE_RATIO) {
         break;
       }
       chosen.add(segment);
@@ -83,11 +82,11 @@ public final class CompactionPlan {
     return chosen;
   }
 
-  private double share(Segment segment) {
+  private double garbageRatio(Segment segment) {
     return (double) garbage(segment) / segment.limit();
   }
 
-  /** Returns the oldest segments that are not in order, if they are a good part of all. */
+  /** Returns the oldest unsorted segments, if unsorted segments hold over a fifth of all bytes. */
   public List<Segment> byDisorder() {
     List<Segment> unordered = new ArrayList<>();
     long bytes = 0;
@@ -100,31 +99,31 @@ public final class CompactionPlan {
     return unordered.size() > 1 && bytes > diskBytes / 5 ? oldest(unordered) : List.of();
   }
 
-  /** Returns what of the segments up to {@code lastId} is not as it should be. */
-  public List<Segment> byAnything(long lastId) {
+  /** Returns the oldest segments up to {@code lastId} that are unsorted or worth compacting. */
+  public List<Segment> forFullCompaction(long lastId) {
     List<Segment> chosen = new ArrayList<>();
     for (Segment segment : sealed) {
-      boolean wanting = !segment.header.ordered() || share(segment) > WORTH;
-      if (segment.id <= lastId && wanting) {
+      boolean eligible = !segment.header.ordered() || garbageRatio(segment) > MIN_GARBAGE_RATIO;
+      if (segment.id <= lastId && eligible) {
         chosen.add(segment);
       }
     }
     return oldest(chosen);
   }
 
-  /** Returns how many bytes of segments are to be copied when they are rewritten, at most. */
-  public static long kept(List<Segment> segments) {
+  /** Returns an upper bound on the bytes that compacting these segments would copy. */
+  public static long bytesToCopy(List<Segment> segments) {
     return segments.stream().mapToLong(segment -> segment.live() + segment.tombstones()).sum();
   }
 
-  /** Returns those of the segments that can be rewritten with so much room, most garbage first. */
+  /** Returns the segments that can be rewritten in {@code room} bytes, cheapest first. */
   public static List<Segment> fitting(List<Segment> segments, long room) {
     List<Segment> ordered = new ArrayList<>(segments);
-    ordered.sort(Comparator.comparingLong(segment -> kept(List.of(segment))));
+    ordered.sort(Comparator.comparingLong(segment -> bytesToCopy(List.of(segment))));
     int count = 0;
     while (count < ordered.size()
-        && (kept(ordered.subList(0, count + 1)) == 0
-            || kept(ordered.subList(0, count + 1)) <= room)) {
+        && (bytesToCopy(ordered.subList(0, count + 1)) == 0
+            || bytesToCopy(ordered.subList(0, count + 1)) <= room)) {
       count++;
     }
     return ordered.subList(0, count);

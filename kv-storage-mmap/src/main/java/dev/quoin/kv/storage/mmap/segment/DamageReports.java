@@ -6,7 +6,7 @@ import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.MapFaults;
 import java.nio.file.Path;
 
-/** Words for damage, told to the listener too. */
+/** Reports corruption to the listener and creates the corresponding exceptions. */
 public final class DamageReports {
   private final StorageListener listener;
 
@@ -15,13 +15,13 @@ public final class DamageReports {
   }
 
   /**
-   * Tells the listener, and returns what is to be thrown.
+   * Notifies the listener, and returns a DAMAGED exception for the caller to throw.
    *
-   * @throws InternalError if what seems damaged could not be read; see {@link MapFaults}
+   * @throws InternalError if the apparent corruption is a failed read; see {@link MapFaults}
    */
   public KvException at(Path file, long offset, String what) {
     MapFaults.surface();
-    String place = file + " at " + offset;
+    String place = file + " at offset " + offset;
     listener.damaged(place);
     return KvException.notApplied(ErrorCode.DAMAGED, place + " is damaged: " + what);
   }

@@ -5,7 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import java.io.IOException;
 
-/** What an error of the operating system is called here. */
+/** Translates I/O exceptions to {@link KvException}s. */
 public final class Failures {
   private Failures() {}
 

@@ -3,22 +3,23 @@ package dev.quoin.kv.storage.mmap.segment;
 import java.nio.ByteBuffer;
 
 /**
- * A hash of 64 good bits of a key: multiply and fold per 8 bytes as in wyhash, finished as in
- * MurmurHash3. Seeded per engine, so that nobody can choose keys that meet in one place.
+ * A 64-bit key hash that multiplies and folds 8 bytes at a time, like wyhash, and ends with the
+ * MurmurHash3 finalizer. Each store has a random seed, so that clients cannot choose colliding
+ * keys.
  */
 public final class KeyHash {
   private static final long K1 = 0xA076_1D64_78BD_642FL;
   private static final long K2 = 0xE703_7ED1_A0B4_28DBL;
 
-  /** How many leading bits of a hash choose the part of an index. */
+  /** Number of leading hash bits that select a partition of the hash index. */
   public static final int PARTITION_BITS = 10;
 
-  /** How many of those that follow an index keeps of each key. */
+  /** Number of further hash bits that are stored in each index entry. */
   public static final int TAG_BITS = 64 - Address.BITS;
 
   private KeyHash() {}
 
-  /** Returns whether keys with these hashes cannot be told apart by an entry. */
+  /** Returns whether two hashes have the same partition and tag. */
   static boolean isSameEntry(long hash, long other) {
     return (hash ^ other) >>> (64 - PARTITION_BITS - TAG_BITS) == 0;
   }
@@ -44,7 +45,7 @@ public final class KeyHash {
     return hash ^ (hash >>> 33);
   }
 
-  /** Returns the same of a key in a segment, without copying it. */
+  /** Hashes a key in a mapped segment without copying it. Equivalent to the array overload. */
   public static long of(ByteBuffer map, int offset, int length, long seed) {
     long hash = seed ^ (length * K2);
     int at = offset;

@@ -9,11 +9,11 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Makes the log of an engine durable, for all who ask for it at the same time.
+ * Syncs the engine's log, using group commit for concurrent callers.
  *
- * <p>Before the device is asked, a watermark is appended: up to where the sync before this one had
- * confirmed. So each sync makes durable the knowledge of the one before. After a failed sync
- * nothing is claimed to be durable any more.
+ * <p>Before each sync, it appends a watermark record with the position that the previous sync
+ * reached, so that recovery can distinguish corruption from a torn tail. After a sync fails, all
+ * later syncs fail too.
  */
 public final class LogSyncer {
   private final SegmentLog log;
@@ -23,7 +23,7 @@ public final class LogSyncer {
   private final StorageListener listener;
   private final GroupSync group;
 
-  /** Up to where the last sync confirmed, not yet recorded; segment 0 for nothing. */
+  /** The position reached by the last sync and not yet logged; segment 0 means none. */
   private long markSegment;
 
   private int markOffset;
@@ -42,7 +42,7 @@ public final class LogSyncer {
     this.group = new GroupSync(log::appended, this::syncNow, 0);
   }
 
-  /** Returns when everything up to this position of the log is durable. */
+  /** Blocks until the log is durable up to {@code position}. */
   public void syncTo(long position) {
     group.syncTo(position);
   }
@@ -54,7 +54,7 @@ public final class LogSyncer {
     List<Segment> full;
     writeLock.lock();
     try {
-      checkSound();
+      checkNotFailed();
       if (markSegment != 0) {
         recordWatermark();
       }
@@ -73,7 +73,7 @@ public final class LogSyncer {
       active.force();
     } catch (IOException e) {
       listener.backgroundFailed(e);
-      throw KvException.inDoubt(ErrorCode.IO_ERROR, "sync of the log: " + e, e);
+      throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot sync the log: " + e, e);
     }
     markSegment = active.id;
     markOffset = end;
@@ -81,7 +81,7 @@ public final class LogSyncer {
     return target;
   }
 
-  private void checkSound() {
+  private void checkNotFailed() {
     KvException failed = log.failure();
     if (failed != null) {
       throw failed;
@@ -93,8 +93,8 @@ public final class LogSyncer {
       log.appendWatermark(markSegment, markOffset);
       markSegment = 0;
     } catch (KvException e) {
-      // Without a watermark damage is only told less often; the sync itself still counts.
-      checkSound();
+      // A missing watermark only weakens corruption detection, so the sync can proceed.
+      checkNotFailed();
     }
   }
 }

@@ -10,14 +10,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an engine consists of. Immutable; replaced on disk as a whole, so that each change of it is
- * one step.
+ * The immutable list of an engine's tables and segments. The file is replaced atomically on each
+ * change.
  *
- * @param generation grows with each change
- * @param seed of {@link KeyHash}
- * @param nextSegment the id of the next segment; ids are never used again
- * @param nextTable the id of the next table; ids are never used again
- * @param segments all segments; those that are not sealed are the end of the log, in this order
+ * @param generation incremented by each change
+ * @param seed the seed for {@link KeyHash}
+ * @param nextSegment the ID of the next segment; IDs are never reused
+ * @param nextTable the ID of the next table; IDs are never reused
+ * @param segments all segments; the unsealed ones, in this order, form the tail of the log
  */
 public record Manifest(
     long generation,
@@ -26,20 +26,19 @@ public record Manifest(
     int nextTable,
     List<TableEntry> tables,
     List<SegmentEntry> segments) {
-  /** The version of all that the directory holds. */
+  /** The format version of all files in the directory. */
   public static final int FORMAT = 1;
 
   private static final long MAGIC = 0x51_55_4F_49_4E_4D_4E_46L; // QUOINMNF
 
-  /** A table. */
   public record TableEntry(int id, String name) {}
 
   /**
-   * A segment.
+   * The state of one segment.
    *
-   * @param sealed whether it is complete, durable, and cut to {@code length}
-   * @param length how many bytes are durable for certain
-   * @param capacity how long the file is while it is being written
+   * @param sealed whether the segment is complete, durable and truncated to {@code length}
+   * @param length the number of bytes known to be durable
+   * @param capacity the file's length while it is being written
    */
   public record SegmentEntry(long id, boolean sealed, int length, int capacity) {}
 
@@ -63,7 +62,7 @@ public record Manifest(
     return new Manifest(generation, seed, nextSegment, nextTable, fewer, segments);
   }
 
-  /** Adds a segment, or replaces the entry with its id where it stands. */
+  /** Returns a copy with the entry appended, or substituted for the entry with the same ID. */
   public Manifest withSegment(SegmentEntry entry) {
     List<SegmentEntry> more = new ArrayList<>(segments);
     int known = 0;
@@ -110,7 +109,7 @@ public record Manifest(
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  /** Returns the manifest in {@code bytes}, or null if it is not whole. */
+  /** Decodes a manifest, or returns null if the bytes are truncated or corrupt. */
   static @Nullable Manifest decode(byte[] bytes) {
     int body = bytes.length - Integer.BYTES;
     ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The manifest on disk, changed by one thread at a time, also if the disk is full: what is removed
- * is taken out of it. Where a change failed the file is read again: if it is the old one, nothing
- * happened; if not, it is unknown what a loss of power would leave, and every later change is
- * refused.
+ * The manifest file. Updates are serialized, and may use the space reserve so that data can be
+ * removed from a full disk. After a failed update, the file is read back. If it still holds the old
+ * manifest, the update had no effect. Otherwise it is unknown which version would survive a power
+ * loss, and all further updates are rejected.
  */
 public final class ManifestFile {
   static final String NAME = "MANIFEST";
@@ -48,31 +48,32 @@ public final class ManifestFile {
     }
     Manifest manifest = Manifest.decode(files.readAll(path));
     if (manifest == null) {
-      throw damages.at(path, 0, "its checksum does not hold");
+      throw damages.at(path, 0, "manifest checksum mismatch");
     }
     return new ManifestFile(files, reserve, path, manifest);
   }
 
-  /** Sets who is told when it becomes unknown which manifest is durable. */
-  public void onUncertain(Consumer<IOException> told) {
-    onUncertain = told;
+  /** Sets the callback to run when it becomes unknown which manifest version is durable. */
+  public void onUncertain(Consumer<IOException> callback) {
+    onUncertain = callback;
   }
 
   public Manifest current() {
     return current;
   }
 
-  /** Returns whether it is unknown which manifest is durable. No file may be removed then. */
+  /** Returns whether the durable version is unknown, in which case no file may be deleted. */
   public boolean isUncertain() {
     return uncertain;
   }
 
-  /** Replaces the manifest durably; the generation grows by one. */
+  /** Applies a change durably and increments the generation. */
   public Manifest update(UnaryOperator<Manifest> change) throws IOException {
     lock.lock();
     try {
       if (uncertain) {
-        throw new IOException(path + " could not be replaced before");
+        throw new IOException(
+            "cannot update " + path + " because an earlier update failed; reopen the engine");
       }
       Manifest next = change.apply(current).withGeneration(current.generation() + 1);
       try {
@@ -91,27 +92,27 @@ public final class ManifestFile {
     }
   }
 
-  /** Checks that the file still is what it should be. */
+  /** Throws DAMAGED if the file differs from the manifest in memory. */
   public void verify(DamageReports damages) throws IOException {
     lock.lock();
     try {
       if (!uncertain && !holdsCurrent()) {
-        throw damages.at(path, 0, "it is not what was written");
+        throw damages.at(path, 0, "the manifest on disk differs from the one last written");
       }
     } finally {
       lock.unlock();
     }
   }
 
-  /** As {@link #update}, for callers whose failures are told to a user. */
-  public Manifest updateOrRefuse(UnaryOperator<Manifest> change) {
+  /** Like {@link #update}, but reports a failure as a {@link KvException}. */
+  public Manifest updateUnchecked(UnaryOperator<Manifest> change) {
     try {
       return update(change);
     } catch (IOException e) {
       ErrorCode code = Failures.code(e);
       throw uncertain
-          ? KvException.inDoubt(code, path + " cannot be replaced: " + e, e)
-          : KvException.notApplied(code, path + " cannot be replaced: " + e, e);
+          ? KvException.inDoubt(code, "cannot replace " + path + ": " + e, e)
+          : KvException.notApplied(code, "cannot replace " + path + ": " + e, e);
     }
   }
 

@@ -9,16 +9,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the cursors and snapshots that may still read from a view, as they do so between the calls
- * that the engine's gate counts. They are counted by epochs, which change when segments are
- * retired: one that is never closed holds what there was when it was opened, and nothing that was
- * made later. Thread-safe.
+ * Tracks open cursors and snapshots, which keep a view between the calls that the engine's {@code
+ * CloseGate} counts. They are counted per epoch, and a new epoch starts whenever a segment is
+ * retired. A leaked cursor therefore pins only the segments that existed when it was opened.
+ * Thread-safe.
  */
 public final class OpenViews {
-  /** It is noted where so many were opened, and then one in so many. */
-  private static final int NOTED = 1024;
+  /** Stack traces are recorded for this many leases, and after that for one in this many. */
+  private static final int TRACE_INTERVAL = 1024;
 
-  /** A time in which no segment was retired, and how many have a view from it. */
+  /** The period between two segment retirements, with its number of open leases. */
   public static final class Epoch {
     final long number;
     private final AtomicInteger open = new AtomicInteger();
@@ -28,60 +28,55 @@ public final class OpenViews {
       this.number = number;
     }
 
-    /** Returns whether nobody has a view from it; that stays so once the epoch has passed. */
+    /** Returns whether the epoch has no open leases. A past epoch never gains any after that. */
     boolean isOver() {
       return open.get() == 0;
     }
 
-    /** Returns where a view that is still open was opened, if that was noted. */
+    /** Returns the stack trace of one open lease, or null if none was recorded. */
     public @Nullable Throwable openedAt() {
       return openedAt;
     }
   }
 
   private final List<Epoch> past = new ArrayList<>();
-  private volatile Epoch now = new Epoch(0);
-  private volatile boolean noteAll;
+  private volatile Epoch currentEpoch = new Epoch(0);
+  private volatile boolean traceAll;
 
-  /** Not exact: it only spreads the cost. */
+  /** Updated without synchronization, because it is used only for sampling. */
   private int opened;
 
-  /** Returns the number of the present epoch. */
   long epoch() {
-    return now.number;
+    return currentEpoch.number;
   }
 
-  /**
-   * Begins an epoch, after segments were taken out of the views to come.
-   *
-   * @return the epochs from which somebody has a view
-   */
+  /** Starts a new epoch after a segment is retired. Returns the past epochs with open leases. */
   synchronized List<Epoch> next() {
-    past.add(now);
-    now = new Epoch(now.number + 1);
+    past.add(currentEpoch);
+    currentEpoch = new Epoch(currentEpoch.number + 1);
     past.removeIf(Epoch::isOver);
     return List.copyOf(past);
   }
 
-  /** Has it noted from now on where each is opened. */
-  public void noteAll() {
-    noteAll = true;
+  /** Records a stack trace for every lease from now on. */
+  public void traceAll() {
+    traceAll = true;
   }
 
-  /** Makes something that reads from the present view. */
-  public <V, T> T open(Supplier<V> views, BiFunction<V, Lease, T> maker) {
+  /** Creates a cursor or snapshot from the current view and a new lease. */
+  public <V, T> T open(Supplier<V> views, BiFunction<V, Lease, T> factory) {
     Lease lease = new Lease(enter());
     boolean made = false;
     try {
       V view = views.get();
-      while (lease.epoch != now) { // the view may be of a later one
+      while (lease.epoch != currentEpoch) { // the view may belong to a later epoch
         Epoch later = enter();
         lease.epoch.open.decrementAndGet();
         lease.epoch = later;
         view = views.get();
       }
-      lease.note();
-      T reader = maker.apply(view, lease);
+      lease.traceOrigin();
+      T reader = factory.apply(view, lease);
       made = true;
       return reader;
     } finally {
@@ -93,46 +88,46 @@ public final class OpenViews {
 
   private Epoch enter() {
     while (true) {
-      Epoch epoch = now;
+      Epoch epoch = currentEpoch;
       epoch.open.incrementAndGet();
-      if (epoch == now) {
+      if (epoch == currentEpoch) {
         return epoch;
       }
       epoch.open.decrementAndGet();
     }
   }
 
-  /** The right to read from a view, until it was ended and everybody who was reading is done. */
+  /** Keeps a view's files readable until the lease has ended and all reads have finished. */
   public final class Lease {
     private final AtomicInteger users = new AtomicInteger(1);
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    /** Set before anybody else sees this. */
+    /** Assigned only before the lease is visible to other threads. */
     private Epoch epoch;
 
-    private @Nullable Throwable place;
+    private @Nullable Throwable origin;
 
     private Lease(Epoch epoch) {
       this.epoch = epoch;
     }
 
-    private void note() {
+    private void traceOrigin() {
       int number = opened++;
-      if (number < NOTED || number % NOTED == 0 || noteAll) {
-        place = new Throwable("opened here");
-        epoch.openedAt = place;
+      if (number < TRACE_INTERVAL || number % TRACE_INTERVAL == 0 || traceAll) {
+        origin = new Throwable("opened here");
+        epoch.openedAt = origin;
       }
     }
 
-    /** Returns a right of its own to the same view; only for who has entered this one. */
+    /** Returns an independent lease on the same view. The caller must have entered this lease. */
     public Lease share() {
       epoch.open.incrementAndGet();
       Lease other = new Lease(epoch);
-      other.note();
+      other.traceOrigin();
       return other;
     }
 
-    /** Begins to read; false if the lease has ended. */
+    /** Starts a read, or returns false if the lease has ended. */
     public boolean enter() {
       int current = users.get();
       while (current > 0 && !ended.get()) {
@@ -148,17 +143,16 @@ public final class OpenViews {
       return ended.get();
     }
 
-    /** Stops to read. */
     public void leave() {
       if (users.decrementAndGet() == 0) {
-        if (place != null && epoch.openedAt == place) {
+        if (origin != null && epoch.openedAt == origin) {
           epoch.openedAt = null;
         }
         epoch.open.decrementAndGet();
       }
     }
 
-    /** Lets nobody begin any more; true for the first who calls it. */
+    /** Rejects further reads. Returns true on the first call only. */
     public boolean end() {
       boolean first = !ended.getAndSet(true);
       if (first) {

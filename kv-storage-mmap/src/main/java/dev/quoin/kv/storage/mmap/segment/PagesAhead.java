@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the kernel find and clear the pages that the log is about to write, in the background: a put
- * that meets a new page takes several times as long. It reads the hole behind the end of the log,
- * which cannot harm a record however late it runs.
+ * Makes the kernel allocate the pages that the log is about to write, because a put that needs a
+ * new page is several times slower. A background task reads the sparse region after the end of the
+ * log. Since it only reads, it cannot damage a record however late it runs.
  */
 public final class PagesAhead {
   private static final int STEP_BYTES = 1 << 20;
   private static final int STEPS_AHEAD = 3;
   private static final int READ_BYTES = 64 << 10;
 
-  /** A log that takes longer for a step is not held up by new pages. */
+  /** If the log takes longer than this to grow by one step, prefetching is not worthwhile. */
   private static final long FAST_STEP_NANOS = 20_000_000;
 
   private record Place(Segment segment, int offset) {}
@@ -30,7 +30,7 @@ public final class PagesAhead {
   private final AtomicReference<@Nullable Place> written = new AtomicReference<>();
   private long steppedNanos;
 
-  // Of the task: how far it has read.
+  // How far the background task has read. Accessed only by that task.
   private long segmentId;
   private int end;
 
@@ -41,7 +41,7 @@ public final class PagesAhead {
     this.reading = new SerialTask(platform.scheduler()::execute, this::read);
   }
 
-  /** Notes that the log has grown from one offset to another. Under the write lock. */
+  /** Records that the log has grown between two offsets. Requires the write lock. */
   public void wrote(Segment segment, int from, int to) {
     if (from / STEP_BYTES != to / STEP_BYTES) {
       long now = clock.nanos();

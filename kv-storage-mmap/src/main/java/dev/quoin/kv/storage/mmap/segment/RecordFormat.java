@@ -7,36 +7,36 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a record, big-endian and aligned to 8 bytes:
+ * The on-disk layout of a record, big-endian and aligned to 8 bytes:
  *
  * <pre>
- *  0  int   CRC32C of the bytes 4 to 24, xor the salt of the segment
- *  4  int   CRC32C of key and value
- *  8  long  sequence (56 bits), flags (8 bits)
- * 16  long  table (24 bits), length of the key (15), length of the value (25): the shape
- * 24        key, value, zeros up to the next multiple of 8
+ * 0  int   CRC32C of bytes 4 to 23, XORed with the segment's salt
+ * 4  int   CRC32C of key and value
+ * 8  long  sequence number (56 bits), flags (8 bits)
+ * 16 long  the "shape": table ID (24 bits), key length (15), value length (25)
+ * 24       key, value, zero padding to a multiple of 8
  * </pre>
  *
- * Two checksums, as the long one over key and value is made before the writer is alone, while
- * sequence and segment are known only then. The salt binds a record to its segment, so that what an
- * earlier file left on the disk is never taken for one.
+ * <p>There are two checksums so that the expensive one, over key and value, can be computed outside
+ * the write lock, before the sequence number and segment are known. The salt ties a record to its
+ * segment, so that stale data from an earlier file is never mistaken for a record.
  */
 public final class RecordFormat {
   public static final int HEADER = 24;
 
-  /** Says that the key has no value from here on. */
+  /** Flag: the record deletes its key. */
   public static final int TOMBSTONE = 1;
 
-  /** Says that the next record belongs to the same batch. */
+  /** Flag: the next record belongs to the same batch. */
   public static final int CONTINUES = 2;
 
-  /** Says that the record was written in a batch of several. */
+  /** Flag: the record is part of a batch of several records. */
   public static final int BATCHED = 4;
 
-  /** Says that the value is a segment and an offset up to which everything was synced. */
+  /** Flag: the value is the segment ID and offset up to which the log had been synced. */
   public static final int WATERMARK = 8;
 
-  /** Says that the log goes on in the segment whose id is the value. */
+  /** Flag: the segment ends here, and the value is the ID of the next segment. */
   public static final int END = 16;
 
   public static final int MAX_KEY = 32_000;
@@ -65,12 +65,12 @@ public final class RecordFormat {
     return (int) shape & 0x1FF_FFFF;
   }
 
-  /** Returns the length of the record without the zeros at its end. */
+  /** Returns the length of the record without padding. */
   public static int length(long shape) {
     return HEADER + keyLength(shape) + valueLength(shape);
   }
 
-  /** Returns how many bytes the record takes in its segment. */
+  /** Returns the length of the record including padding. */
   public static int size(long shape) {
     return align(length(shape));
   }
@@ -79,7 +79,6 @@ public final class RecordFormat {
     return (length + 7) & -8;
   }
 
-  /** Returns what is mixed into the checksums of one segment. */
   static int salt(long segmentId) {
     return (int) ((segmentId * 0x9E37_79B9_7F4A_7C15L) >>> 32);
   }
@@ -100,21 +99,21 @@ public final class RecordFormat {
     return (long) LONGS.get(bytes, at);
   }
 
-  /** Returns whether the header at {@code at} is whole and of the segment with this salt. */
-  static boolean isHeaderWhole(byte[] record, int at, int salt, CRC32C crc) {
+  /** Returns whether the header at {@code at} has a valid checksum for this salt. */
+  static boolean isHeaderValid(byte[] record, int at, int salt, CRC32C crc) {
     crc.reset();
     crc.update(record, at + 4, HEADER - 4);
     return (int) crc.getValue() == ((int) INTS.get(record, at) ^ salt);
   }
 
-  /** Returns whether key and value, which are all there, are what was written. */
-  static boolean isBodyWhole(byte[] record, int at, int length, CRC32C crc) {
+  /** Returns whether the key and value, which must be within the array, match their checksum. */
+  static boolean isBodyValid(byte[] record, int at, int length, CRC32C crc) {
     crc.reset();
     crc.update(record, at + HEADER, length - HEADER);
     return (int) crc.getValue() == (int) INTS.get(record, at + 4);
   }
 
-  /** Writes sequence, flags and the first checksum into the header at {@code at}. */
+  /** Writes the sequence number, flags and header checksum into the header at {@code at}. */
   public static void finish(
       ByteBuffer records, int at, long sequence, int flags, int salt, CRC32C crc) {
     records.putLong(at + 8, (sequence << 8) | flags);

@@ -10,11 +10,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of records. Written from front to back while it is the end of the log (or the output of
- * compaction), then cut, synced and never written again. Read by any thread through a map, which
- * lives as long as somebody refers to this object, the file's name or not.
+ * A file of records. It is written sequentially, as the tail of the log or as compaction output,
+ * then truncated, synced and never modified. Any thread may read it through its mapping, which
+ * stays valid while this object is reachable, even if the file is deleted.
  *
- * <p>The counters are written under the write lock and read by anybody as estimates.
+ * <p>The counters are updated under the write lock. Other threads may read them as estimates.
  */
 public final class Segment {
   public final long id;
@@ -23,7 +23,7 @@ public final class Segment {
   public final SegmentHeader header;
   public final int salt;
 
-  /** Of {@link OpenViews}: no view from before it has this segment. */
+  /** The {@link OpenViews} epoch at creation. Views from earlier epochs lack this segment. */
   final long epoch;
 
   private final int capacity;
@@ -31,29 +31,27 @@ public final class Segment {
   private final DamageReports damages;
   private final ColdReads cold;
 
-  /** Whether the file may have other names, under which somebody relies on what is in it. */
+  /** Whether a checkpoint may have a hard link to the file, which forbids reusing it. */
   private volatile boolean shared;
 
   private final ReentrantLock fileLock = new ReentrantLock();
   private @Nullable StorageFile file;
   private boolean durable;
 
-  /** Whether all records are durable, of a segment that is full but not yet cut. */
+  /** Whether the segment has been synced since it became full. */
   private boolean fullIsDurable;
 
-  /** Up to where there may be records; everything beyond is never read. */
+  /** Upper bound on the end of the records. Nothing beyond it is read. */
   private volatile int limit;
 
-  /** Bytes of records that are the newest of their keys and no tombstones. */
+  /** Total size of the records that hold the current value of their key. */
   private volatile long live;
 
-  /** Bytes of tombstones. */
   private volatile long tombstones;
 
-  /** As in the header, or later where more is known. */
-  private volatile long born;
+  /** {@link SegmentHeader#birthSequence}, or a higher value if a tighter bound is known. */
+  private volatile long birthSequence;
 
-  /** The highest sequence in here. */
   private volatile long lastSequence;
 
   Segment(
@@ -76,7 +74,7 @@ public final class Segment {
     this.map = map;
     this.file = file;
     this.limit = capacity;
-    this.born = header.born();
+    this.birthSequence = header.birthSequence();
     this.damages = damages;
   }
 
@@ -84,12 +82,10 @@ public final class Segment {
     return capacity;
   }
 
-  /** Returns a view of the whole file, up to the capacity. */
   ByteBuffer map() {
     return map;
   }
 
-  /** Returns a view of what was written. */
   ByteBuffer written() {
     return map.slice(0, limit);
   }
@@ -98,8 +94,8 @@ public final class Segment {
     return shared;
   }
 
-  /** Says that what is in the file must stay, whatever becomes of this segment. */
-  public void share() {
+  /** Marks the file as possibly hard-linked, so that its content is never overwritten. */
+  public void markShared() {
     shared = true;
   }
 
@@ -107,7 +103,7 @@ public final class Segment {
     return limit;
   }
 
-  /** Says that nothing follows {@code end}. */
+  /** Sets the offset at which the records end. */
   public void limitTo(int end) {
     limit = end;
   }
@@ -116,7 +112,7 @@ public final class Segment {
     return Address.of(slot, offset);
   }
 
-  /** Announces a random read of a record, or of its key; see {@link ColdReads}. */
+  /** Prepares a random read of a record, or only of its key; see {@link ColdReads}. */
   public void fetch(int offset, boolean withValue) {
     cold.fetch(map, offset, limit, withValue);
   }
@@ -133,7 +129,7 @@ public final class Segment {
     return (map.get(offset + 15) & RecordFormat.TOMBSTONE) != 0;
   }
 
-  /** Returns whether the record at {@code offset} is of this table and key. */
+  /** Returns whether the record at {@code offset} has this table and key. */
   public boolean holds(int offset, int table, byte[] key, int from, int length) {
     long shape = shapeAt(offset);
     if (shape >>> 25 != ((long) table << 15 | length)) {
@@ -155,8 +151,8 @@ public final class Segment {
   }
 
   /**
-   * Returns whether the record at {@code offset} is of this table and its key has this hash. So one
-   * of another key is told from one that is damaged or cannot be read.
+   * Returns whether the record at {@code offset} has this table and a key that matches the hash's
+   * partition and tag. This distinguishes a hash collision from a corrupt or unreadable record.
    */
   public boolean hasHash(int offset, int table, long hash, long seed) {
     long shape = shapeAt(offset);
@@ -166,7 +162,7 @@ public final class Segment {
         && KeyHash.isSameEntry(hash, KeyHash.of(map, offset + RecordFormat.HEADER, length, seed));
   }
 
-  /** Returns the key of the record at {@code offset}, without looking at its checksum. */
+  /** Returns the key of the record at {@code offset}, without verifying its checksum. */
   public byte[] keyAt(int offset) {
     byte[] key = new byte[boundedKeyLength(offset)];
     map.get(offset + RecordFormat.HEADER, key);
@@ -180,66 +176,69 @@ public final class Segment {
     return length;
   }
 
-  /** Compares the key of the record at {@code offset} with another. */
+  /** Compares the key of the record at {@code offset} with {@code key}, as unsigned bytes. */
   public int compareKey(int offset, byte[] key, int from, int length) {
-    int mine = boundedKeyLength(offset);
+    int storedLength = boundedKeyLength(offset);
     int at = offset + RecordFormat.HEADER;
-    int shorter = Math.min(mine, length);
+    int shorter = Math.min(storedLength, length);
     for (int i = 0; i < shorter; i++) {
       int difference = (map.get(at + i) & 0xFF) - (key[from + i] & 0xFF);
       if (difference != 0) {
         return difference;
       }
     }
-    return mine - length;
+    return storedLength - length;
   }
 
   private int boundedKeyLength(int offset) {
     int length = RecordFormat.keyLength(shapeAt(offset));
     if (length > limit - offset - RecordFormat.HEADER) {
-      throw damages.at(path, offset, "its key of " + length + " bytes leaves the segment");
+      throw damages.at(
+          path, offset, "a key of " + length + " bytes extends past the end of the segment");
     }
     return length;
   }
 
   /**
-   * Copies a whole record to the heap and checks it there: a checksum taken of mapped memory would
-   * end the process if the file was cut by somebody else.
+   * Copies a record to the heap and verifies the copy. Computing the checksum directly on mapped
+   * memory would crash the JVM if another process had truncated the file.
    */
   public byte[] read(int offset) {
     int room = limit - offset;
     if (room < RecordFormat.HEADER) {
-      throw damages.at(path, offset, "the segment ends at " + limit);
+      throw damages.at(
+          path, offset, "the record header extends past the end of the segment at offset " + limit);
     }
     int length = RecordFormat.length(shapeAt(offset));
     if (length > room) {
-      throw damages.at(path, offset, "a record of " + length + " bytes leaves the segment");
+      throw damages.at(
+          path, offset, "a record of " + length + " bytes extends past the end of the segment");
     }
     byte[] record = new byte[length];
     map.get(offset, record);
     CRC32C crc = new CRC32C();
-    if (!RecordFormat.isHeaderWhole(record, 0, salt, crc)
-        || !RecordFormat.isBodyWhole(record, 0, length, crc)) {
-      throw damages.at(path, offset, "the record's checksum does not hold");
+    if (!RecordFormat.isHeaderValid(record, 0, salt, crc)
+        || !RecordFormat.isBodyValid(record, 0, length, crc)) {
+      throw damages.at(path, offset, "record checksum mismatch");
     }
     return record;
   }
 
-  /** Copies header and key of a record, of which only the header is checked. */
+  /** Copies the header and key of a record. Only the header's checksum is verified. */
   public byte[] readKey(int offset) {
     int length = RecordFormat.HEADER + boundedKeyLength(offset);
     byte[] record = new byte[length];
     map.get(offset, record);
     if (record[length - 1] == 0) {
-      MapFaults.surface(); // the copying may have ended early
+      MapFaults.surface(); // a fault may have cut the copy short
     }
-    if (!RecordFormat.isHeaderWhole(record, 0, salt, new CRC32C())) {
-      throw damages.at(path, offset, "the checksum of the record's header does not hold");
+    if (!RecordFormat.isHeaderValid(record, 0, salt, new CRC32C())) {
+      throw damages.at(path, offset, "record header checksum mismatch");
     }
     return record;
   }
 
-  /** Writes records at {@code offset}; only while the segment is being written. */
+  /** Writes records at {@code offset}. The segment must not be sealed. */
   public void write(ByteBuffer records, int offset) throws IOException {
     unsealed().write(records, offset);
   }
@@ -247,13 +246,13 @@ public final class Segment {
   private StorageFile unsealed() throws IOException {
     StorageFile current = file;
     if (current == null) {
-      throw new IOException(path + " is sealed");
+      throw new IOException("segment " + path + " is already sealed");
     }
     return current;
   }
 
-  /** Takes away what stands behind {@code end}, so that zeros follow. */
-  public void clearBehind(int end) throws IOException {
+  /** Replaces everything from {@code end} on with zeros. */
+  public void clearFrom(int end) throws IOException {
     StorageFile current = file;
     if (current != null) {
       current.resize(end);
@@ -261,8 +260,8 @@ public final class Segment {
     }
   }
 
-  /** Writes what is there up to {@code end} once more, as it may only seem to be on the disk. */
-  public void writeAgain(int end) throws IOException {
+  /** Rewrites the file up to {@code end}, because a failed sync may have left it only in cache. */
+  public void rewrite(int end) throws IOException {
     StorageFile current = unsealed();
     ByteBuffer chunk = ByteBuffer.allocate(1 << 18);
     for (int at = 0; at < end; at += chunk.limit()) {
@@ -272,7 +271,7 @@ public final class Segment {
     }
   }
 
-  /** Makes what is in the file durable; does nothing for one that is sealed. */
+  /** Syncs the file, unless the segment is already sealed. */
   public void force() throws IOException {
     fileLock.lock();
     try {
@@ -284,7 +283,7 @@ public final class Segment {
     }
   }
 
-  /** As {@link #force}, for a segment that is full: once is enough. */
+  /** Like {@link #force}, but for a full segment, which needs to be synced only once. */
   public void forceFull() throws IOException {
     fileLock.lock();
     try {
@@ -297,7 +296,7 @@ public final class Segment {
     }
   }
 
-  /** Cuts the file at its limit and makes it durable. Harmless if it happened before. */
+  /** Truncates the file to its limit and syncs it. Idempotent. */
   public void cut() throws IOException {
     fileLock.lock();
     try {
@@ -311,7 +310,6 @@ public final class Segment {
     }
   }
 
-  /** Reads from the file, unless it is closed by now. */
   void readIfOpen(ByteBuffer target, int offset) throws IOException {
     fileLock.lock();
     try {
@@ -323,7 +321,7 @@ public final class Segment {
     }
   }
 
-  /** Lets go of the file; the map stays. */
+  /** Closes the file. The mapping remains valid. */
   public void closeFile() throws IOException {
     fileLock.lock();
     try {
@@ -348,46 +346,46 @@ public final class Segment {
     return lastSequence;
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer, under the write lock
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public void addLive(long bytes) {
     live += bytes;
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer, under the write lock
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public void addTombstone(long bytes) {
     tombstones += bytes;
   }
 
-  public long born() {
-    return born;
+  public long birthSequence() {
+    return birthSequence;
   }
 
-  /** Says that no record in here has a sequence up to this one. */
-  void bornAt(long sequence) {
-    born = sequence;
+  /** Records that all of this segment's sequence numbers are greater than {@code sequence}. */
+  void setBirthSequence(long sequence) {
+    birthSequence = sequence;
   }
 
-  public void sawSequence(long sequence) {
+  public void observeSequence(long sequence) {
     if (sequence > lastSequence) {
       lastSequence = sequence;
     }
   }
 
-  /** Sets all counters, when they are read from a file. */
+  /** Sets all counters, to load them from the index file or to reset them before recovery. */
   public void restore(long liveBytes, long tombstoneBytes, long firstSequence, long sequence) {
-    born = firstSequence;
+    birthSequence = firstSequence;
     live = liveBytes;
     tombstones = tombstoneBytes;
     lastSequence = sequence;
   }
 
-  /** Returns whether nothing was written at {@code offset}, where a header would be. */
+  /** Returns whether the file has only zeros where a record header at {@code offset} would be. */
   public boolean isBlank(int offset) throws IOException {
     int end = Math.min(limit, offset + RecordFormat.HEADER);
     return new WrittenBytes(unsealed(), salt).last(offset, end) < 0;
   }
 
-  /** Finds where the last byte stands that was written at or after {@code from}; -1 if nowhere. */
+  /** Returns the offset of the last written byte at or after {@code from}, or -1 if none. */
   public int lastWritten(int from) throws IOException {
     WrittenBytes written = new WrittenBytes(unsealed(), salt);
     return header.reused() ? written.lastOfRecords(from, limit) : written.last(from, limit);

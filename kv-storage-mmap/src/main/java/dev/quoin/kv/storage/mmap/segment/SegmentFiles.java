@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The files of segments: their names, and how they are made and opened. */
+/** Names, creates, opens and recycles segment files. */
 public final class SegmentFiles {
   private static final String SUFFIX = ".seg";
 
-  /** What follows the name of a file without content whose map waits for the next segment. */
+  /** Suffix of a truncated file that is kept so that a new segment can reuse its mapping. */
   private static final String FREE = ".free";
 
   private final FileStore files;
@@ -37,8 +37,7 @@ public final class SegmentFiles {
     return file.getFileName().toString().endsWith(SUFFIX);
   }
 
-  /** Returns whether this class makes files of this name. */
-  public static boolean isOurs(Path file) {
+  public static boolean isEngineFile(Path file) {
     return isSegment(file) || file.getFileName().toString().endsWith(FREE);
   }
 
@@ -47,15 +46,15 @@ public final class SegmentFiles {
   }
 
   /**
-   * Makes a segment with room for {@code capacity} bytes and a durable header, in a file that is
-   * new, most of it not yet on disk, or was that of a spare segment.
+   * Creates a segment of {@code capacity} bytes with a durable header. Reuses a spare file if one
+   * is available, and otherwise creates a sparse file.
    */
   public Segment create(SegmentHeader header, int capacity) throws IOException {
     Path path = path(header.id());
-    SpareSegments.Emptied spare = spares.take(capacity);
+    SpareSegments.FreeFile spare = spares.take(capacity);
     if (spare != null) {
       files.rename(spare.path(), path);
-      return write(header.inUsedFile(), files.open(path, OpenMode.WRITE), spare.map(), capacity);
+      return write(header.asReused(), files.open(path, OpenMode.WRITE), spare.map(), capacity);
     }
     files.delete(path);
     return write(header, files.open(path, OpenMode.CREATE), null, capacity);
@@ -84,26 +83,28 @@ public final class SegmentFiles {
     }
   }
 
-  /** Opens a sealed segment, which must be as long as the manifest says. */
+  /** Opens a sealed segment, checking its length against the manifest. */
   public Segment openSealed(Manifest.SegmentEntry entry) throws IOException {
     Path path = existing(entry);
     long found = files.size(path);
     int size = entry.length();
     if (found != size) {
       throw damages.at(
-          path, Math.min(found, size), "length " + found + " (expected: " + size + ")");
+          path,
+          Math.min(found, size),
+          "the file has " + found + " bytes, but the manifest says " + size);
     }
     try (StorageFile file = files.open(path, OpenMode.READ)) {
       ByteBuffer map = file.map(0, size);
       Segment segment =
           new Segment(path, header(file, entry.id()), file, map, size, 0, damages, cold);
-      segment.share();
+      segment.markShared();
       segment.closeFile();
       return segment;
     }
   }
 
-  /** Opens a segment of the end of the log, at its full length again. */
+  /** Opens an unsealed segment, and extends its file to the full capacity. */
   public Segment openUnsealed(Manifest.SegmentEntry entry) throws IOException {
     Path path = existing(entry);
     StorageFile file = files.open(path, OpenMode.WRITE);
@@ -111,7 +112,10 @@ public final class SegmentFiles {
     try {
       long size = file.size();
       if (size < Math.max(SegmentHeader.BYTES, entry.length())) {
-        throw damages.at(path, size, "length " + size + " (expected: >= " + entry.length() + ")");
+        throw damages.at(
+            path,
+            size,
+            "the file is truncated to " + size + " bytes; " + entry.length() + " had been synced");
       }
       SegmentHeader header = header(file, entry.id());
       if (size != entry.capacity()) {
@@ -119,7 +123,7 @@ public final class SegmentFiles {
       }
       ByteBuffer map = file.map(0, entry.capacity());
       Segment segment = new Segment(path, header, file, map, entry.capacity(), 0, damages, cold);
-      segment.share();
+      segment.markShared();
       opened = true;
       return segment;
     } finally {
@@ -142,30 +146,30 @@ public final class SegmentFiles {
     file.read(ByteBuffer.wrap(bytes), 0);
     SegmentHeader header = SegmentHeader.decode(bytes, id);
     if (header == null) {
-      throw damages.at(file.path(), 0, "the segment's header is not whole");
+      throw damages.at(file.path(), 0, "invalid segment header");
     }
     return header;
   }
 
-  /** Takes over the file of a segment that nothing leads to any more. */
+  /** Closes a segment that the indexes no longer refer to, and keeps its file as a spare. */
   public void retire(Segment segment) throws IOException {
     segment.closeFile();
     spares.keep(segment);
   }
 
-  /** Returns whether there are files of retired segments that take room on the disk. */
+  /** Returns whether any retired segment still occupies disk space. */
   public boolean hasSpares() {
     return !spares.isEmpty();
   }
 
   /**
-   * Gives the disk the room of retired segments back, but for {@code most} of them, as far as
-   * nobody reads from them.
+   * Frees the disk space of retired segments that have no readers, until {@code max} remain.
    *
-   * @param emptyStripes those of the engine's gate in which nobody is who may read
+   * @param emptyStripes the stripes of the engine's {@code CloseGate} that currently contain no
+   *     reader
    */
-  public void emptySpares(int most, long emptyStripes) throws IOException {
-    for (Segment segment : spares.surplus(most, emptyStripes)) {
+  public void truncateSpares(int max, long emptyStripes) throws IOException {
+    for (Segment segment : spares.surplus(max, emptyStripes)) {
       if (segment.isShared() && files.hasOtherNames(segment.path)) {
         files.delete(segment.path);
       } else {
@@ -174,14 +178,14 @@ public final class SegmentFiles {
         }
         Path free = segment.path.resolveSibling(segment.path.getFileName() + FREE);
         files.rename(segment.path, free);
-        spares.keep(new SpareSegments.Emptied(free, segment.map()));
+        spares.keep(new SpareSegments.FreeFile(free, segment.map()));
       }
     }
   }
 
-  /** Removes what is left of retired segments; for who closes the engine. */
+  /** Deletes all spare files. Called when the engine closes. */
   public void deleteSpares() throws IOException {
-    emptySpares(0, -1);
+    truncateSpares(0, -1);
     for (Path file : spares.clear()) {
       files.delete(file);
     }

@@ -5,29 +5,29 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a segment begins with.
+ * The header at the start of a segment file.
  *
- * @param id the segment, never used again for another
- * @param ordered whether its records stand in the order of their keys
- * @param reused whether the file was that of another segment before, whose records may follow those
- *     of this one
- * @param born a sequence such that no record in here is older than a tombstone up to it: the last
- *     one before the segment's first record; or, for an output of compaction, the last one when the
- *     copying began, as only records that were live then came in
+ * @param id the segment's ID, which is never reused
+ * @param ordered whether the records are sorted by key
+ * @param reused whether the file previously held another segment, whose stale records may follow
+ *     this segment's
+ * @param birthSequence no tombstone with a sequence number up to this one hides a record in this
+ *     segment. For a log segment, it precedes the first record. For compaction output, it is the
+ *     last sequence number when copying began, since only records live at that time were copied
  */
-public record SegmentHeader(long id, boolean ordered, boolean reused, long born) {
+public record SegmentHeader(long id, boolean ordered, boolean reused, long birthSequence) {
   public static final int BYTES = 40;
 
   private static final int ORDERED = 1;
   private static final int REUSED = 2;
   private static final long MAGIC = 0x51_55_4F_49_4E_53_45_47L; // QUOINSEG
 
-  public SegmentHeader(long id, boolean ordered, long born) {
-    this(id, ordered, false, born);
+  public SegmentHeader(long id, boolean ordered, long birthSequence) {
+    this(id, ordered, false, birthSequence);
   }
 
-  SegmentHeader inUsedFile() {
-    return new SegmentHeader(id, ordered, true, born);
+  SegmentHeader asReused() {
+    return new SegmentHeader(id, ordered, true, birthSequence);
   }
 
   ByteBuffer encode() {
@@ -36,12 +36,12 @@ public record SegmentHeader(long id, boolean ordered, boolean reused, long born)
         .putLong(MAGIC)
         .putInt(Manifest.FORMAT)
         .putInt((ordered ? ORDERED : 0) | (reused ? REUSED : 0));
-    header.putLong(id).putLong(born);
+    header.putLong(id).putLong(birthSequence);
     header.putInt(checksum(header.array()));
     return header.clear();
   }
 
-  /** Returns the header, or null if it is not whole or not that of segment {@code id}. */
+  /** Decodes a header, or returns null if it is corrupt or has a different segment ID. */
   public static @Nullable SegmentHeader decode(byte[] bytes, long id) {
     ByteBuffer header = ByteBuffer.wrap(bytes);
     if (bytes.length < BYTES

@@ -12,17 +12,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of the log, where records are appended. Everything but what is volatile is under the
- * write lock.
+ * Appends records to the active segment. All non-volatile state is guarded by the write lock.
  *
- * <p>A write that failed must leave nothing that a later opening would take for a record. Its
- * header is overwritten with zeros; recovery ends there, and what was left behind it is older by
- * its sequence than whatever is written there next. If even that is not certain, the log takes no
- * more writes until it is opened again. Where the disk was full it is certain: what there was no
- * room for is not whole, and the next write goes over it.
+ * <p>A failed write must leave nothing that recovery could mistake for a record, so its first
+ * header is overwritten with zeros. Recovery stops there, and any leftovers further on have lower
+ * sequence numbers than the records that are later written in front of them. If the header cannot
+ * be cleared, the log rejects writes until it is reopened. A full disk is the exception: the
+ * partial write is certain to be invalid, and the next write overwrites it.
  */
 public final class SegmentLog {
-  /** Room kept for the last record of a segment, and one watermark before it. */
+  /** Space kept free at the end of a segment for one watermark and the END record. */
   private static final int RESERVED = 2 * (RecordFormat.HEADER + 16);
 
   private final SegmentRoller roller;
@@ -41,7 +40,7 @@ public final class SegmentLog {
     this.lastSequence = lastSequence;
   }
 
-  /** Returns how many bytes were appended since the log was opened; grows with each record. */
+  /** Returns the number of bytes appended since the log was opened. */
   public long appended() {
     return appended;
   }
@@ -58,24 +57,23 @@ public final class SegmentLog {
     return lastSequence;
   }
 
-  /** Returns why nothing can be written any more, or null. */
   public @Nullable KvException failure() {
     return failure.failure();
   }
 
-  /** Sets who is told, once, that a failure of the device has ended all writes. */
-  public void onDeviceFailure(Consumer<KvException> told) {
-    failure.onFailure(told);
+  /** Sets the callback to run, once, when a device failure stops all writes. */
+  public void onDeviceFailure(Consumer<KvException> callback) {
+    failure.onFailure(callback);
   }
 
-  /** Refuses every later write, as nothing is certain to be durable any more. */
+  /** Rejects all further writes, because their durability can no longer be guaranteed. */
   public void syncFailed(IOException cause) {
-    fail("a sync failed, so nothing is durable for certain any more", cause);
+    fail("a sync failed, so recent writes may not be durable", cause);
   }
 
-  /** Refuses every later write, as memory could not be read while the index was being changed. */
+  /** Rejects all further writes, because a mapped read failed during an index update. */
   public KvException indexFailed(InternalError cause) {
-    String what = "the index may lack what is written";
+    String what = "a read error interrupted an index update, so the index may be incomplete";
     fail(what, cause);
     return KvException.inDoubt(ErrorCode.IO_ERROR, what + ": " + cause, cause);
   }
@@ -89,7 +87,7 @@ public final class SegmentLog {
     failure.check(Outcome.NOT_APPLIED);
   }
 
-  /** Sees to it that so many bytes fit behind the end, and returns the segment. */
+  /** Returns the active segment, after rolling to a new one if {@code bytes} would not fit. */
   public Segment reserve(int bytes) {
     while (active.capacity() - end < bytes + RESERVED) {
       roll(SegmentHeader.BYTES + bytes + RESERVED);
@@ -97,15 +95,15 @@ public final class SegmentLog {
     return active;
   }
 
-  /** Takes a number for each of {@code count} records; they are never given again. */
+  /** Allocates {@code count} consecutive sequence numbers and returns the first. */
   public long takeSequences(int count) {
     long first = lastSequence + 1;
     lastSequence += count;
     return first;
   }
 
-  /** Appends finished records, for which there is room. Returns where they begin. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer, under the write lock
+  /** Appends encoded records, for which space has been reserved, and returns their offset. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // single writer, under the write lock
   public int append(ByteBuffer records) {
     int at = end;
     int length = records.remaining();
@@ -116,12 +114,12 @@ public final class SegmentLog {
     }
     end = at + length;
     appended = appended + length;
-    active.sawSequence(lastSequence);
+    active.observeSequence(lastSequence);
     return at;
   }
 
   private KvException undo(int at, IOException e) {
-    String what = active.path + " at " + at + " cannot be written";
+    String what = "cannot write to " + active.path + " at offset " + at;
     try {
       active.write(
           control.clear().put(0, new byte[RecordFormat.HEADER]).limit(RecordFormat.HEADER), at);
@@ -139,17 +137,17 @@ public final class SegmentLog {
     try {
       return active.isBlank(at);
     } catch (IOException e) {
-      return false; // What cannot be read may be there.
+      return false; // assume that the header was written
     }
   }
 
-  /** Records up to where everything is known to be durable, before the next sync confirms it. */
+  /** Appends a record stating that the log is durable up to the given segment and offset. */
   void appendWatermark(long segment, int offset) {
     reserve(0);
     appendControl(RecordFormat.WATERMARK, segment, offset);
   }
 
-  /** Ends this segment if there is a record in it, so that all that was written can be sealed. */
+  /** Rolls to a new segment if the active one has records, so that they can all be sealed. */
   public void rollIfWritten() {
     if (end > SegmentHeader.BYTES) {
       roll(0);
@@ -161,7 +159,7 @@ public final class SegmentLog {
     try {
       next = roller.take(capacity, lastSequence);
     } catch (IOException e) {
-      throw Failures.notApplied("no new segment can be made", e);
+      throw Failures.notApplied("cannot create a new segment", e);
     }
     try {
       appendControl(RecordFormat.END, next.id, 0);
@@ -172,7 +170,7 @@ public final class SegmentLog {
     Segment full = active;
     full.limitTo(end);
     active = next;
-    next.bornAt(lastSequence);
+    next.setBirthSequence(lastSequence);
     end = SegmentHeader.BYTES;
     roller.full(full);
   }

@@ -13,18 +13,18 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the segment that comes next before it is needed, and seals those that are full: both take
- * syncs, which no writer waits for. A writer makes the next one himself only if there is none.
+ * Preallocates the next segment and seals full segments in the background, so that writers do not
+ * wait for the syncs involved. A writer creates a segment itself only if none is ready.
  */
 public final class SegmentRoller {
   /**
-   * How many full segments may wait to be sealed, and how long: a sync beside a burst of writes
-   * slows both down, and nobody was promised it yet.
+   * Number of full segments that may wait for sealing, for up to {@code SEAL_DELAY}. Sealing is
+   * deferred because its sync would slow down a burst of writes that did not ask for durability.
    */
   private static final int MAX_UNSEALED = 16;
 
-  /** With so many more of them writers seal themselves: garbage in them cannot be removed. */
-  private static final int CROWDED = 2 * MAX_UNSEALED;
+  /** At this backlog writers seal segments themselves, since only sealed ones can be compacted. */
+  private static final int THROTTLE_BACKLOG = 2 * MAX_UNSEALED;
 
   private static final Duration SEAL_DELAY = Duration.ofSeconds(5);
 
@@ -36,15 +36,15 @@ public final class SegmentRoller {
   private final int segmentBytes;
   private final StorageListener listener;
 
-  private final ReentrantLock making = new ReentrantLock();
-  private final ReentrantLock sealing = new ReentrantLock();
+  private final ReentrantLock createLock = new ReentrantLock();
+  private final ReentrantLock sealLock = new ReentrantLock();
   private final ConcurrentLinkedDeque<Segment> full = new ConcurrentLinkedDeque<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicBoolean sealingScheduled = new AtomicBoolean();
   private volatile @Nullable Segment prepared;
   private volatile boolean closed;
-  private volatile boolean crowded;
-  private volatile long bornNext;
+  private volatile boolean backlogged;
+  private volatile long nextBirthSequence;
 
   private volatile Runnable onSealed = () -> {};
 
@@ -65,48 +65,47 @@ public final class SegmentRoller {
     this.listener = listener;
   }
 
-  /** Sets who is told of each segment that was sealed. */
-  public void onSealed(Runnable told) {
-    onSealed = told;
+  public void onSealed(Runnable callback) {
+    onSealed = callback;
   }
 
-  /** Hands out the next segment, of at least this many bytes if none was prepared. */
+  /** Returns the preallocated segment, or else creates one of at least {@code capacity} bytes. */
   Segment take(int capacity, long lastSequence) throws IOException {
-    bornNext = lastSequence;
-    making.lock();
+    nextBirthSequence = lastSequence;
+    createLock.lock();
     try {
       Segment ready = prepared;
       prepared = null;
-      return ready != null ? ready : make(Math.max(segmentBytes, capacity), lastSequence);
+      return ready != null ? ready : createSegment(Math.max(segmentBytes, capacity), lastSequence);
     } finally {
-      making.unlock();
+      createLock.unlock();
     }
   }
 
-  /** Takes back what was handed out and not used. */
+  /** Takes back an unused segment obtained from {@link #take}. */
   void putBack(Segment segment) {
-    making.lock();
+    createLock.lock();
     try {
       prepared = segment;
     } finally {
-      making.unlock();
+      createLock.unlock();
     }
   }
 
-  /** Takes over a segment that was filled, to be sealed soon. */
+  /** Queues a full segment for sealing. */
   public void full(Segment segment) {
     full.add(segment);
-    crowded = full.size() >= CROWDED;
+    backlogged = full.size() >= THROTTLE_BACKLOG;
     wake();
   }
 
-  /** Makes a writer help when the background is far behind with sealing. */
-  public void awaitRoom() {
-    if (crowded) {
+  /** Seals segments in the calling writer's thread if background sealing is far behind. */
+  public void throttle() {
+    if (backlogged) {
       long began = platform.clock().nanos();
-      crowded = false; // even if it fails: then once for each segment that is full
+      backlogged = false; // after a failure, retry only when the next segment fills
       try {
-        sealDownTo(CROWDED - 1);
+        sealDownTo(THROTTLE_BACKLOG - 1);
       } catch (IOException e) {
         listener.backgroundFailed(e);
       }
@@ -114,7 +113,7 @@ public final class SegmentRoller {
     }
   }
 
-  /** Returns the segments that are full and perhaps not durable, oldest first. */
+  /** Returns the full segments that are not yet sealed, oldest first. */
   List<Segment> unsealed() {
     return new ArrayList<>(full);
   }
@@ -134,14 +133,14 @@ public final class SegmentRoller {
       prepare();
       sealInBackground(MAX_UNSEALED);
       if (!full.isEmpty() && sealingScheduled.compareAndSet(false, true)) {
-        platform.scheduler().schedule(this::sealRested, SEAL_DELAY);
+        platform.scheduler().schedule(this::sealAfterDelay, SEAL_DELAY);
       }
     } catch (IOException e) {
       listener.backgroundFailed(e);
     }
   }
 
-  private void sealRested() {
+  private void sealAfterDelay() {
     sealingScheduled.set(false);
     try {
       sealInBackground(0);
@@ -151,23 +150,23 @@ public final class SegmentRoller {
   }
 
   private void prepare() throws IOException {
-    making.lock();
+    createLock.lock();
     try {
       if (prepared == null && !closed && reserve.isWhole()) {
-        prepared = make(segmentBytes, bornNext);
+        prepared = createSegment(segmentBytes, nextBirthSequence);
       }
     } finally {
-      making.unlock();
+      createLock.unlock();
     }
   }
 
   /**
-   * Makes a segment and puts it into the manifest. One made ahead was born before the records that
-   * are still being written to the one before it: earlier than need be, which is harmless.
+   * Creates a segment and adds it to the manifest. A preallocated segment gets a lower birth
+   * sequence than necessary, because its predecessor is still being written; this is harmless.
    */
-  public Segment make(int capacity, long born) throws IOException {
+  public Segment createSegment(int capacity, long birthSequence) throws IOException {
     long id = nextId();
-    Segment segment = files.create(new SegmentHeader(id, false, born), capacity);
+    Segment segment = files.create(new SegmentHeader(id, false, birthSequence), capacity);
     boolean entered = false;
     try {
       manifest.update(now -> now.withSegment(new Manifest.SegmentEntry(id, false, 0, capacity)));
@@ -181,7 +180,7 @@ public final class SegmentRoller {
     return segment;
   }
 
-  /** Returns an id whose slot is free. */
+  /** Durably allocates a segment ID whose slot is free. */
   long nextId() throws IOException {
     long[] id = new long[1];
     manifest.update(
@@ -196,26 +195,25 @@ public final class SegmentRoller {
     return id[0];
   }
 
-  /** Seals everything that is full, now. */
   public void sealAll() throws IOException {
     sealDownTo(0);
   }
 
-  /** Seals the oldest full segments until no more than {@code left} wait. */
+  /** Seals the oldest full segments until at most {@code left} remain. */
   private void sealDownTo(int left) throws IOException {
     while (sealOldest(left, false)) {
-      // one by one, so that others who seal get their turn
+      // Release the lock after each segment, so that other threads can seal too.
     }
   }
 
   private void sealInBackground(int left) throws IOException {
     while (sealOldest(left, true)) {
-      // until enough, or until this is closed
+      // Stops early if the roller is closed.
     }
   }
 
   private boolean sealOldest(int left, boolean unlessClosed) throws IOException {
-    sealing.lock();
+    sealLock.lock();
     try {
       if (full.size() <= left || (unlessClosed && closed)) {
         return false;
@@ -225,7 +223,7 @@ public final class SegmentRoller {
       onSealed.run();
       return true;
     } finally {
-      sealing.unlock();
+      sealLock.unlock();
     }
   }
 
@@ -237,18 +235,18 @@ public final class SegmentRoller {
     segment.closeFile();
   }
 
-  /** Stops background work; waits for what is under way. Returns what was prepared in vain. */
+  /** Stops and awaits background work. Returns the unused preallocated segment, if any. */
   public @Nullable Segment close() {
     closed = true;
-    making.lock();
-    sealing.lock();
+    createLock.lock();
+    sealLock.lock();
     try {
       Segment unused = prepared;
       prepared = null;
       return unused;
     } finally {
-      sealing.unlock();
-      making.unlock();
+      sealLock.unlock();
+      createLock.unlock();
     }
   }
 }

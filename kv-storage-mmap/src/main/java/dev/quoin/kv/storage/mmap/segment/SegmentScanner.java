@@ -6,9 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/**
- * Reads the records of a segment one after the other, checking each. Through the file, not a map.
- */
+/** Reads and verifies a segment's records sequentially, using file reads instead of a mapping. */
 public final class SegmentScanner {
   private static final int CHUNK = 1 << 20;
 
@@ -18,7 +16,7 @@ public final class SegmentScanner {
   private final CRC32C crc = new CRC32C();
   private byte[] chunk = new byte[CHUNK];
 
-  /** Where the chunk begins in the file, and how much of it is filled. */
+  /** The file offset of the first byte of {@code chunk}. */
   private int chunkOffset;
 
   private int filled;
@@ -32,23 +30,21 @@ public final class SegmentScanner {
     this.chunkOffset = from;
   }
 
-  /**
-   * Goes to the next record; false where there is none that is whole, which {@link #offset} tells.
-   */
+  /** Advances to the next record. Returns false if there is no valid record at {@link #offset}. */
   public boolean next() throws IOException {
     at = nextAt;
-    if (!fill(RecordFormat.HEADER) || !RecordFormat.isHeaderWhole(chunk, at, salt, crc)) {
+    if (!fill(RecordFormat.HEADER) || !RecordFormat.isHeaderValid(chunk, at, salt, crc)) {
       return false;
     }
     int length = RecordFormat.length(shape());
-    if (!fill(length) || sequence() == 0 || !RecordFormat.isBodyWhole(chunk, at, length, crc)) {
+    if (!fill(length) || sequence() == 0 || !RecordFormat.isBodyValid(chunk, at, length, crc)) {
       return false;
     }
     nextAt = at + RecordFormat.align(length);
     return true;
   }
 
-  /** Goes to {@code offset}, where {@link #next} then looks. */
+  /** Positions the scanner so that {@link #next} reads the record at {@code offset}. */
   public void seek(int offset) {
     chunkOffset = offset;
     filled = 0;
@@ -56,7 +52,7 @@ public final class SegmentScanner {
     nextAt = 0;
   }
 
-  /** Sees to it that so many bytes from {@code at} on are in the chunk. */
+  /** Buffers {@code length} bytes starting at {@code at}; returns false if the data ends first. */
   private boolean fill(int length) throws IOException {
     if (length > limit - offset()) {
       return false;
@@ -76,12 +72,12 @@ public final class SegmentScanner {
     return length <= filled;
   }
 
-  /** Returns where the record begins, or where the next one should. */
+  /** Returns the offset of the current record, or of the position where {@link #next} failed. */
   public int offset() {
     return chunkOffset + at;
   }
 
-  /** Returns where the record after this one should begin. */
+  /** Returns the offset just past the current record and its padding. */
   public int end() {
     return chunkOffset + nextAt;
   }
@@ -98,14 +94,6 @@ public final class SegmentScanner {
     return (RecordFormat.flags(chunk, at) & flag) != 0;
   }
 
-  int size() {
-    return end() - offset();
-  }
-
-  long hash(long seed) {
-    return KeyHash.of(chunk, keyAt(), RecordFormat.keyLength(shape()), seed);
-  }
-
   public byte[] array() {
     return chunk;
   }
@@ -114,12 +102,7 @@ public final class SegmentScanner {
     return at + RecordFormat.HEADER;
   }
 
-  /** Returns the record with its zeros at the end. */
-  byte[] record() {
-    return Arrays.copyOfRange(chunk, at, at + RecordFormat.length(shape()));
-  }
-
-  /** Returns one of the two numbers that a watermark holds. */
+  /** Returns a field of the current watermark record: 0 for the segment ID, 1 for the offset. */
   public long number(int which) {
     return RecordFormat.longAt(chunk, at + RecordFormat.HEADER + 8 * which);
   }

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments that addresses lead to, by slot. Readers take the array as it is at one moment;
- * changes copy it, which is rare: once per segment.
+ * The segments in use, indexed by slot. The array is copy-on-write, so readers need no lock; it
+ * changes only when a segment is added or retired.
  */
 public final class SegmentSet {
   private volatile @Nullable Segment[] segments = new Segment[0];
 
-  /** Returns the segment of an address, or null if it was retired: the address is then old. */
+  /** Returns the segment of an address, or null if the address is stale and its segment retired. */
   public @Nullable Segment at(long address) {
     return at(segments, address);
   }
@@ -23,7 +23,7 @@ public final class SegmentSet {
     return slot < segments.length ? segments[slot] : null;
   }
 
-  /** Returns a segment that is in use. */
+  /** Returns the segment with this ID, which must be in use. */
   public Segment byId(long id) {
     Segment segment = at(Address.of((int) (id & (Address.SLOTS - 1)), 0));
     if (segment == null || segment.id != id) {
@@ -32,7 +32,7 @@ public final class SegmentSet {
     return segment;
   }
 
-  /** Returns all segments by slot; nobody changes the array. */
+  /** Returns the segments indexed by slot. The caller must not modify the array. */
   public @Nullable Segment[] array() {
     return segments;
   }

@@ -13,24 +13,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Segments that compaction emptied, kept to be written anew: while writes keep coming their files
- * are needed again at once, and a page that is in memory already is written several times faster
- * than one the kernel must find first. Those that are too many are cut to nothing, which gives the
- * disk its room back; their maps, which only a garbage collection could remove, wait for a segment
- * too. Thread-safe.
+ * A pool of the files of compacted segments, kept for reuse. Under sustained writes they are needed
+ * again immediately, and overwriting a cached page is several times faster than allocating a new
+ * one. Surplus files are truncated to zero length to free disk space. Their mappings, which only
+ * the garbage collector could release, are reused as well. Thread-safe.
  *
- * <p>A file is written or cut only when nobody can read from it any more: every call that was under
- * way when it was retired has returned, and every cursor and snapshot that saw it is closed.
+ * <p>A file is overwritten or truncated only when it can have no readers: every call in progress at
+ * its retirement has returned, and every cursor and snapshot that could see it is closed.
  */
 public final class SpareSegments {
-  /** As many as one round of compaction empties. */
+  /** Number of spare files kept under load: as many as one compaction round retires. */
   public static final int MAX = CompactionPlan.ROUND;
 
   private final CloseGate gate;
   private final OpenViews views;
   private final Clock clock;
   private final Deque<Spare> spares = new ArrayDeque<>();
-  private final Deque<Emptied> emptied = new ArrayDeque<>();
+  private final Deque<FreeFile> freeFiles = new ArrayDeque<>();
 
   public SpareSegments(CloseGate gate, OpenViews views, Clock clock) {
     this.gate = gate;
@@ -38,14 +37,10 @@ public final class SpareSegments {
     this.clock = clock;
   }
 
-  /**
-   * A file without content.
-   *
-   * @param map of what it will hold
-   */
-  record Emptied(Path path, ByteBuffer map) {}
+  /** A file that is ready for reuse, with its existing mapping. */
+  record FreeFile(Path path, ByteBuffer map) {}
 
-  /** A segment, and who may still be reading from it. */
+  /** A retired segment, with the calls and epochs that may still be reading it. */
   private final class Spare {
     final Segment segment;
     final long retiredAt = clock.nanos();
@@ -57,44 +52,44 @@ public final class SpareSegments {
       viewers.removeIf(epoch -> epoch.number < segment.epoch);
     }
 
-    boolean isUnread(long emptyStripes) {
+    boolean hasNoReaders(long emptyStripes) {
       stripes &= ~emptyStripes;
       viewers.removeIf(OpenViews.Epoch::isOver);
       return stripes == 0 && viewers.isEmpty();
     }
 
-    /** Writing a part of a page that is not in memory would first read it from the disk. */
+    /** Returns whether all pages are cached; a partial write to an uncached page reads it first. */
     boolean isInMemory() {
       return !(segment.written() instanceof MappedByteBuffer map) || map.isLoaded();
     }
   }
 
-  /** Returns what tells segments that are made now from those an open view has. */
+  /** Returns the current epoch, with which new segments are stamped. */
   long epoch() {
     return views.epoch();
   }
 
-  /** Takes a segment that nothing leads to any more. */
+  /** Adds a segment that the indexes no longer refer to. */
   synchronized void keep(Segment segment) {
     spares.add(new Spare(segment));
   }
 
-  /** Returns a file with a map of this capacity that may be written, or null. */
-  synchronized @Nullable Emptied take(int capacity) {
+  /** Removes and returns a reusable file whose mapping has this capacity, or null if none. */
+  synchronized @Nullable FreeFile take(int capacity) {
     long empty = gate.emptyStripes();
     for (Iterator<Spare> each = spares.iterator(); each.hasNext(); ) {
       Spare spare = each.next();
       Segment segment = spare.segment;
       if (segment.capacity() == capacity
           && !segment.isShared()
-          && spare.isUnread(empty)
+          && spare.hasNoReaders(empty)
           && spare.isInMemory()) {
         each.remove();
-        return new Emptied(segment.path, segment.map());
+        return new FreeFile(segment.path, segment.map());
       }
     }
-    for (Iterator<Emptied> each = emptied.iterator(); each.hasNext(); ) {
-      Emptied file = each.next();
+    for (Iterator<FreeFile> each = freeFiles.iterator(); each.hasNext(); ) {
+      FreeFile file = each.next();
       if (file.map().capacity() == capacity) {
         each.remove();
         return file;
@@ -103,21 +98,17 @@ public final class SpareSegments {
     return null;
   }
 
-  /** Returns whether there are files that take room on the disk. */
+  /** Returns whether no spare file occupies disk space. */
   synchronized boolean isEmpty() {
     return spares.isEmpty();
   }
 
-  /**
-   * Gives back those beyond {@code most} that nobody reads from, to be emptied.
-   *
-   * @param emptyStripes those of the gate in which nobody is who may read
-   */
-  synchronized List<Segment> surplus(int most, long emptyStripes) {
+  /** Removes and returns spares without readers, for truncation, until {@code max} remain. */
+  synchronized List<Segment> surplus(int max, long emptyStripes) {
     List<Segment> surplus = new ArrayList<>();
-    for (Iterator<Spare> each = spares.iterator(); each.hasNext() && spares.size() > most; ) {
+    for (Iterator<Spare> each = spares.iterator(); each.hasNext() && spares.size() > max; ) {
       Spare spare = each.next();
-      if (spare.isUnread(emptyStripes)) {
+      if (spare.hasNoReaders(emptyStripes)) {
         each.remove();
         surplus.add(spare.segment);
       }
@@ -125,23 +116,22 @@ public final class SpareSegments {
     return surplus;
   }
 
-  /** Takes a file that was emptied. */
-  synchronized void keep(Emptied file) {
-    emptied.add(file);
+  synchronized void keep(FreeFile file) {
+    freeFiles.add(file);
   }
 
-  /** Gives all back, to be removed. */
+  /** Empties the pool and returns the paths of its files, for the caller to delete. */
   synchronized List<Path> clear() {
     List<Path> all = new ArrayList<>();
     spares.forEach(spare -> all.add(spare.segment.path));
-    emptied.forEach(file -> all.add(file.path()));
+    freeFiles.forEach(file -> all.add(file.path()));
     spares.clear();
-    emptied.clear();
+    freeFiles.clear();
     return all;
   }
 
-  /** Returns an epoch of views that has kept a file from being used for so long, or null. */
-  public synchronized OpenViews.@Nullable Epoch heldFor(long nanos) {
+  /** Returns an epoch whose leases have pinned a spare for longer than {@code nanos}, or null. */
+  public synchronized OpenViews.@Nullable Epoch epochPinningFor(long nanos) {
     for (Spare spare : spares) {
       if (clock.nanos() - spare.retiredAt > nanos) {
         for (OpenViews.Epoch viewer : spare.viewers) {

@@ -4,18 +4,18 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A lock for sections of about a microsecond: spins, then gives the processor away, then sleeps.
- * Parking at once, as {@link java.util.concurrent.locks.ReentrantLock} does, costs many times the
- * section. Not reentrant, not fair.
+ * A lock for critical sections of about a microsecond. A waiting thread spins, then yields, then
+ * sleeps. Parking immediately, as {@link java.util.concurrent.locks.ReentrantLock} does, costs far
+ * more than the critical section. Neither reentrant nor fair.
  */
 public final class WriteLock {
-  /** Outlasts a write that needs a new page: a thread that yields may wait a whole time slice. */
+  /** Long enough to outlast a write that allocates a page; yielding can cost a whole time slice. */
   private static final int SPINS = 2_048;
 
   private static final int YIELDS = 1_000;
   private static final long SLEEP_NANOS = 50_000;
 
-  /** In the middle of two cache lines of its own. */
+  /** Index of the lock word, in the middle of the array to avoid false sharing. */
   private static final int STATE = 32;
 
   private final AtomicIntegerArray state = new AtomicIntegerArray(64);
@@ -34,7 +34,7 @@ public final class WriteLock {
     return state.getPlain(STATE) == 0 && state.compareAndSet(STATE, 0, 1);
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // a hint is all it is meant to be
+  @SuppressWarnings("ThreadPriorityCheck") // yield is only a scheduling hint here
   private void lockSlowly() {
     boolean interrupted = false;
     for (int tries = 0; !tryLock(); tries++) {
@@ -43,7 +43,7 @@ public final class WriteLock {
       } else if (tries < SPINS + YIELDS) {
         Thread.yield();
       } else {
-        // An interrupted thread would not sleep, and keep the processor from who has the lock.
+        // Clear the interrupt flag, or parkNanos would return at once and starve the lock holder.
         interrupted |= Thread.interrupted();
         LockSupport.parkNanos(this, SLEEP_NANOS);
       }

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Finds up to where a segment was written. Reads the file and not a map of it: where nothing was
- * written there is no page, some file systems make one even for a read through a map, and on a full
- * disk that ends in a fault.
+ * Finds the end of the written data in a segment. It uses file reads instead of the mapping,
+ * because some file systems allocate a page even for a mapped read of a hole, which faults when the
+ * disk is full.
  */
 final class WrittenBytes {
   private static final int CHUNK = 1 << 16;
@@ -21,7 +21,7 @@ final class WrittenBytes {
     this.salt = salt;
   }
 
-  /** Returns where the last byte stands that is not zero, in [from, to); -1 if none is. */
+  /** Returns the offset of the last nonzero byte in [from, to), or -1 if there is none. */
   int last(int from, int to) throws IOException {
     byte[] chunk = new byte[Math.min(CHUNK, Math.max(0, to - from))];
     for (int end = to; end > from; ) {
@@ -37,7 +37,7 @@ final class WrittenBytes {
     return -1;
   }
 
-  /** As {@link #last}, where records of an earlier segment follow those of this one. */
+  /** Like {@link #last}, but for a reused file: counts only records with this segment's salt. */
   int lastOfRecords(int from, int to) throws IOException {
     CRC32C crc = new CRC32C();
     byte[] chunk = new byte[CHUNK];
@@ -45,7 +45,7 @@ final class WrittenBytes {
       int start = Math.max(from, end - chunk.length & -8);
       int read = file.read(ByteBuffer.wrap(chunk, 0, end - start), start);
       for (int at = read - RecordFormat.HEADER & -8; at >= 0; at -= 8) {
-        if (RecordFormat.isHeaderWhole(chunk, at, salt, crc)) {
+        if (RecordFormat.isHeaderValid(chunk, at, salt, crc)) {
           long size = RecordFormat.size(RecordFormat.shape(chunk, at));
           return (int) Math.min(to, start + at + size) - 1;
         }

@@ -1,8 +1,8 @@
 /**
- * The files of the mmap engine: records in segments, the manifest that names them, and how they are
- * written, synced, emptied and used again.
+ * The files of the mmap engine: segments of records, the manifest that lists them, and the code
+ * that writes, syncs and recycles them.
  *
- * <p>Start at {@link dev.quoin.kv.storage.mmap.segment.Segment}. Knows no index.
+ * <p>Start at {@link dev.quoin.kv.storage.mmap.segment.Segment}. Does not depend on the indexes.
  */
 @NullMarked
 package dev.quoin.kv.storage.mmap.segment;

@@ -8,15 +8,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The small file that says which file of the log is the first: 8 bytes of its sequence, 4 of their
- * crc32c. Whatever has a lower sequence was dropped, even if its name came back after a crash.
+ * The {@code FIRST} file, which holds the sequence number of the log's first file (8 bytes) and its
+ * CRC32C (4 bytes). Files with lower numbers count as dropped, even if they reappear after a crash.
  */
-final class FirstMark {
+final class FirstFileMarker {
   static final String NAME = "FIRST";
 
   private static final int BYTES = 12;
 
-  private FirstMark() {}
+  private FirstFileMarker() {}
 
   static void write(FileStore files, Path directory, long sequence) throws IOException {
     ByteBuffer mark = ByteBuffer.allocate(BYTES).putLong(0, sequence);
@@ -31,8 +31,7 @@ final class FirstMark {
     }
     ByteBuffer mark = ByteBuffer.wrap(files.readAll(file));
     if (mark.limit() != BYTES || mark.getInt(8) != Frame.checksumOf(mark.array(), 0, 8)) {
-      throw KvException.notApplied(
-          ErrorCode.DAMAGED, file + " is damaged: its checksum does not hold");
+      throw KvException.notApplied(ErrorCode.DAMAGED, file + " is damaged: checksum mismatch");
     }
     return mark.getLong(0);
   }

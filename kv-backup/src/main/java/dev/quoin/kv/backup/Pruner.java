@@ -9,12 +9,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Removes what a retention does not keep. Manifests go before their parts, so that whatever is
- * listed can be restored wherever this is cut off. Files with other names than ours are left alone.
+ * Deletes what a {@link Retention} does not keep. Manifests are deleted before their parts, so
+ * every listed backup remains restorable if pruning is interrupted. Files with unrecognized names
+ * are ignored.
  */
-final class Pruning {
-  /** Parts that no manifest names may be those of a backup under way, unless they are this old. */
-  private static final Duration ABANDONED = Duration.ofDays(2);
+final class Pruner {
+  /** Unreferenced parts are kept this long, because a running backup may own them. */
+  private static final Duration ORPHAN_AGE = Duration.ofDays(2);
 
   private final Repository repository;
   private final Retention retention;
@@ -22,7 +23,7 @@ final class Pruning {
   private long files;
   private long bytes;
 
-  Pruning(Repository repository, Retention retention, boolean removes) {
+  Pruner(Repository repository, Retention retention, boolean removes) {
     this.repository = repository;
     this.retention = retention;
     this.removes = removes;
@@ -32,22 +33,22 @@ final class Pruning {
     Timelines timelines = Timelines.of(repository).nonEmpty();
     long latest =
         Math.min(timelines.latest().toEpochMilli(), repository.platform.clock().wallMillis());
-    Set<Name> kept = new HashSet<>();
-    // Backups that a wrong clock has dated ahead must not push out those of the present.
+    Set<ManifestName> kept = new HashSet<>();
+    // Backups dated in the future by a wrong clock must not displace current ones.
     timelines.backups().stream()
         .collect(
             Collectors.partitioningBy(
                 name -> Timelines.isFuture(name.until(), repository.platform.clock())))
         .values()
         .forEach(some -> kept.addAll(retention.select(some)));
-    Set<Name> oldSegments = new HashSet<>();
+    Set<ManifestName> oldSegments = new HashSet<>();
     timelines
         .runs()
         .forEach(
             run ->
                 oldSegments.addAll(
                     expired(run, timelines.backups(), latest - retention.log().toMillis(), kept)));
-    List<Name> oldBackups =
+    List<ManifestName> oldBackups =
         timelines.backups().stream().filter(name -> !kept.contains(name)).toList();
 
     Set<String> needed = partsOf(kept);
@@ -57,11 +58,14 @@ final class Pruning {
             repository
                 .intactBackup(name)
                 .ifPresent(old -> old.parts().forEach(part -> released.add(part.name()))));
-    remove(Repository.BACKUPS, file -> Name.parse(file).filter(oldBackups::contains).isPresent());
-    remove(Repository.LOG, file -> Name.parse(file).filter(oldSegments::contains).isPresent());
+    remove(
+        Repository.BACKUPS,
+        file -> ManifestName.parse(file).filter(oldBackups::contains).isPresent());
+    remove(
+        Repository.LOG, file -> ManifestName.parse(file).filter(oldSegments::contains).isPresent());
 
-    // Backups that are under way, or have ended meanwhile, may share parts with those that went.
-    long abandoned = latest - ABANDONED.toMillis();
+    // Backups in progress, or completed since the listing, may share parts with the deleted ones.
+    long abandoned = latest - ORPHAN_AGE.toMillis();
     repository
         .pinned(abandoned)
         .forEach(pinned -> pinned.parts().forEach(part -> needed.add(part.name())));
@@ -76,31 +80,35 @@ final class Pruning {
         file ->
             !needed.contains(partOf(file))
                 && (released.contains(partOf(file))
-                    || Name.originOf(file).filter(from -> from < abandoned).isPresent()));
+                    || ManifestName.originOf(file).filter(from -> from < abandoned).isPresent()));
 
-    // The parts of a segment carry its beginning in their names.
-    Set<Long> stays =
+    // The name of a part contains the start time of its segment.
+    Set<Long> keptStarts =
         timelines.runs().stream()
             .flatMap(run -> run.segments().stream())
             .filter(name -> !oldSegments.contains(name))
-            .map(Name::from)
+            .map(ManifestName::from)
             .collect(Collectors.toSet());
-    Set<Long> went = oldSegments.stream().map(Name::from).collect(Collectors.toSet());
+    Set<Long> removedStarts =
+        oldSegments.stream().map(ManifestName::from).collect(Collectors.toSet());
     remove(
         Repository.CHANGES,
         file ->
-            Name.originOf(file)
-                .filter(from -> !stays.contains(from) && (went.contains(from) || from < abandoned))
+            ManifestName.originOf(file)
+                .filter(
+                    from ->
+                        !keptStarts.contains(from)
+                            && (removedStarts.contains(from) || from < abandoned))
                 .isPresent());
-    return new Backups.Pruned(oldBackups.stream().map(Name::moment).toList(), files, bytes);
+    return new Backups.Pruned(oldBackups.stream().map(ManifestName::moment).toList(), files, bytes);
   }
 
-  /** Returns the segments of a run that may go, and keeps the backup that the others build on. */
-  private static List<Name> expired(
-      Timelines.Run run, List<Name> backups, long horizon, Set<Name> kept) {
-    List<Name> bases = backups.stream().filter(run::reaches).toList();
-    Name newest = backups.get(backups.size() - 1);
-    // The archive is some seconds behind a backup that has just ended.
+  /** Returns a run's expired segments, and adds the base backup of the others to {@code kept}. */
+  private static List<ManifestName> expired(
+      Timelines.Run run, List<ManifestName> backups, long horizon, Set<ManifestName> kept) {
+    List<ManifestName> bases = backups.stream().filter(run::reaches).toList();
+    ManifestName newest = backups.get(backups.size() - 1);
+    // The archive may lag behind a backup that has just finished.
     boolean mayGrow =
         run.timeline().equals(newest.timeline())
             && run.until() >= newest.from() - BackupSchedule.LONGEST_INTERVAL.toMillis();
@@ -109,23 +117,23 @@ final class Pruning {
     } else if (bases.isEmpty()) {
       return List.of();
     }
-    Name base =
+    ManifestName base =
         bases.stream()
             .filter(name -> name.until() <= horizon)
-            .max(Name.BY_END)
+            .max(ManifestName.BY_END)
             .orElse(bases.get(0));
     kept.add(base);
     return run.segments().stream().filter(segment -> segment.until() < base.until()).toList();
   }
 
-  /** The mark of a damaged part stays and goes with it. */
+  /** Strips the damage marker's suffix, so that a marker is kept or deleted along with its part. */
   private static String partOf(String file) {
     return file.replace(Repository.DAMAGED, "");
   }
 
-  private Set<String> partsOf(Collection<Name> backups) {
+  private Set<String> partsOf(Collection<ManifestName> backups) {
     Set<String> parts = new HashSet<>();
-    for (Name name : backups) {
+    for (ManifestName name : backups) {
       repository
           .intactBackup(name)
           .orElseThrow(
@@ -133,7 +141,7 @@ final class Pruning {
                   repository.damaged(
                       Repository.BACKUPS,
                       name.file(),
-                      "cannot be read, nor can its copy; remove both before pruning"))
+                      "and its copy are both unreadable; remove both before pruning"))
           .parts()
           .forEach(part -> parts.add(part.name()));
     }

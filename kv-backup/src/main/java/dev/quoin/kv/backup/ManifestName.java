@@ -11,15 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file name of a manifest, which says enough to plan a restore from a listing.
+ * The file name of a manifest. It holds enough to plan a restore from a directory listing.
  *
- * @param from when a backup began; the millisecond after which a segment begins
- * @param until the moment of a backup; the last millisecond of a segment
- * @param timeline see {@link Layout#timeline}
+ * @param from the time at which a backup began, or the millisecond after which a segment begins
+ * @param until the moment of a backup, or the last millisecond of a segment
+ * @param timeline see {@link dev.quoin.kv.core.export.Layout#timeline}
  */
-record Name(long from, long until, String timeline) {
-  static final Comparator<Name> BY_END =
-      Comparator.comparingLong(Name::until).thenComparing(Name::toString);
+record ManifestName(long from, long until, String timeline) {
+  static final Comparator<ManifestName> BY_END =
+      Comparator.comparingLong(ManifestName::until).thenComparing(ManifestName::toString);
 
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -28,17 +28,19 @@ record Name(long from, long until, String timeline) {
   private static final Pattern PART =
       Pattern.compile("([0-9T.]+Z)_[0-9a-f]{16}_\\d+\\.(rows|keys|pin)(\\.new|\\.damaged)?");
 
-  /** Returns the name of a manifest or of its copy; empty for any other file. */
-  static Optional<Name> parse(String file) {
+  /** Parses the file name of a manifest or its copy. Returns empty for any other file. */
+  static Optional<ManifestName> parse(String file) {
     Matcher name = MANIFEST.matcher(file);
     return name.matches()
         ? millis(name.group(1))
             .flatMap(
-                from -> millis(name.group(2)).map(until -> new Name(from, until, name.group(3))))
+                from ->
+                    millis(name.group(2))
+                        .map(until -> new ManifestName(from, until, name.group(3))))
         : Optional.empty();
   }
 
-  /** Returns the {@link #from} of what has written a part; empty for any other file. */
+  /** Returns the {@link #from} of the backup or segment that wrote a part, or else empty. */
   static Optional<Long> originOf(String part) {
     Matcher name = PART.matcher(part);
     return name.matches() ? millis(name.group(1)) : Optional.empty();

@@ -20,7 +20,6 @@ import dev.quoin.kv.storage.mmap.index.View;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
 import dev.quoin.kv.storage.mmap.segment.Failures;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
-import dev.quoin.kv.storage.mmap.segment.LostSync;
 import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
@@ -32,6 +31,7 @@ import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.SpareSegments;
+import dev.quoin.kv.storage.mmap.segment.SyncFailureMarker;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,13 +43,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens an engine: makes the files of a new one; else takes the indexes from the file that a clean
- * close left, or builds them from the segments. Before anything is written the manifest goes to the
- * next generation, which is what makes that file out of date.
+ * Opens an engine. Initializes a new directory; otherwise loads the indexes from the file saved by
+ * a clean close, or rebuilds them from the segments. Before any write, it advances the manifest's
+ * generation, which invalidates the saved index file.
  */
-final class Opening {
-  /** Enough to remove some ten thousand keys on a full disk. */
-  private static final int MAX_RESERVED = 1 << 20;
+final class EngineOpener {
+  /** Enough reserved disk space to delete tens of thousands of keys on a full disk. */
+  private static final int MAX_RESERVE_BYTES = 1 << 20;
 
   private final MmapOptions options;
   private final EngineDirectory directory;
@@ -64,7 +64,7 @@ final class Opening {
   private final SegmentFiles segmentFiles;
   private final SegmentSet segments = new SegmentSet();
 
-  private Opening(MmapOptions options, EngineDirectory directory) {
+  private EngineOpener(MmapOptions options, EngineDirectory directory) {
     this.options = options;
     this.directory = directory;
     this.platform = options.platform();
@@ -77,26 +77,26 @@ final class Opening {
     this.segmentFiles = new SegmentFiles(files, path, damages, spares);
   }
 
-  /** Where the log goes on. */
+  /** The end of the log, where appending resumes. */
   private record Tail(
       @Nullable Segment active,
       int end,
       long lastSequence,
       List<Segment> full,
-      List<Segment> behind) {}
+      List<Segment> discarded) {}
 
   static MmapEngine open(MmapOptions options) {
     EngineDirectory directory =
         EngineDirectory.open(
             options.platform().files(), options.directory(), MmapEngine.NAME, Manifest.FORMAT);
-    Opening opening = new Opening(options, directory);
+    EngineOpener opening = new EngineOpener(options, directory);
     boolean opened = false;
     try {
       MmapEngine engine = new MmapEngine(opening.open());
       opened = true;
       return engine;
     } catch (IOException e) {
-      throw Failures.notApplied("engine at " + options.directory() + " cannot be opened", e);
+      throw Failures.notApplied("cannot open the engine at " + options.directory(), e);
     } catch (InternalError e) {
       throw MapFaults.unreadable(options.directory().toString(), Outcome.NOT_APPLIED, e);
     } finally {
@@ -117,13 +117,13 @@ final class Opening {
     directory.close();
   }
 
-  private Parts open() throws IOException {
+  private EngineParts open() throws IOException {
     if (directory.isFresh()) {
       ManifestFile.create(files, path, Manifest.first(platform.random().nextLong()));
       EngineDirectory.mark(files, path, MmapEngine.NAME, Manifest.FORMAT);
     }
     SpaceReserve reserve =
-        new SpaceReserve(files, path, Math.min(MAX_RESERVED, options.segmentBytes() / 16));
+        new SpaceReserve(files, path, Math.min(MAX_RESERVE_BYTES, options.segmentBytes() / 16));
     ManifestFile manifest = ManifestFile.open(files, reserve, path, damages);
     TableCatalog tables = new TableCatalog(segments, manifest);
     openSegments(manifest.current());
@@ -139,7 +139,7 @@ final class Opening {
         view = view.withRoot(root.getKey(), root.getValue());
       }
     }
-    settle(manifest, tail);
+    persistRecovered(manifest, tail);
     return assemble(reserve, manifest, tables, delta, view, tail);
   }
 
@@ -169,11 +169,11 @@ final class Opening {
 
   private Tail scan(Manifest manifest, TableCatalog tables, Delta delta) throws IOException {
     tables.all().forEach(table -> table.index.clear());
-    segments.all().forEach(segment -> segment.restore(0, 0, segment.header.born(), 0));
+    segments.all().forEach(segment -> segment.restore(0, 0, segment.header.birthSequence(), 0));
     RecoveredIndex index = new RecoveredIndex(tables, segments, manifest.seed());
     Recovery recovery = new Recovery(files, segments, index, damages, listener);
     recovery.scan(manifest);
-    segments.all().forEach(segment -> index.sawSequence(segment.header.born()));
+    segments.all().forEach(segment -> index.observeSequence(segment.header.birthSequence()));
     MapFaults.surface();
     for (long address : index.addresses()) {
       delta.append(address);
@@ -184,65 +184,65 @@ final class Opening {
         recovery.end(),
         index.lastSequence(),
         recovery.full(),
-        recovery.behind());
+        recovery.discarded());
   }
 
-  /** Makes what was found the state on disk, and removes what does not belong to it. */
-  private void settle(ManifestFile manifest, Tail tail) throws IOException {
-    // A process that was killed may have synced none of it, and the next sync begins behind it.
-    boolean seemsDurable = LostSync.isNoted(files, path);
+  /** Makes the recovered state durable and deletes the files that are not part of it. */
+  private void persistRecovered(ManifestFile manifest, Tail tail) throws IOException {
+    // A killed process may have left this data unsynced, and later syncs cover only new records.
+    boolean syncFailed = SyncFailureMarker.isPresent(files, path);
     for (Segment segment : tail.full()) {
-      if (seemsDurable) {
-        segment.writeAgain(segment.limit());
+      if (syncFailed) {
+        segment.rewrite(segment.limit());
       }
       segment.forceFull();
     }
     Segment active = tail.active();
     if (active != null) {
-      if (seemsDurable) {
-        active.writeAgain(tail.end());
+      if (syncFailed) {
+        active.rewrite(tail.end());
       }
       active.force();
     }
-    removeStrangers(); // first, as the disk may be full
-    Set<Long> lost = new HashSet<>();
-    tail.behind().forEach(segment -> lost.add(segment.id));
+    removeOrphans(); // before updating the manifest, because the disk may be full
+    Set<Long> discardedIds = new HashSet<>();
+    tail.discarded().forEach(segment -> discardedIds.add(segment.id));
     manifest.update(
         now -> {
           List<Manifest.SegmentEntry> kept = new ArrayList<>();
           for (Manifest.SegmentEntry entry : now.segments()) {
             if (active != null && entry.id() == active.id) {
               kept.add(new Manifest.SegmentEntry(entry.id(), false, tail.end(), entry.capacity()));
-            } else if (!lost.contains(entry.id())) {
+            } else if (!discardedIds.contains(entry.id())) {
               kept.add(entry);
             }
           }
           return now.withSegments(kept);
         });
-    LostSync.forget(files, path);
-    segments.remove(tail.behind());
-    for (Segment segment : tail.behind()) {
+    SyncFailureMarker.clear(files, path);
+    segments.remove(tail.discarded());
+    for (Segment segment : tail.discarded()) {
       segmentFiles.delete(segment);
     }
   }
 
-  /** Removes what the manifest does not know, and the index file, which is of the past now. */
-  private void removeStrangers() throws IOException {
+  /** Deletes the engine files that the manifest does not list, and the now stale index file. */
+  private void removeOrphans() throws IOException {
     Set<Path> known = new HashSet<>();
     segments.all().forEach(segment -> known.add(segment.path));
     for (Path file : files.list(path)) {
-      if (isOurs(file) && !known.contains(file)) {
+      if (isEngineFile(file) && !known.contains(file)) {
         files.delete(file);
       }
     }
   }
 
-  private static boolean isOurs(Path file) {
+  private static boolean isEngineFile(Path file) {
     String name = file.getFileName().toString();
-    return SegmentFiles.isOurs(file) || name.equals(IndexFile.NAME) || name.endsWith(".new");
+    return SegmentFiles.isEngineFile(file) || name.equals(IndexFile.NAME) || name.endsWith(".new");
   }
 
-  private Parts assemble(
+  private EngineParts assemble(
       SpaceReserve reserve,
       ManifestFile manifest,
       TableCatalog tables,
@@ -258,7 +258,7 @@ final class Opening {
     Segment active = tail.active();
     int end = active == null ? SegmentHeader.BYTES : tail.end();
     if (active == null) {
-      active = roller.make(options.segmentBytes(), tail.lastSequence());
+      active = roller.createSegment(options.segmentBytes(), tail.lastSequence());
     }
     SegmentLog log = new SegmentLog(roller, active, end, tail.lastSequence());
     LogSyncer syncer = new LogSyncer(log, roller, writeLock, platform.clock(), listener);
@@ -274,14 +274,14 @@ final class Opening {
     IndexBudget budget =
         new IndexBudget(
             options.indexMemoryBytes(),
-            () -> Parts.indexBytes(tables, merger, delta) + merger.latest().bytes(),
-            () -> Parts.entries(tables),
+            () -> EngineParts.indexBytes(tables, merger, delta) + merger.latest().bytes(),
+            () -> EngineParts.entries(tables),
             listener);
     DisorderCounter disorder = new DisorderCounter();
     Compactor compactor =
         new Compactor(
             options,
-            new Compaction(
+            new CompactionContext(
                 gate,
                 new LeakDetector(views, spares, listener),
                 manifest,
@@ -308,9 +308,9 @@ final class Opening {
             roller,
             compactor,
             budget,
-            new SpaceGuard(reserve, compactor::watch),
+            new SpaceGuard(reserve, compactor::scheduleIdleCheck),
             new PagesAhead(platform, listener));
-    return new Parts(
+    return new EngineParts(
         options,
         directory,
         files,

@@ -12,10 +12,10 @@ import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 
-/** The parts of the engine that compaction works with. */
-record Compaction(
+/** The engine components that compaction uses. */
+record CompactionContext(
     CloseGate gate,
-    LeakDetector forgotten,
+    LeakDetector leakDetector,
     ManifestFile manifest,
     SegmentFiles files,
     SegmentSet segments,

@@ -10,7 +10,6 @@ import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
 import dev.quoin.kv.storage.mmap.segment.DamageReports;
 import dev.quoin.kv.storage.mmap.segment.LogSyncer;
-import dev.quoin.kv.storage.mmap.segment.LostSync;
 import dev.quoin.kv.storage.mmap.segment.ManifestFile;
 import dev.quoin.kv.storage.mmap.segment.OpenViews;
 import dev.quoin.kv.storage.mmap.segment.RecordFormat;
@@ -20,11 +19,12 @@ import dev.quoin.kv.storage.mmap.segment.SegmentHeader;
 import dev.quoin.kv.storage.mmap.segment.SegmentLog;
 import dev.quoin.kv.storage.mmap.segment.SegmentRoller;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
+import dev.quoin.kv.storage.mmap.segment.SyncFailureMarker;
 import dev.quoin.kv.storage.mmap.segment.WriteLock;
 import java.util.Map;
 
-/** What an open engine consists of, put together by {@link Opening}. */
-record Parts(
+/** The components of an open engine, assembled by {@link EngineOpener}. */
+record EngineParts(
     MmapOptions options,
     EngineDirectory directory,
     FailStopFiles store,
@@ -48,19 +48,19 @@ record Parts(
     return manifest.current().seed();
   }
 
-  /** Begins background work. */
+  /** Connects the callbacks and starts background work. */
   void start() {
     log.onDeviceFailure(failure -> options.listener().deviceFailed(options.directory(), failure));
     store.onFailure(
         failure -> {
           log.syncFailed(failure);
-          LostSync.note(store, directory.path(), options.listener());
+          SyncFailureMarker.create(store, directory.path(), options.listener());
         });
     manifest.onUncertain(log::syncFailed);
-    roller.onSealed(compactor::consider);
-    disorder.onCursorClosed(compactor::consider);
+    roller.onSealed(compactor::maybeCompact);
+    disorder.onCursorClosed(compactor::maybeCompact);
     roller.wake();
-    compactor.consider();
+    compactor.maybeCompact();
   }
 
   EngineStatistics statistics() {
@@ -91,11 +91,11 @@ record Parts(
   }
 
   private long bytesOf(Segment segment) {
-    long appended = log.appended(); // read first: makes the end visible
+    long appended = log.appended(); // this volatile read makes log.end() visible
     return segment == log.active() && appended >= 0 ? log.end() : segment.limit();
   }
 
-  /** Returns the memory of all indexes, and what merging what waits will add. */
+  /** Returns the memory used by all indexes, including what the pending delta will add. */
   static long indexBytes(TableCatalog tables, Merger merger, Delta delta) {
     long bytes = merger.latest().bytes() + delta.pending() * 24;
     for (MmapTable table : tables.all()) {

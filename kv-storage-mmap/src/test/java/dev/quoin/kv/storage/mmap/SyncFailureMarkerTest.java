@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * A sync that failed, an opening that still sees what was written, and then a loss of power: what a
  * later sync has promised is there, with all that was before it.
  */
-class LostSyncTest {
+class SyncFailureMarkerTest {
   private static final int WORLDS = 20;
 
   private final CrashableFiles disk = new CrashableFiles();

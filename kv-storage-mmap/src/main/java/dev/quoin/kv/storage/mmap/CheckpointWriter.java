@@ -17,16 +17,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes a checkpoint: seals all that was written, and gives every sealed segment a second name in
- * the target. Segments are never changed once they are sealed, so both directories may share them.
+ * Writes a checkpoint by sealing all written segments and hard-linking them into the target
+ * directory. Sealed segments are immutable, so both directories can share them.
  */
-final class Checkpoint {
-  private static final int COPIED_AT_A_TIME = 1 << 20;
+final class CheckpointWriter {
+  private static final int COPY_BUFFER_BYTES = 1 << 20;
 
-  private final Parts parts;
+  private final EngineParts parts;
   private final FileStore files;
 
-  Checkpoint(Parts parts) {
+  CheckpointWriter(EngineParts parts) {
     this.parts = parts;
     this.files = parts.store();
   }
@@ -34,13 +34,13 @@ final class Checkpoint {
   void write(Path target) throws IOException {
     if (files.exists(target)) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "checkpoint target " + target + " exists (expected: not to)");
+          ErrorCode.INVALID_ARGUMENT, "checkpoint target " + target + " already exists");
     }
     Path parent = target.toAbsolutePath().getParent();
     if (parent == null || !files.exists(parent)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "directory " + parent + " of the checkpoint target is missing (expected: to exist)");
+          "the parent directory " + parent + " of the checkpoint target does not exist");
     }
     parts.writeLock().lock();
     try {
@@ -49,7 +49,7 @@ final class Checkpoint {
     } finally {
       parts.writeLock().unlock();
     }
-    parts.compactor().whileStill(() -> copy(target));
+    parts.compactor().runPaused(() -> copy(target));
   }
 
   private void copy(Path target) throws IOException {
@@ -59,8 +59,8 @@ final class Checkpoint {
     List<Manifest.SegmentEntry> sealed = new ArrayList<>();
     for (Manifest.SegmentEntry entry : manifest.segments()) {
       if (entry.sealed()) {
-        parts.segments().byId(entry.id()).share();
-        share(parts.files().path(entry.id()), target.resolve(SegmentFiles.name(entry.id())));
+        parts.segments().byId(entry.id()).markShared();
+        linkOrCopy(parts.files().path(entry.id()), target.resolve(SegmentFiles.name(entry.id())));
         sealed.add(entry);
       }
     }
@@ -69,8 +69,8 @@ final class Checkpoint {
     EngineDirectory.mark(files, target, MmapEngine.NAME, Manifest.FORMAT);
   }
 
-  /** Links a segment; where that cannot be, as on another file system, it is copied. */
-  private void share(Path segment, Path target) throws IOException {
+  /** Hard-links a segment, or copies it if linking fails, for example across file systems. */
+  private void linkOrCopy(Path segment, Path target) throws IOException {
     try {
       files.link(segment, target);
     } catch (DiskFullException e) {
@@ -88,7 +88,7 @@ final class Checkpoint {
   private void copy(Path segment, Path target) throws IOException {
     try (StorageFile from = files.open(segment, OpenMode.READ);
         StorageFile to = files.open(target, OpenMode.CREATE)) {
-      ByteBuffer part = ByteBuffer.allocateDirect(COPIED_AT_A_TIME);
+      ByteBuffer part = ByteBuffer.allocateDirect(COPY_BUFFER_BYTES);
       long position = 0;
       while (from.read(part, position) > 0) {
         part.flip();

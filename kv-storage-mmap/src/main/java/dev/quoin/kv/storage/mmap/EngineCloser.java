@@ -15,14 +15,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes an engine: ends background work, makes everything durable, and leaves the indexes in a
- * file for the next opening. If a sync failed before, nothing is promised and nothing written.
+ * Closes an engine: stops background work, syncs all data, and saves the indexes to speed up the
+ * next open. If an earlier sync failed, it writes nothing and throws.
  */
-final class Closing {
-  private final Parts parts;
+final class EngineCloser {
+  private final EngineParts parts;
   private final FileStore files;
 
-  Closing(Parts parts) {
+  EngineCloser(EngineParts parts) {
     this.parts = parts;
     this.files = parts.store();
   }
@@ -35,18 +35,18 @@ final class Closing {
       KvException failed = parts.log().failure();
       if (failed != null) {
         throw KvException.inDoubt(
-            failed.code(), "what was written last may be lost: " + failed.getMessage(), failed);
+            failed.code(), "the most recent writes may be lost: " + failed.getMessage(), failed);
       }
-      settle(unused);
+      persist(unused);
     } catch (IOException e) {
       throw KvException.inDoubt(
-          Failures.code(e), "closing " + parts.directory().path() + " failed: " + e, e);
+          Failures.code(e), "cannot close the engine at " + parts.directory().path() + ": " + e, e);
     } finally {
       release();
     }
   }
 
-  private void settle(@Nullable Segment unused) throws IOException {
+  private void persist(@Nullable Segment unused) throws IOException {
     View view = parts.merger().current();
     parts.roller().sealAll();
     Segment active = parts.log().active();
@@ -80,7 +80,7 @@ final class Closing {
         manifest.generation(), new IndexFile.Content(parts.log().lastSequence(), end, roots));
   }
 
-  /** Without this file the next opening reads all segments: slower, and no reason to fail. */
+  /** Saves the indexes. A failure is not fatal, because the next open can rebuild them. */
   private void writeIndex(long generation, IndexFile.Content content) {
     try {
       IndexFile.write(
@@ -91,7 +91,10 @@ final class Closing {
           parts.segments().all(),
           parts.tables().all());
     } catch (IOException e) {
-      parts.options().listener().hint("the next opening will be slow: no index file, " + e);
+      parts
+          .options()
+          .listener()
+          .hint("Cannot write the index file, so the next open will be slow: " + e);
       removeIndex();
     }
   }
@@ -100,7 +103,7 @@ final class Closing {
     try {
       files.delete(parts.directory().path().resolve(IndexFile.NAME));
     } catch (IOException e) {
-      parts.options().listener().backgroundFailed(e); // it takes room, and is not taken for whole
+      parts.options().listener().backgroundFailed(e); // the partial file only wastes space
     }
   }
 

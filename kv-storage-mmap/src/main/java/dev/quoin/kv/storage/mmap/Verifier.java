@@ -10,12 +10,12 @@ import dev.quoin.kv.storage.mmap.segment.SegmentScanner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads every record there is from the files, dead ones too, and checks it. */
-final class Verification {
-  private final Parts parts;
+/** Reads every record from the segment files, including obsolete ones, and verifies checksums. */
+final class Verifier {
+  private final EngineParts parts;
   private final FileStore files;
 
-  Verification(Parts parts) {
+  Verifier(EngineParts parts) {
     this.parts = parts;
     this.files = parts.store();
   }
@@ -33,7 +33,7 @@ final class Verification {
       if (segment == parts.log().active()) {
         return parts.log().end();
       }
-      // A segment that was prepared has no record yet.
+      // A preallocated segment has no records yet.
       return segment.limit() < segment.capacity() || segment.header.ordered()
           ? segment.limit()
           : sealedLength(segment);
@@ -56,22 +56,20 @@ final class Verification {
       byte[] header = new byte[SegmentHeader.BYTES];
       file.read(ByteBuffer.wrap(header), 0);
       if (SegmentHeader.decode(header, segment.id) == null) {
-        throw parts.damages().at(segment.path, 0, "the segment's header is not whole");
+        throw parts.damages().at(segment.path, 0, "invalid segment header");
       }
       SegmentScanner scanner = new SegmentScanner(file, segment.salt, SegmentHeader.BYTES, end);
       while (scanner.next()) {
         Thread.onSpinWait();
       }
       if (scanner.offset() != end) {
-        throw parts
-            .damages()
-            .at(segment.path, scanner.offset(), "the record's checksum does not hold");
+        throw parts.damages().at(segment.path, scanner.offset(), "record checksum mismatch");
       }
     } catch (IOException e) {
       if (parts.segments().at(segment.address(0)) == segment) {
         throw e;
       }
-      // Compaction removed it meanwhile, and what it kept stands in a segment that is checked too.
+      // Compaction removed the segment concurrently, after copying its live records elsewhere.
     }
   }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads every file that something needs, once. For one thread. */
-final class Verification {
+/** Verifies every file that a backup or segment refers to, reading each once. Not thread-safe. */
+final class Verifier {
   private final Repository repository;
   private final Set<String> read = new HashSet<>();
   private final Map<String, String> damaged = new LinkedHashMap<>();
@@ -18,7 +18,7 @@ final class Verification {
   private final List<String> problems = new ArrayList<>();
   private long bytes;
 
-  Verification(Repository repository) {
+  Verifier(Repository repository) {
     this.repository = repository;
   }
 
@@ -32,14 +32,14 @@ final class Verification {
         (part, problem) ->
             problems.add(
                 neededBy.containsKey(part)
-                    ? problem + ", for the backups of " + neededBy.get(part)
+                    ? problem + ", needed by the backups of " + neededBy.get(part)
                     : problem));
     neededBy.keySet().forEach(repository::markDamaged);
     return new Backups.Verified(
         timelines.backups().size(), read.size(), bytes, List.copyOf(problems));
   }
 
-  private void backup(Name name) {
+  private void backup(ManifestName name) {
     List<Manifest> copies = new ArrayList<>();
     List<String> found = new ArrayList<>();
     for (String file : List.of(name.file(), name.copy())) {
@@ -47,7 +47,7 @@ final class Verification {
       Repository.unlessDamaged(() -> repository.manifest(Repository.BACKUPS, file), found::add)
           .ifPresent(copies::add);
     }
-    String effect = copies.isEmpty() ? "is lost" : "can be restored by the other copy";
+    String effect = copies.isEmpty() ? "is lost" : "can still be restored from the other copy";
     found.forEach(
         problem ->
             problems.add("%s; the backup of %s %s".formatted(problem, name.moment(), effect)));
@@ -59,7 +59,7 @@ final class Verification {
     for (Manifest.Slice slice : manifest.slices()) {
       for (Manifest.Layer layer : slice.layers()) {
         check(Repository.DATA, layer.rows(), "entries of " + manifest.describe(slice));
-        check(Repository.DATA, layer.keys(), "an index that no restore needs");
+        check(Repository.DATA, layer.keys(), "a key index, which restores do not need");
       }
     }
     check(Repository.DATA, manifest.changes(), "changes made during the backup");
@@ -71,7 +71,7 @@ final class Verification {
             part -> neededBy.computeIfAbsent(part, key -> new ArrayList<>()).add(name.moment()));
   }
 
-  private void segment(Name name, Timelines.Run run, Timelines timelines) {
+  private void segment(ManifestName name, Timelines.Run run, Timelines timelines) {
     Instant from = Instant.ofEpochMilli(name.from());
     String content = "changes from " + from + " to " + name.moment();
     read.add(name.file());
@@ -82,8 +82,7 @@ final class Verification {
             manifest -> {
               bytes += manifest.encode().length();
               check(Repository.CHANGES, manifest.changes(), content);
-              // Pruning leaves a first segment in which a backup ends; any other has lost what came
-              // before.
+              // Pruning leaves a backup in a run's first segment; without one, a file was lost.
               if (manifest.continues()
                   && name.equals(run.segments().get(0))
                   && timelines.backups().stream()
@@ -93,7 +92,7 @@ final class Verification {
                         .formatted(
                             repository.target,
                             Repository.LOG,
-                            Name.stamp(name.from()),
+                            ManifestName.stamp(name.from()),
                             name.timeline(),
                             from));
               }
