@@ -51,7 +51,12 @@ final class TypeSurface {
           "dev.quoin.kv.core.AnswerBudget",
           "dev.quoin.kv.core.PagedScan",
           "dev.quoin.kv.core.ReplicaSeed",
-          "dev.quoin.kv.core.StoreExport");
+          "dev.quoin.kv.core.StoreExport",
+          "dev.quoin.kv.spi.message.Edit$Type",
+          "dev.quoin.kv.spi.message.Feature",
+          "dev.quoin.kv.spi.message.RequestType",
+          "dev.quoin.kv.spi.message.RequestType$Access",
+          "dev.quoin.kv.spi.message.RequestType$Scope");
 
   private TypeSurface() {}
 

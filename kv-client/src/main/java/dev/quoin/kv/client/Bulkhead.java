@@ -7,6 +7,7 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Relay;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -107,7 +108,7 @@ final class Bulkhead implements Interceptor {
     waiting.failAll(closed());
     for (Admitted call : calls) {
       // It would wait for the next change.
-      if (call.request instanceof Request.Watch) {
+      if (RequestType.of(call.request).isLongPoll()) {
         call.evict();
       }
     }
@@ -142,7 +143,7 @@ final class Bulkhead implements Interceptor {
     calls.add(call);
     watch();
     call.follow(call.begin(), way.call(context, request, call));
-    if (request instanceof Request.Watch) {
+    if (RequestType.of(request).isLongPoll()) {
       // For most of its time it only waits, and takes no room from others.
       leave();
       admit.run();
@@ -250,7 +251,7 @@ final class Bulkhead implements Interceptor {
         return false;
       }
       calls.remove(this);
-      if (!(request instanceof Request.Watch)) {
+      if (!RequestType.of(request).isLongPoll()) {
         leave();
         admit.run();
       }

@@ -1,11 +1,9 @@
 package dev.quoin.kv.client;
 
-import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
@@ -13,6 +11,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * promise. Every method returns a {@link CallFuture}, though the contract calls it by its wider
  * name.
  */
-final class ClientAsyncKeyspace implements AsyncKeyspace {
+final class ClientAsyncKeyspace implements Edits.Async {
   private final Calls calls;
   private final String name;
   private final Duration timeout;
@@ -163,22 +162,7 @@ final class ClientAsyncKeyspace implements AsyncKeyspace {
   }
 
   @Override
-  public CallFuture<Boolean> expire(Bytes key, Expiry expiry) {
-    Edit edit = new Edit.Expire(expiry, Edit.When.ALWAYS);
-    return update(key, edit, updated -> updated.version() != null);
-  }
-
-  @Override
-  public CallFuture<Long> increment(Bytes key, long delta) {
-    return update(key, new Edit.Increment(delta), Response.Updated::number);
-  }
-
-  @Override
-  public CallFuture<Long> append(Bytes key, Bytes suffix) {
-    return update(key, new Edit.Append(suffix), Response.Updated::number);
-  }
-
-  private <T> CallFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> answer) {
+  public <T> CallFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> answer) {
     Request request = new Request.Update(name, key, edit);
     return checked(key, () -> calls.call(timeoutNanos, request, Response.Updated.class, answer));
   }

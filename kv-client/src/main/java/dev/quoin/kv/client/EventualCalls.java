@@ -9,6 +9,7 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Relay;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,16 +41,16 @@ final class EventualCalls implements Interceptor {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
+    RequestType type = RequestType.of(request);
     String keyspace = request.keyspace();
-
-    if (keyspace == null || request instanceof Request.Transact || maps.isAlone()) {
+    if (keyspace == null || type == RequestType.TRANSACT || maps.isAlone()) {
       return strict.call(context, request, reply);
     }
     if (request.isWrite() && !maps.isCurrentFor(keyspace)) {
       return new Write(context, request, reply).afterRefresh();
     } else if (request.isWrite() && (maps.isEventual(keyspace) || maps.lacks(keyspace))) {
       return new Write(context, request, reply).send();
-    } else if (!(request instanceof Request.Get) || !maps.isEventual(keyspace)) {
+    } else if (type != RequestType.GET || !maps.isEventual(keyspace)) {
       return strict.call(context, request, reply);
     }
     Reply observing = new OnAnswer(reply, response -> observeAndAnswer(response, reply));
@@ -90,7 +91,7 @@ final class EventualCalls implements Interceptor {
 
   /** The replica stamps these itself, so a second copy could undo what came in between. */
   private static boolean isSentOnce(Request request) {
-    return Retry.isStrong(request) || request instanceof Request.DeleteRange;
+    return Retry.isStrong(request) || RequestType.of(request) == RequestType.DELETE_RANGE;
   }
 
   /** Returns whether the map, or the time in it, is out of date. */
@@ -202,7 +203,7 @@ final class EventualCalls implements Interceptor {
         send();
       } else {
         reply.answered(
-            request instanceof Request.Delete
+            RequestType.of(request) == RequestType.DELETE
                 ? new Response.Counted(0)
                 : new Response.Written(new Version(stamp, 0)));
       }
@@ -214,7 +215,7 @@ final class EventualCalls implements Interceptor {
         isRenewed = true;
         stamps.reset();
         afterRefresh();
-      } else if (isRestamped && request instanceof Request.Batch) {
+      } else if (isRestamped && RequestType.of(request) == RequestType.BATCH) {
         // The keys that no later write had beaten are stored already.
         reply.failed(
             KvException.inDoubt(failure.code(), String.valueOf(failure.getMessage()), failure));

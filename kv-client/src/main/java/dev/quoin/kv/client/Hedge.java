@@ -5,9 +5,12 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Relay;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * call is given up; a failure is told only when no answer can come any more.
  */
 final class Hedge implements Interceptor {
+  private static final Set<RequestType> HEDGED =
+      EnumSet.of(RequestType.GET, RequestType.GET_ALL, RequestType.SCAN);
+
   private final Router router;
   private final Duration delay;
   private final Scheduler scheduler;
@@ -30,11 +36,7 @@ final class Hedge implements Interceptor {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    boolean isRead =
-        request instanceof Request.Get
-            || request instanceof Request.GetAll
-            || request instanceof Request.Scan;
-    if (!isRead) {
+    if (!HEDGED.contains(RequestType.of(request))) {
       return router.call(context, request, reply);
     }
     Hedged call = new Hedged(context, request, reply);

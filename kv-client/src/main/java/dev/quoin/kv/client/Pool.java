@@ -8,6 +8,7 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SerialTask;
@@ -239,11 +240,15 @@ final class Pool implements Interceptor {
     }
     if (open.isEmpty() && hasAlternative.getAsBoolean()) {
       waiting.fail(
-          request ->
-              !(request instanceof Request.Describe || request instanceof Request.ListReplicas),
+          Pool::isForAnyNode,
           KvException.notApplied(
               ErrorCode.UNAVAILABLE, endpoint + " is slow to accept a connection"));
     }
+  }
+
+  private static boolean isForAnyNode(Request request) {
+    RequestType type = RequestType.of(request);
+    return type == RequestType.PING || type.scope() != RequestType.Scope.NODE;
   }
 
   private void connected(Connection connection) {

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.AnswerListener;
@@ -82,7 +83,7 @@ final class PooledConnection {
 
   /** Makes a call for which there is room. */
   Pending call(RequestContext context, Request request, Reply reply) {
-    boolean waits = request instanceof Request.Watch;
+    boolean waits = RequestType.of(request).isLongPoll();
     Answering call = new Answering(reply, !waits);
     reply.sent();
     call.made(connection.call(context, request, call));

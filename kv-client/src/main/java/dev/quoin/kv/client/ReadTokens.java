@@ -5,8 +5,8 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.Map;
@@ -42,8 +42,7 @@ final class ReadTokens {
       return index == null ? NOTHING : new ReadToken(Map.of(group, index)).encode();
     }
     boolean tellsVersion =
-        request instanceof Request.Batch
-            || (request instanceof Request.Put put && put.options().equals(PutOptions.ALWAYS));
+        RequestType.of(request) == RequestType.BATCH || RequestType.isPlainPut(request);
     return tellsVersion ? null : NOTHING;
   }
 

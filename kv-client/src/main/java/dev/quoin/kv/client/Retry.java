@@ -11,6 +11,7 @@ import dev.quoin.kv.client.call.Relay;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler;
@@ -53,10 +54,7 @@ final class Retry implements Interceptor {
 
   /** An eventual pool remembers no results, so a repeated strong write could undo a later one. */
   static boolean isStrong(Request request) {
-    return (request instanceof Request.Put put
-            && put.options().acknowledgement() == Acknowledgement.STRONG)
-        || (request instanceof Request.Delete delete
-            && delete.options().acknowledgement() == Acknowledgement.STRONG);
+    return RequestType.acknowledgement(request) == Acknowledgement.STRONG;
   }
 
   /** A call with all its attempts; one of them, or one pause, at a time. */

@@ -3,6 +3,7 @@ package dev.quoin.kv.client;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -129,6 +130,6 @@ final class RoutingTable {
     } else if (range != null) {
       return route.of(range);
     }
-    return request instanceof Request.GetAll get ? route.of(get.keys()) : null;
+    return route.of(RequestType.keys(request));
   }
 }

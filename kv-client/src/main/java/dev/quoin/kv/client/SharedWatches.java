@@ -7,6 +7,7 @@ import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Relay;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -53,9 +54,9 @@ final class SharedWatches implements Interceptor {
 
   @Override
   public Pending call(RequestContext context, Request request, Reply reply) {
-    if (!(request instanceof Request.Watch watch)
-        || watch.waitMillis() <= MAX_GATHERING_MILLIS
-        || watch.token().isEmpty()) {
+    Request.Watch watch =
+        RequestType.of(request) == RequestType.WATCH ? (Request.Watch) request : null;
+    if (watch == null || watch.waitMillis() <= MAX_GATHERING_MILLIS || watch.token().isEmpty()) {
       return next.call(context, request, reply);
     }
     WatchToken token;

@@ -1,73 +1,88 @@
 package dev.quoin.kv.client;
 
 import dev.quoin.kv.spi.message.Request;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import dev.quoin.kv.spi.message.RequestType;
 
 /** What kind of call a client makes, for those who watch it. */
 public enum Verb {
   /** Is somebody there? */
-  PING(Request.Ping.class),
+  PING,
   /** What does the node say of itself? */
-  DESCRIBE(Request.Describe.class),
+  DESCRIBE,
   /** Which keyspaces are there? */
-  KEYSPACES(Request.ListKeyspaces.class),
+  KEYSPACES,
   /** The registration of the client's session. */
-  OPEN_SESSION(Request.OpenSession.class),
+  OPEN_SESSION,
   /** The read of one entry. */
-  GET(Request.Get.class),
+  GET,
   /** The read of several entries. */
-  GET_ALL(Request.GetAll.class),
+  GET_ALL,
   /** The write of a value, with or without a condition. */
-  PUT(Request.Put.class),
+  PUT,
   /** The question when an entry expires. */
-  GET_EXPIRY(Request.GetExpiry.class),
+  GET_EXPIRY,
   /** The change of an entry from what it is. */
-  UPDATE(Request.Update.class),
+  UPDATE,
   /** The removal of an entry. */
-  DELETE(Request.Delete.class),
+  DELETE,
   /** A step of the removal of a range. */
-  DELETE_RANGE(Request.DeleteRange.class),
+  DELETE_RANGE,
   /** Several writes together. */
-  BATCH(Request.Batch.class),
+  BATCH,
   /** The read of a page. */
-  SCAN(Request.Scan.class),
+  SCAN,
   /** The count of a range. */
-  COUNT(Request.Count.class),
+  COUNT,
   /** Several calls that travel together. */
-  MANY(Request.Many.class),
+  MANY,
   /** Checks, and what is done if they hold or not. */
-  TRANSACT(Request.Transact.class),
+  TRANSACT,
   /** What has changed? It waits until something has. */
-  WATCH(Request.Watch.class),
+  WATCH,
   /** Where does everything live? */
-  SHARD_MAP(Request.GetShardMap.class),
+  SHARD_MAP,
   /** How are the replicas doing? */
-  REPLICAS(Request.ListReplicas.class),
+  REPLICAS,
   /** The making of a keyspace. */
-  CREATE_KEYSPACE(Request.CreateKeyspace.class),
+  CREATE_KEYSPACE,
   /** The making of a pool. */
-  CREATE_POOL(Request.CreatePool.class),
+  CREATE_POOL,
   /** The end of a keyspace. */
-  DROP_KEYSPACE(Request.DropKeyspace.class),
+  DROP_KEYSPACE,
   /** A decision on a node. */
-  CHANGE_NODE(Request.ChangeNode.class),
+  CHANGE_NODE,
   /** The end of an upgrade. */
-  FINISH_UPGRADE(Request.FinishUpgrade.class),
+  FINISH_UPGRADE,
   /** A read for a backup. */
-  EXPORT(Request.Export.class);
-
-  private static final Map<Class<?>, Verb> BY_REQUEST =
-      Stream.of(values()).collect(Collectors.toMap(verb -> verb.request, verb -> verb));
-
-  private final Class<? extends Request> request;
-
-  Verb(Class<? extends Request> request) {
-    this.request = request;
-  }
+  EXPORT;
 
   static Verb of(Request request) {
-    return BY_REQUEST.getOrDefault(request.getClass(), PING);
+    return switch (RequestType.of(request)) {
+      case PING, GET_OVERVIEW -> PING;
+      case LIST_KEYSPACES -> KEYSPACES;
+      case GET_SHARD_MAP -> SHARD_MAP;
+      case LIST_REPLICAS -> REPLICAS;
+      case DESCRIBE -> DESCRIBE;
+      case OPEN_SESSION -> OPEN_SESSION;
+      case GET -> GET;
+      case GET_ALL -> GET_ALL;
+      case PUT -> PUT;
+      case GET_EXPIRY -> GET_EXPIRY;
+      case UPDATE -> UPDATE;
+      case DELETE -> DELETE;
+      case DELETE_RANGE -> DELETE_RANGE;
+      case BATCH -> BATCH;
+      case SCAN -> SCAN;
+      case COUNT -> COUNT;
+      case MANY -> MANY;
+      case TRANSACT -> TRANSACT;
+      case WATCH -> WATCH;
+      case CREATE_KEYSPACE -> CREATE_KEYSPACE;
+      case CREATE_POOL -> CREATE_POOL;
+      case DROP_KEYSPACE -> DROP_KEYSPACE;
+      case CHANGE_NODE -> CHANGE_NODE;
+      case FINISH_UPGRADE -> FINISH_UPGRADE;
+      case EXPORT -> EXPORT;
+    };
   }
 }

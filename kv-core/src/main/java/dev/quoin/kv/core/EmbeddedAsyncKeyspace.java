@@ -1,14 +1,11 @@
 package dev.quoin.kv.core;
 
-import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
@@ -16,6 +13,9 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -30,11 +30,11 @@ import java.util.function.Function;
  * is given up before it began, never in the middle of a write. A future that was cancelled before
  * its call began keeps the call from beginning.
  */
-final class EmbeddedAsyncKeyspace implements AsyncKeyspace {
+final class EmbeddedAsyncKeyspace implements Edits.Async {
   private final EmbeddedStore store;
-  private final Keyspace blocking;
+  private final EmbeddedKeyspace blocking;
 
-  EmbeddedAsyncKeyspace(EmbeddedStore store, Keyspace blocking) {
+  EmbeddedAsyncKeyspace(EmbeddedStore store, EmbeddedKeyspace blocking) {
     this.store = store;
     this.blocking = blocking;
   }
@@ -50,8 +50,8 @@ final class EmbeddedAsyncKeyspace implements AsyncKeyspace {
   }
 
   @Override
-  public AsyncKeyspace withTimeout(Duration timeout) {
-    return blocking.withTimeout(timeout).async();
+  public Edits.Async withTimeout(Duration timeout) {
+    return new EmbeddedAsyncKeyspace(store, blocking.withTimeout(timeout));
   }
 
   @Override
@@ -87,18 +87,9 @@ final class EmbeddedAsyncKeyspace implements AsyncKeyspace {
   }
 
   @Override
-  public CompletableFuture<Boolean> expire(Bytes key, Expiry expiry) {
-    return call(keyspace -> keyspace.expire(key, expiry));
-  }
-
-  @Override
-  public CompletableFuture<Long> increment(Bytes key, long delta) {
-    return call(keyspace -> keyspace.increment(key, delta));
-  }
-
-  @Override
-  public CompletableFuture<Long> append(Bytes key, Bytes suffix) {
-    return call(keyspace -> keyspace.append(key, suffix));
+  public <T> CompletableFuture<T> update(
+      Bytes key, Edit edit, Function<Response.Updated, T> result) {
+    return call(keyspace -> result.apply(keyspace.update(key, edit)));
   }
 
   @Override
@@ -126,7 +117,7 @@ final class EmbeddedAsyncKeyspace implements AsyncKeyspace {
     return call(keyspace -> keyspace.count(range));
   }
 
-  private <T> CompletableFuture<T> call(Function<Keyspace, T> verb) {
+  private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> verb) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     Deadline deadline = new Deadline(store.clock, timeout());
     if (!store.execute(() -> run(verb, deadline, answer))) {
@@ -138,7 +129,8 @@ final class EmbeddedAsyncKeyspace implements AsyncKeyspace {
     return answer;
   }
 
-  private <T> void run(Function<Keyspace, T> verb, Deadline deadline, CompletableFuture<T> answer) {
+  private <T> void run(
+      Function<EmbeddedKeyspace, T> verb, Deadline deadline, CompletableFuture<T> answer) {
     if (answer.isDone()) {
       return;
     }

@@ -5,9 +5,7 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.PutOptions;
@@ -17,6 +15,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * nothing. Calls that cannot be cut short (one read or one write of the engine) look at no clock;
  * they begin when they are made.
  */
-final class EmbeddedKeyspace implements Keyspace {
+final class EmbeddedKeyspace implements Edits.Blocking {
   private final EmbeddedStore store;
   private final String name;
   private final Duration timeout;
@@ -65,7 +64,7 @@ final class EmbeddedKeyspace implements Keyspace {
   }
 
   @Override
-  public Keyspace withTimeout(Duration other) {
+  public EmbeddedKeyspace withTimeout(Duration other) {
     return new EmbeddedKeyspace(store, name, other);
   }
 
@@ -119,21 +118,7 @@ final class EmbeddedKeyspace implements Keyspace {
   }
 
   @Override
-  public boolean expire(Bytes key, Expiry expiry) {
-    return update(key, new Edit.Expire(expiry, Edit.When.ALWAYS)).version() != null;
-  }
-
-  @Override
-  public long increment(Bytes key, long delta) {
-    return update(key, new Edit.Increment(delta)).number();
-  }
-
-  @Override
-  public long append(Bytes key, Bytes suffix) {
-    return update(key, new Edit.Append(suffix)).number();
-  }
-
-  private Response.Updated update(Bytes key, Edit edit) {
+  public Response.Updated update(Bytes key, Edit edit) {
     Request request = new Request.Update(name, key, edit);
     return (Response.Updated) execute(request).toResponse(request);
   }

@@ -5,14 +5,14 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.LeaseIndex;
+import dev.quoin.kv.core.command.LeaseOperation;
+import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Precondition;
 import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.TransactionTranslator;
+import dev.quoin.kv.core.command.TransactOperation;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.session.Receipt;
-import dev.quoin.kv.core.state.Interpreter;
-import dev.quoin.kv.core.state.LeaseIndex;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
@@ -69,31 +69,31 @@ final class EmbeddedTransactions implements TransactionalStore {
           });
     }
 
-    Command command(Request.Transact request) {
+    Operation command(Request.Transact request) {
       List<Precondition> checks = new ArrayList<>();
       for (Check check : request.checks()) {
         LockedView view = keyspace(check.keyspace());
-        checks.add(TransactionTranslator.check(view.keyspace(), check, false));
+        checks.add(Precondition.of(view.keyspace(), check, false));
         if (check instanceof Check.Unchanged one) {
           stripes.set(StripedLocks.stripe(view.keyspace().number(), one.key()));
         } else {
           stripes.or(store.locks.all());
         }
       }
-      return new Command.Transact(checks, steps(request.then()), steps(request.otherwise()));
+      return new TransactOperation(checks, steps(request.then()), steps(request.otherwise()));
     }
 
-    private List<Command> steps(List<Request> parts) {
-      List<Command> steps = new ArrayList<>();
+    private List<Operation> steps(List<Request> parts) {
+      List<Operation> steps = new ArrayList<>();
       for (Request part : parts) {
         String name = String.valueOf(part.keyspace());
         if (part.needsLeases() && !part.makesKeyspace() && store.directory.find(name) == null) {
           throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " was dropped");
         }
         LockedView view = keyspace(name);
-        Command step = TransactionTranslator.step(view.keyspace(), part);
+        Operation step = Operation.step(view.keyspace(), part);
         steps.add(step);
-        if (step instanceof Command.Lease lease) {
+        if (step instanceof LeaseOperation lease) {
           store.expiries.protectLeases();
           stripes.set(StripedLocks.stripe(ExpiryIndex.KEYSPACE, LeaseIndex.lockedBy(lease)));
         }
@@ -119,13 +119,12 @@ final class EmbeddedTransactions implements TransactionalStore {
     WriteBatch batch = store.batches.take();
     try {
       Plan plan = new Plan(durability, batch);
-      Command command = plan.command(request);
+      Operation command = plan.command(request);
       store.locks.lock(plan.stripes, deadline);
       boolean written = false;
       try {
         Result result =
-            Interpreter.execute(
-                command,
+            command.execute(
                 new TransactionView(
                     plan.byNumber,
                     new IndexView(

@@ -6,10 +6,10 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Page;
 import dev.quoin.kv.Scan;
-import dev.quoin.kv.core.command.RequestTranslator;
+import dev.quoin.kv.core.command.KeyspaceLimits;
+import dev.quoin.kv.core.command.KeyspaceReader;
+import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
-import dev.quoin.kv.core.state.KeyspaceReader;
-import dev.quoin.kv.core.state.Queries;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -62,7 +62,7 @@ final class KeyspaceReads {
       Arguments.checkKey(name, key);
       return null;
     }
-    RequestTranslator.checkKey(keyspace.route(), key);
+    KeyspaceLimits.checkKey(keyspace.route(), key);
     return keyspace.reader();
   }
 
@@ -72,7 +72,7 @@ final class KeyspaceReads {
       if (keyspace == null) {
         Arguments.checkKey(name, key);
       } else {
-        RequestTranslator.checkKey(keyspace.route(), key);
+        KeyspaceLimits.checkKey(keyspace.route(), key);
       }
     }
     if (keyspace == null || keys.isEmpty()) {
@@ -98,16 +98,10 @@ final class KeyspaceReads {
   /** Answers a request that reads entries; of a scan this is the first page. */
   Response answer(Request request, Deadline deadline) {
     KeyspaceTable keyspace = find();
-    if (keyspace == null) {
-      EmptyKeyspace.check(request);
-    } else {
-      RequestTranslator.check(keyspace.route(), request);
-    }
-    return Queries.answer(
-        RequestTranslator.query(keyspace == null ? 0 : keyspace.route().number(), request),
-        keyspace == null ? null : keyspace.reader(),
-        store.expiries.now(),
-        inTime(deadline));
+    return keyspace == null
+        ? EmptyKeyspace.answer(request)
+        : Query.of(keyspace.route(), request)
+            .execute(keyspace.reader(), store.expiries.now(), inTime(deadline));
   }
 
   private static Runnable inTime(Deadline deadline) {

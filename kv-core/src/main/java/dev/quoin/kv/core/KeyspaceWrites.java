@@ -3,28 +3,25 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.RequestTranslator;
+import dev.quoin.kv.core.command.BatchOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
+import dev.quoin.kv.core.command.KeyspaceLimits;
+import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.state.EmptyKeyspace;
-import dev.quoin.kv.core.state.Interpreter;
-import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every write holds the lock of its keys from before its revision is drawn until the engine has
  * it: the versions of a key then grow in the order in which they are seen, and nothing comes
- * between a condition and its write. What a write does is said by {@link Interpreter}; puts without
- * a condition, the most frequent ones, go to the engine directly.
+ * between a condition and its write. What a write does is said by {@link Operation}; puts without a
+ * condition, the most frequent ones, go to the engine directly.
  */
 final class KeyspaceWrites {
   /**
@@ -81,7 +78,7 @@ final class KeyspaceWrites {
   /** Writes a value whatever is there. */
   Version put(Bytes key, Bytes value, long nanos) {
     KeyspaceTable keyspace = findOrMake();
-    RequestTranslator.checkPut(keyspace.route(), key, value);
+    KeyspaceLimits.checkEntry(keyspace.route(), key, value);
     ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
     try {
       WriteFeed.Write told = store.feed.begin();
@@ -119,7 +116,7 @@ final class KeyspaceWrites {
   /** Returns whether {@link #put} would refuse this key or value. */
   boolean isRefused(Bytes key, Bytes value) {
     try {
-      RequestTranslator.checkPut(findOrMake().route(), key, value);
+      KeyspaceLimits.checkEntry(findOrMake().route(), key, value);
       return false;
     } catch (KvException e) {
       return true;
@@ -170,37 +167,27 @@ final class KeyspaceWrites {
    * @param receipt has the result remembered together with the effect, or null
    */
   Result execute(Request write, @Nullable Receipt receipt, Deadline deadline) {
-    if (receipt == null
-        && write instanceof Request.Put put
-        && PutOptions.ALWAYS.equals(put.options())) {
+    if (receipt == null && RequestType.isPlainPut(write)) {
+      Request.Put put = (Request.Put) write;
       return new Result.Written(put(put.key(), put.value(), deadline.remainingNanos()));
     }
     KeyspaceTable keyspace = write.makesKeyspace() ? findOrMake() : find();
-    if (keyspace != null && receipt == null && changesOne(write)) {
-      LockedView view = new LockedView(store, keyspace, durability, null);
-      return execute(write, view, null, null, deadline);
+    Operation operation =
+        keyspace == null ? null : Operation.of(keyspace.route(), write, REMOVED_PER_STEP);
+    if (keyspace != null && operation != null && receipt == null && operation.changesOneRecord()) {
+      return execute(
+          operation, new LockedView(store, keyspace, durability, null), null, null, deadline);
     }
     WriteBatch batch = store.batches.take();
     try {
-      return keyspace == null
-          ? commit(EmptyKeyspace.remove(write), false, null, batch, receipt)
-          : execute(
-              write, new LockedView(store, keyspace, durability, batch), batch, receipt, deadline);
+      if (keyspace == null || operation == null) {
+        return commit(EmptyKeyspace.remove(write), false, null, batch, receipt);
+      }
+      LockedView view = new LockedView(store, keyspace, durability, batch);
+      return execute(operation, view, batch, receipt, deadline);
     } finally {
       store.batches.giveBack(batch);
     }
-  }
-
-  /** Returns whether one change of the engine is all that a write can bring about. */
-  private static boolean changesOne(Request write) {
-    return write instanceof Request.Delete
-        || (write instanceof Request.Put put && !isIndexed(put.options().expiry()))
-        || (write instanceof Request.Update update && !(update.edit() instanceof Edit.Expire));
-  }
-
-  /** Returns whether a record leads to the entry, for when it has expired. */
-  private static boolean isIndexed(Expiry expiry) {
-    return expiry instanceof Expiry.After || expiry instanceof Expiry.At;
   }
 
   /** Removes every entry of a range, step by step, and returns how many there were. */
@@ -217,8 +204,9 @@ final class KeyspaceWrites {
       boolean more = true;
       while (more) {
         deadline.check(Outcome.NOT_APPLIED);
-        Result result = execute(new Request.DeleteRange(name, rest), view, batch, null, deadline);
-        Result.Deleted step = (Result.Deleted) result;
+        Operation next =
+            new DeleteRangeOperation(keyspace.route().number(), rest, REMOVED_PER_STEP);
+        Result.Deleted step = (Result.Deleted) execute(next, view, batch, null, deadline);
         removed += step.count();
         more = step.more();
         if (more) {
@@ -241,43 +229,38 @@ final class KeyspaceWrites {
   }
 
   private Result execute(
-      Request write,
+      Operation operation,
       LockedView view,
       @Nullable WriteBatch batch,
       @Nullable Receipt receipt,
       Deadline deadline) {
-    KeyspaceRoute keyspace = view.keyspace();
-    RequestTranslator.check(keyspace, write);
-    Command command = RequestTranslator.command(keyspace, write, REMOVED_PER_STEP);
-    BitSet stripes;
-    if (command instanceof Command.Batch several) {
-      stripes = StripedLocks.stripes(keyspace.number(), several.writes());
-    } else if (command instanceof Command.DeleteRange) {
-      stripes = store.locks.all();
-    } else {
-      Bytes key = Objects.requireNonNull(write.key());
-      ReentrantLock lock = store.locks.lock(keyspace.number(), key, deadline);
+    if (operation instanceof Operation.OnKey one) {
+      ReentrantLock lock = store.locks.lock(one.keyspace(), one.key(), deadline);
       try {
-        return commit(command, view, batch, receipt);
+        return commit(operation, view, batch, receipt);
       } finally {
         lock.unlock();
       }
     }
+    BitSet stripes =
+        operation instanceof BatchOperation several
+            ? StripedLocks.stripes(several.keyspace(), several.writes())
+            : store.locks.all();
     store.locks.lock(stripes, deadline);
     try {
-      return commit(command, view, batch, receipt);
+      return commit(operation, view, batch, receipt);
     } finally {
       store.locks.unlock(stripes);
     }
   }
 
   private Result commit(
-      Command command, LockedView view, @Nullable WriteBatch batch, @Nullable Receipt receipt) {
+      Operation operation, LockedView view, @Nullable WriteBatch batch, @Nullable Receipt receipt) {
     boolean written = false;
     try {
-      Result result = Interpreter.execute(command, view);
+      Result result = operation.execute(view);
       if (batch != null) {
-        result = commit(result, command.addsData(), view, batch, receipt);
+        result = commit(result, operation.addsData(), view, batch, receipt);
       }
       written = true;
       return result;

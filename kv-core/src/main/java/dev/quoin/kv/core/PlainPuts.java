@@ -1,8 +1,8 @@
 package dev.quoin.kv.core;
 
 import dev.quoin.kv.Batch;
-import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,10 +21,11 @@ final class PlainPuts {
     List<Batch.Write> writes = new ArrayList<>(parts.size() - first);
     int bytes = 0;
     for (int i = first; i < parts.size() && bytes < MAX_BYTES; i++) {
-      if (!(parts.get(i) instanceof Request.Put put)
-          || !put.keyspace().equals(keyspace.name())
-          || !PutOptions.ALWAYS.equals(put.options())
-          || keyspace.isRefused(put.key(), put.value())) {
+      if (!RequestType.isPlainPut(parts.get(i))) {
+        break;
+      }
+      Request.Put put = (Request.Put) parts.get(i);
+      if (!put.keyspace().equals(keyspace.name()) || keyspace.isRefused(put.key(), put.value())) {
         break;
       }
       writes.add(new Batch.Put(put.key(), put.value()));

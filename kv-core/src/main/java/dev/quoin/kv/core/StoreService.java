@@ -6,16 +6,17 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.command.KeyspaceReader;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.session.Attempt;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.core.session.SessionListener;
 import dev.quoin.kv.core.session.SessionOptions;
 import dev.quoin.kv.core.session.SessionTable;
-import dev.quoin.kv.core.state.KeyspaceReader;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
@@ -96,23 +97,25 @@ public final class StoreService implements AutoCloseable {
    */
   public Response execute(RequestContext context, Request request) {
     store.checkOpen();
-    if (request instanceof Request.Get get) {
-      return verbs(get.keyspace()).reads().found(get.key());
-    } else if (request instanceof Request.Many many) {
-      return many(context, many);
-    } else if (request instanceof Request.OpenSession open) {
-      return openSession(open, "");
-    } else if (request instanceof Request.CreateKeyspace create) {
-      return create(create);
-    } else if (request instanceof Request.DropKeyspace drop) {
-      return drop(drop);
-    } else if (isForClusters(request)) {
-      throw KvException.notApplied(
-          ErrorCode.UNSUPPORTED,
-          "%s: this node is a store of its own (expected: a member of a cluster)"
-              .formatted(request.getClass().getSimpleName()));
-    }
-    return request.isWrite() ? write(context, request) : read(context, request);
+    RequestType type = RequestType.of(request);
+    return switch (type) {
+      case PING -> Response.Done.INSTANCE;
+      case DESCRIBE -> new Response.Described(facts());
+      case LIST_KEYSPACES -> new Response.Names(List.copyOf(store.directory.names()));
+      case OPEN_SESSION -> openSession((Request.OpenSession) request, "");
+      case CREATE_KEYSPACE -> create((Request.CreateKeyspace) request);
+      case DROP_KEYSPACE -> drop((Request.DropKeyspace) request);
+      case GET -> reads(request).found(((Request.Get) request).key());
+      case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).answer(request, deadline(context));
+      case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
+      case MANY -> many(context, (Request.Many) request);
+      case GET_SHARD_MAP, LIST_REPLICAS, CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE ->
+          throw KvException.notApplied(
+              ErrorCode.UNSUPPORTED,
+              type.label() + " needs a cluster, but this is a standalone node");
+      case WATCH, GET_OVERVIEW, EXPORT ->
+          throw new IllegalArgumentException("execute does not handle " + type.label());
+    };
   }
 
   /**
@@ -125,13 +128,6 @@ public final class StoreService implements AutoCloseable {
     store.checkOpen();
     sessions.register(open.session(), client);
     return Response.Done.INSTANCE;
-  }
-
-  private static boolean isForClusters(Request request) {
-    return request instanceof Request.GetShardMap
-        || request instanceof Request.ListReplicas
-        || request instanceof Request.CreatePool
-        || request instanceof Request.ChangeNode;
   }
 
   private Response create(Request.CreateKeyspace create) {
@@ -178,15 +174,8 @@ public final class StoreService implements AutoCloseable {
         verbs(request.keyspace()).reads(), deadline(context), scan, request.pages());
   }
 
-  private Response read(RequestContext context, Request request) {
-    if (request instanceof Request.ListKeyspaces) {
-      return new Response.Names(List.copyOf(store.directory.names()));
-    } else if (request instanceof Request.Describe) {
-      return new Response.Described(facts());
-    } else if (request instanceof Request.Ping) {
-      return Response.Done.INSTANCE;
-    }
-    return verbs(String.valueOf(request.keyspace())).reads().answer(request, deadline(context));
+  private KeyspaceReads reads(Request request) {
+    return verbs(String.valueOf(request.keyspace())).reads();
   }
 
   /** Returns what the store says of itself. */
@@ -221,8 +210,9 @@ public final class StoreService implements AutoCloseable {
 
   private Result carryOut(
       RequestContext context, Request request, @Nullable Receipt receipt, Durability durability) {
-    if (request instanceof Request.Transact transact) {
-      return transactions.execute(transact, receipt, durability, deadline(context));
+    if (RequestType.of(request) == RequestType.TRANSACT) {
+      return transactions.execute(
+          (Request.Transact) request, receipt, durability, deadline(context));
     }
     return verbs(String.valueOf(request.keyspace()))
         .writes(durability)
@@ -269,9 +259,9 @@ public final class StoreService implements AutoCloseable {
       @Nullable SharedSync sync,
       List<Response> responses) {
     // A keyspace that is not known yet is made by a put of its own.
+    Request first = parts.get(responses.size());
     Verbs verbs =
-        context.session() == RequestContext.NO_SESSION
-                && parts.get(responses.size()) instanceof Request.Put first
+        context.session() == RequestContext.NO_SESSION && RequestType.isPlainPut(first)
             ? known.get(first.keyspace())
             : null;
     if (verbs == null) {

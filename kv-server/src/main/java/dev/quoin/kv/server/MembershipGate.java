@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.transport.Arrival;
 import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
@@ -37,9 +38,7 @@ final class MembershipGate implements RequestHandler {
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
     if (isAdmitted()
-        || request instanceof Request.Ping
-        || request instanceof Request.Describe
-        || request instanceof Request.ListReplicas
+        || RequestType.of(request).scope() == RequestType.Scope.NODE
         || (isUnprotected() && isNeededToAdmit(request))) {
       next.handle(context, request, responder);
     } else {
@@ -68,9 +67,11 @@ final class MembershipGate implements RequestHandler {
   }
 
   private static boolean isNeededToAdmit(Request request) {
-    return request instanceof Request.GetShardMap
-        || (request instanceof Request.ChangeNode change
-            && change.change() == Request.NodeChange.ADD);
+    return switch (RequestType.of(request)) {
+      case GET_SHARD_MAP -> true;
+      case CHANGE_NODE -> ((Request.ChangeNode) request).change() == Request.NodeChange.ADD;
+      default -> false;
+    };
   }
 
   private boolean isAdmitted() {

@@ -9,6 +9,7 @@ import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.trace.Span;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -30,29 +31,33 @@ final class StoreRequests implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    if (request instanceof Request.Describe) {
-      caller.answer(new Response.Described(facts.get()));
-    } else if (request instanceof Request.OpenSession open) {
-      caller.answer(store.openSession(open, caller.client()));
-    } else if (request instanceof Request.Watch watch) {
-      var unused =
-          store
-              .watch(context, watch)
-              .whenComplete(
-                  (changes, failure) -> {
-                    if (failure == null) {
-                      caller.answer(
-                          new Response.Changes(
-                              changes.keyspace(), AnswerBudget.fit(changes.parts(), 0)));
-                    } else {
-                      caller.fail(Futures.unwrap(failure));
-                    }
-                  });
-    } else if (context.trace() != null && request.isWrite()) {
-      caller.answer(recorded(context, request));
-    } else {
-      caller.answer(store.execute(context, request));
+    switch (RequestType.of(request)) {
+      case DESCRIBE -> caller.answer(new Response.Described(facts.get()));
+      case OPEN_SESSION ->
+          caller.answer(store.openSession((Request.OpenSession) request, caller.client()));
+      case WATCH -> watch(context, (Request.Watch) request, caller);
+      default ->
+          caller.answer(
+              context.trace() != null && request.isWrite()
+                  ? recorded(context, request)
+                  : store.execute(context, request));
     }
+  }
+
+  private void watch(RequestContext context, Request.Watch watch, Caller caller) {
+    var unused =
+        store
+            .watch(context, watch)
+            .whenComplete(
+                (changes, failure) -> {
+                  if (failure == null) {
+                    caller.answer(
+                        new Response.Changes(
+                            changes.keyspace(), AnswerBudget.fit(changes.parts(), 0)));
+                  } else {
+                    caller.fail(Futures.unwrap(failure));
+                  }
+                });
   }
 
   private Response recorded(RequestContext context, Request request) {

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.access.ForwardingResponder;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.trace.RequestSpan;
 import dev.quoin.kv.spi.trace.Span;
@@ -54,12 +55,9 @@ final class TracedRequests implements RequestHandler {
   }
 
   private static boolean isTraced(RequestContext context, Request request, Responder responder) {
-    return context.trace() != null || (responder.beginsTrace() && isForEntries(request));
-  }
-
-  /** Whoever looks after the node asks it all the time. */
-  private static boolean isForEntries(Request request) {
-    return request.keyspace() != null || request instanceof Request.Many;
+    // Monitoring polls the node all the time, so only requests for entries start a trace.
+    return context.trace() != null
+        || (responder.beginsTrace() && RequestType.of(request).accessesEntries());
   }
 
   private Arrival tracedIfAsked(Arrival arrival) {

@@ -4,6 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.transport.AnswerListener;
@@ -70,7 +71,7 @@ final class LoneWire implements ClientTransport {
     public Call call(RequestContext context, Request request, AnswerListener listener) {
       return connection.call(
           context.withRoute(0, seen.get()),
-          request instanceof Request.GetShardMap ? new Request.Ping() : request,
+          RequestType.of(request) == RequestType.GET_SHARD_MAP ? new Request.Ping() : request,
           new AnswerListener() {
             @Override
             public void answered(Response response, boolean last) {

@@ -6,7 +6,11 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.command.BatchOperation;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.Condition;
@@ -41,7 +45,7 @@ record Change(
    * @throws KvException UNSUPPORTED for what depends on what was there before: nobody knows that
    */
   static Change of(Command command, LastWriteWinsStore store, long now) {
-    if (command instanceof Command.Put put
+    if (command instanceof PutOperation put
         && put.condition() instanceof Condition.Always
         && put.lifespan() != Lifespan.KEPT) {
       return new Change(
@@ -52,18 +56,18 @@ record Change(
             return List.of(Cell.put(put.keyspace(), put.key(), header, put.value()));
           },
           Result.Written::new);
-    } else if (command instanceof Command.Delete delete
+    } else if (command instanceof DeleteOperation delete
         && delete.condition() instanceof Condition.Always) {
       boolean exists = exists(store, delete, now);
       return removal(delete.keyspace(), List.of(delete.key()), exists ? 1 : 0, false);
-    } else if (command instanceof Command.DeleteRange range) {
+    } else if (command instanceof DeleteRangeOperation range) {
       Scan first = Scan.range(range.range()).keysOnly().limit(range.limit());
       Response.Page page =
           (Response.Page) store.read(new Query.ReadPage(range.keyspace(), first), now, () -> false);
       List<Bytes> keys = page.entries().stream().map(Entry::key).toList();
       return removal(
           range.keyspace(), keys, keys.size(), page.more() || keys.size() == range.limit());
-    } else if (command instanceof Command.Batch batch) {
+    } else if (command instanceof BatchOperation batch) {
       return batch(batch);
     }
     throw KvException.notApplied(
@@ -74,7 +78,7 @@ record Change(
   }
 
   /** What is damaged is there, and can be removed. */
-  private static boolean exists(LastWriteWinsStore store, Command.Delete delete, long now) {
+  private static boolean exists(LastWriteWinsStore store, DeleteOperation delete, long now) {
     try {
       Query.Get get = new Query.Get(delete.keyspace(), delete.key());
       return ((Response.Found) store.read(get, now, () -> false)).entry() != null;
@@ -101,7 +105,7 @@ record Change(
         version -> new Result.Deleted(count, more));
   }
 
-  private static Change batch(Command.Batch batch) {
+  private static Change batch(BatchOperation batch) {
     int keyspace = batch.keyspace();
     // Of several writes of a key the last one counts, and their versions are the same.
     Map<Bytes, dev.quoin.kv.Batch.Write> last = new LinkedHashMap<>();

@@ -11,6 +11,8 @@ import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -82,8 +84,8 @@ public final class Coordinator {
       EventualReplica own, EventualWrite write, long deadlineNanos) {
     stamps.observe(write.after());
     Command command = write.command();
-    boolean reads = command instanceof Command.Delete || command instanceof Command.DeleteRange;
-    if (reads && !(own.readsAtOnce() && command instanceof Command.Delete)) {
+    boolean reads = command instanceof DeleteOperation || command instanceof DeleteRangeOperation;
+    if (reads && !(own.readsAtOnce() && command instanceof DeleteOperation)) {
       return CompletableFuture.completedFuture(write)
           .thenComposeAsync(what -> writeNow(own, what, deadlineNanos), reading);
     }
@@ -244,7 +246,7 @@ public final class Coordinator {
    */
   public CompletableFuture<ReadResult> read(
       EventualReplica own, Query query, Consistency consistency, long deadlineNanos) {
-    List<Bytes> keys = keys(query);
+    List<Bytes> keys = query.keys();
     if (consistency == Consistency.LOCAL || consistency == Consistency.EVENTUAL) {
       return readSoon(own, query, deadlineNanos)
           .exceptionallyCompose(
@@ -264,15 +266,6 @@ public final class Coordinator {
     return find(own, by, query.keyspace(), keys, deadlineNanos)
         .thenCompose(found -> settle(own, by, newest(found, keys.size()), found, deadlineNanos))
         .thenApply(newest -> new ReadResult(0, answer(query, newest)));
-  }
-
-  private static @Nullable List<Bytes> keys(Query query) {
-    if (query instanceof Query.Get get) {
-      return List.of(get.key());
-    } else if (query instanceof Query.GetExpiry get) {
-      return List.of(get.key());
-    }
-    return query instanceof Query.GetAll all ? all.keys() : null;
   }
 
   /** One key of a mapped engine is read here and now, which is cheaper than another thread. */

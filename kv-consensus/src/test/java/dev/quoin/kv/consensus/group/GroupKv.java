@@ -20,7 +20,11 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
+import dev.quoin.kv.core.command.BatchOperation;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
@@ -252,7 +256,7 @@ final class GroupKv implements Kv {
     }
 
     private Optional<Version> put(Bytes key, Bytes value, Condition condition) {
-      Result result = write(new Command.Put(KEYSPACE, key, value, condition, 0));
+      Result result = write(new PutOperation(KEYSPACE, key, value, condition, 0));
       return result instanceof Result.Written written
           ? Optional.of(written.version())
           : Optional.empty();
@@ -270,7 +274,7 @@ final class GroupKv implements Kv {
 
     @Override
     public boolean delete(Bytes key, DeleteOptions options) {
-      Result result = write(new Command.Delete(KEYSPACE, key, Condition.of(options)));
+      Result result = write(new DeleteOperation(KEYSPACE, key, Condition.of(options)));
       if (result instanceof Result.ConditionFailed) {
         throw KvException.notApplied(ErrorCode.CONDITION_FAILED, "key " + key);
       }
@@ -279,7 +283,7 @@ final class GroupKv implements Kv {
 
     @Override
     public long deleteRange(KeyRange range) {
-      return ((Result.Deleted) write(new Command.DeleteRange(KEYSPACE, range, 10_000))).count();
+      return ((Result.Deleted) write(new DeleteRangeOperation(KEYSPACE, range, 10_000))).count();
     }
 
     @Override
@@ -287,7 +291,7 @@ final class GroupKv implements Kv {
       for (Batch.Write each : batch.writes()) {
         RouteRule.tag().checkOneRoute(name, batch.writes().get(0).key(), each.key());
       }
-      return ((Result.Written) write(new Command.Batch(KEYSPACE, batch.writes()))).version();
+      return ((Result.Written) write(new BatchOperation(KEYSPACE, batch.writes()))).version();
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -95,7 +96,7 @@ class GroupReplicaTest {
   }
 
   private static CompletableFuture<Applied> put(TestNode node, String key, String value) {
-    Command put = new Command.Put(1, Bytes.utf8(key), Bytes.utf8(value), Condition.ALWAYS, 0);
+    Command put = new PutOperation(1, Bytes.utf8(key), Bytes.utf8(value), Condition.ALWAYS, 0);
     return node.replica.submit(Submission.of(put), deadline());
   }
 

@@ -25,6 +25,7 @@ import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotManifest.SnapshotFile;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class ShardCallsTest {
   private static final long GROUP = 12;
   private static final Submission PUT =
-      new Submission(9, 2, 1, new Command.Put(3, utf8("k"), utf8("v"), Condition.ABSENT, 0));
+      new Submission(9, 2, 1, new PutOperation(3, utf8("k"), utf8("v"), Condition.ABSENT, 0));
   private static final Query COUNT = new Query.Count(3, KeyRange.all());
 
   private static final DifferencePage PAGE =

@@ -3,7 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
@@ -32,7 +32,7 @@ class ExpiryKeeperTest {
   }
 
   private void put(String key, long livesMillis) {
-    group.write(new Command.Put(1, utf8(key), utf8("v"), Condition.ALWAYS, -livesMillis));
+    group.write(new PutOperation(1, utf8(key), utf8("v"), Condition.ALWAYS, -livesMillis));
   }
 
   private void pass(int seconds) {

@@ -7,7 +7,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.core.command.BatchOperation;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -115,7 +117,7 @@ class ProposalsTest {
   void whatCannotBeAppliedIsNotProposed() {
     Bytes key = Bytes.copyOf(new byte[481]);
     assertFailed(
-        group.submit(new Command.Delete(1, key, Condition.ALWAYS)),
+        group.submit(new DeleteOperation(1, key, Condition.ALWAYS)),
         ErrorCode.INVALID_ARGUMENT,
         Outcome.NOT_APPLIED);
     dev.quoin.kv.Batch.Builder large = dev.quoin.kv.Batch.builder();
@@ -123,7 +125,7 @@ class ProposalsTest {
       large.put(Bytes.utf8("k" + i), Bytes.copyOf(new byte[9 << 20]));
     }
     assertFailed(
-        group.submit(new Command.Batch(1, large.build().writes())),
+        group.submit(new BatchOperation(1, large.build().writes())),
         ErrorCode.TOO_LARGE,
         Outcome.NOT_APPLIED);
     assertThat(group.loop.runAll()).isFalse();

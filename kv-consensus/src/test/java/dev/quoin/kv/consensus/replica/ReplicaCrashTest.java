@@ -6,8 +6,12 @@ import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.command.BatchOperation;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -73,13 +77,13 @@ class ReplicaCrashTest {
     Bytes key = Bytes.utf8("k" + random.nextInt(12));
     Bytes value = Bytes.utf8("v" + random.nextInt());
     return switch (random.nextInt(6)) {
-      case 0 -> new Command.Delete(1, key, Condition.ALWAYS);
-      case 1 -> new Command.DeleteRange(1, KeyRange.atLeast(key), 3);
+      case 0 -> new DeleteOperation(1, key, Condition.ALWAYS);
+      case 1 -> new DeleteRangeOperation(1, KeyRange.atLeast(key), 3);
       case 2 ->
-          new Command.Batch(
+          new BatchOperation(
               1, Batch.builder().put(key, value).delete(Bytes.utf8("k1")).build().writes());
-      case 3 -> new Command.Put(2, key, value, Condition.ABSENT, random.nextInt(60));
-      default -> new Command.Put(1, key, value, Condition.ALWAYS, 0);
+      case 3 -> new PutOperation(2, key, value, Condition.ABSENT, random.nextInt(60));
+      default -> new PutOperation(1, key, value, Condition.ALWAYS, 0);
     };
   }
 

@@ -4,6 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Operation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -159,15 +161,15 @@ final class TestGroup implements ReplicaListener {
         });
   }
 
-  static Command put(String key, String value) {
-    return new Command.Put(1, Bytes.utf8(key), Bytes.utf8(value), Condition.ALWAYS, 0);
+  static Operation put(String key, String value) {
+    return new PutOperation(1, Bytes.utf8(key), Bytes.utf8(value), Condition.ALWAYS, 0);
   }
 
-  static Command put(String key, int bytes) {
-    return new Command.Put(1, Bytes.utf8(key), Bytes.copyOf(new byte[bytes]), Condition.ALWAYS, 0);
+  static Operation put(String key, int bytes) {
+    return new PutOperation(1, Bytes.utf8(key), Bytes.copyOf(new byte[bytes]), Condition.ALWAYS, 0);
   }
 
   static Command putIfAbsent(String key, String value) {
-    return new Command.Put(1, Bytes.utf8(key), Bytes.utf8(value), Condition.ABSENT, 0);
+    return new PutOperation(1, Bytes.utf8(key), Bytes.utf8(value), Condition.ABSENT, 0);
   }
 }

@@ -4,6 +4,9 @@ import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.LeaseOperation;
+import dev.quoin.kv.core.command.Operation;
+import dev.quoin.kv.core.command.TransactOperation;
 import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.spi.message.Edit;
@@ -43,10 +46,10 @@ class TimeJumpsTest {
   }
 
   private void lease(String key, long id, long millis) {
-    Command attach =
-        new Command.Lease(1, utf8(key), new Edit.Lease(Edit.Lease.Action.ATTACH, id, millis));
+    Operation attach =
+        new LeaseOperation(1, utf8(key), new Edit.Lease(Edit.Lease.Action.ATTACH, id, millis));
     group.write(
-        new Command.Transact(List.of(), List.of(TestGroup.put(key, "v"), attach), List.of()));
+        new TransactOperation(List.of(), List.of(TestGroup.put(key, "v"), attach), List.of()));
     group.run();
   }
 

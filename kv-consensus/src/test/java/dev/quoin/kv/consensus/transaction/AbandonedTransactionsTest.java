@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.cluster.node.World;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Operation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.command.TransactionId;
@@ -27,8 +29,8 @@ final class AbandonedTransactionsTest {
 
   @TempDir private Path directory;
 
-  private static Command put(String value) {
-    return new Command.Put(1, Bytes.utf8("k"), Bytes.utf8(value), Condition.ALWAYS, 0);
+  private static Operation put(String value) {
+    return new PutOperation(1, Bytes.utf8("k"), Bytes.utf8(value), Condition.ALWAYS, 0);
   }
 
   private static Result submit(World world, long group, Command command) {

@@ -1,49 +1,58 @@
 package dev.quoin.kv.core.command;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.core.entry.Condition;
-import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to be replicated. Immutable. What it does depends on nothing but the state it meets and
- * the index and timestamp of its log entry. Keyspaces go by their number. A put if absent and a
- * compare-and-set are puts with a condition.
+ * A replicated change: an {@link Operation} on entries, or one of the records below, which manage
+ * sessions, expiry, time and two-phase commits. Immutable. Its effect depends only on the state and
+ * on the index and timestamp of its log entry. Keyspaces are identified by number, and times are
+ * hybrid logical times unless their name says milliseconds.
  */
-public sealed interface Command {
-  /** Returns whether it adds data, which a full disk has no room for. */
+public interface Command {
+  /** Writes the command's type number and fields. */
+  void encode(BinaryWriter out);
+
+  /** Adds the keys that the command reads and writes. */
+  default void addKeysTo(ReadWriteSet keys) {}
+
+  /** Returns whether the command adds data, and so is rejected when the disk is full. */
   default boolean addsData() {
     return false;
   }
 
-  /** Returns the hybrid time that the group must have reached when it runs, or 0. */
+  /** Returns the time that the group must have reached before the command runs, or 0. */
   default long notBefore() {
     return 0;
   }
 
-  /** Returns how many bytes it may write of what is there already, besides its own. */
+  /** Returns how many bytes of existing values the command may rewrite. */
   default int rewrittenBytes() {
     return 0;
   }
 
   /**
-   * A command that is part of a trace, until it is written: its binary form is that of the command
-   * alone. So one that is not part of any carries nothing for it.
+   * A command that belongs to a trace. The trace is not written to the log.
    *
-   * @param command the command
-   * @param trace the context of the span that it is a part of
+   * @param trace the context of the parent span
    */
   record Traced(Command command, String trace) implements Command {
-    /** Enough for the trace parent and the 512 characters of state that are passed on. */
+    /** Room for the trace parent and 512 characters of trace state. */
     private static final int MAX_CHARS = 1024;
 
-    /** Returns a command as part of a trace, or alone if there is none that can be told of. */
+    /** Attaches a trace to a command, unless there is none or it is too long. */
     public static Command of(Command command, @Nullable String trace) {
       return trace == null || trace.length() > MAX_CHARS || command instanceof RegisterSession
           ? command
           : new Traced(command, trace);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      command.encode(out);
     }
 
     @Override
@@ -62,109 +71,68 @@ public sealed interface Command {
     }
   }
 
-  /**
-   * Writes a value if the condition holds.
-   *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   * @param value the value
-   * @param condition what must hold for the entry
-   * @param lifespan when the entry expires: see {@link dev.quoin.kv.core.entry.Lifespan}
-   */
-  record Put(int keyspace, Bytes key, Bytes value, Condition condition, long lifespan)
-      implements Command {
+  /** Registers a session under a random, non-zero number that the client chose. Idempotent. */
+  record RegisterSession(long session) implements Command {
     @Override
-    public boolean addsData() {
-      return true;
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.REGISTER_SESSION).number(session);
     }
   }
 
   /**
-   * Adds to the number that a value is as decimal text, or to 0.
-   *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   * @param delta what is added
+   * Ends sessions that were last used before {@code idleSince}, as many as fit in one log entry.
+   * The result says whether more remain.
    */
-  record Increment(int keyspace, Bytes key, long delta) implements Command {
+  record ExpireSessions(long idleSince) implements Command {
     @Override
-    public boolean addsData() {
-      return true;
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.EXPIRE_SESSIONS).number(idleSince);
     }
   }
 
   /**
-   * Adds bytes to the end of a value.
+   * Removes expired entries of all keyspaces, as many as fit in one log entry. The result says
+   * whether more remain.
    *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   * @param suffix the bytes
-   * @param limitBytes the longest value the keyspace takes
+   * @param from where to start in the expiry index, in milliseconds since 1970
    */
-  record Append(int keyspace, Bytes key, Bytes suffix, int limitBytes) implements Command {
+  record RemoveExpired(long from) implements Command {
     @Override
-    public int rewrittenBytes() {
-      return limitBytes;
-    }
-
-    @Override
-    public boolean addsData() {
-      return true;
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.REMOVE_EXPIRED).number(from);
     }
   }
 
   /**
-   * Changes when an entry expires.
-   *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   * @param lifespan when it does: see {@link dev.quoin.kv.core.entry.Lifespan}
-   * @param when what must hold for the expiry that it has
-   * @param limitBytes the longest value the keyspace takes
+   * Removes the first entries of a dropped keyspace. The removals stay out of the change history,
+   * where another node's clock could order them before the drop.
    */
-  record Expire(int keyspace, Bytes key, long lifespan, Edit.When when, int limitBytes)
-      implements Command {
-    @Override
-    public int rewrittenBytes() {
-      return limitBytes;
+  record Purge(int keyspace, int limit) implements Command {
+    /** Returns the operation that removes the same entries. */
+    public DeleteRangeOperation removal() {
+      return new DeleteRangeOperation(keyspace, KeyRange.all(), limit);
     }
 
     @Override
-    public boolean addsData() {
-      return true;
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.PURGE).number(keyspace).number(limit);
     }
   }
 
   /**
-   * Acts on a lease, as a step of a transaction.
-   *
-   * @param keyspace the number of the keyspace
-   */
-  record Lease(int keyspace, Bytes key, Edit.Lease edit) implements Command {
-    /** Renewals and releases go on when the disk is full. */
-    @Override
-    public boolean addsData() {
-      return edit.starts();
-    }
-  }
-
-  /**
-   * Removes entries that have expired, of all keyspaces, as many as one entry of the log may well
-   * remove; the result says whether there are more.
-   *
-   * @param from the millisecond since 1970 before which none expired that is still there
-   */
-  record RemoveExpired(long from) implements Command {}
-
-  /**
-   * Brings the group's time up to a hybrid time. If the time of its log entry jumps, leases are
-   * extended by as much before any command of that entry runs. Needs feature level 7.
+   * Advances the group's time. If that is a jump, leases are extended by the same amount before any
+   * command of the log entry runs. Needs {@link Feature#TIME_JUMPS}.
    */
   record Advance(long time) implements Command {
-    /** The most leases that a jump extends. */
+    /** The maximum number of leases that a jump extends. */
     public static final int MAX_LEASES = 10_000;
 
     private static final int MAX_BYTES_PER_LEASE = 800;
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.ADVANCE).number(time);
+    }
 
     @Override
     public int rewrittenBytes() {
@@ -177,103 +145,40 @@ public sealed interface Command {
     }
   }
 
-  /**
-   * Removes a key if the condition holds.
-   *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   * @param condition what must hold for the entry
-   */
-  record Delete(int keyspace, Bytes key, Condition condition) implements Command {}
+  /** One group's part in the two-phase commit of a transaction over several groups. */
+  sealed interface TwoPhase extends Command {}
 
   /**
-   * Removes the first entries of a range.
+   * Locks the keys that a transaction reads and writes in this group, until {@link Resolve}.
    *
-   * @param keyspace the number of the keyspace
-   * @param range the range
-   * @param limit how many entries are removed at most, in this step; the result says whether there
-   *     are more
-   */
-  record DeleteRange(int keyspace, KeyRange range, int limit) implements Command {
-    /** Refuses a step that would not go forward with an IllegalArgumentException. */
-    public DeleteRange {
-      if (limit < 1) {
-        throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
-      }
-    }
-  }
-
-  /**
-   * Writes and removes several entries together.
-   *
-   * @param keyspace the number of the keyspace
-   * @param writes the writes, of which later ones of a key win
-   */
-  record Batch(int keyspace, List<dev.quoin.kv.Batch.Write> writes) implements Command {
-    /** Keeps a copy of the writes. */
-    public Batch {
-      writes = List.copyOf(writes);
-    }
-
-    @Override
-    public boolean addsData() {
-      return writes.stream().anyMatch(dev.quoin.kv.Batch.Put.class::isInstance);
-    }
-  }
-
-  /**
-   * Reads an entry, as a part of a transaction only.
-   *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   */
-  record Read(int keyspace, Bytes key) implements Command {}
-
-  /** A transaction, or what one group does for it. */
-  sealed interface OfTransaction extends Command {}
-
-  /**
-   * Carries out a transaction that concerns one group only.
-   *
-   * @param checks what must hold
-   * @param then what is done if it does: single changes without conditions, and reads
-   * @param otherwise what is done if not
-   */
-  record Transact(List<Precondition> checks, List<Command> then, List<Command> otherwise)
-      implements OfTransaction {
-    /** Keeps copies. */
-    public Transact {
-      checks = List.copyOf(checks);
-      then = List.copyOf(then);
-      otherwise = List.copyOf(otherwise);
-    }
-
-    @Override
-    public boolean addsData() {
-      return Command.addData(then) || Command.addData(otherwise);
-    }
-  }
-
-  /**
-   * Holds for a transaction what it has read and will write in this group, until {@link Resolve}.
-   *
-   * @param id the transaction
-   * @param decider the group that decides
-   * @param checks what must hold
-   * @param steps what is done if it is decided
-   * @param isTimed whether success is answered by {@link Result.Prepared}
+   * @param decider the group that records the decision
+   * @param steps the steps to execute if the transaction commits
+   * @param isTimed whether success returns {@link Result.Prepared}, which includes the time
    */
   record Prepare(
       TransactionId id,
       long decider,
       List<Precondition> checks,
-      List<Command> steps,
+      List<Operation> steps,
       boolean isTimed)
-      implements OfTransaction {
-    /** Keeps copies. */
+      implements TwoPhase {
     public Prepare {
       checks = List.copyOf(checks);
       steps = List.copyOf(steps);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(
+              id, out.octet(isTimed ? CommandCodec.PREPARE_TIMED : CommandCodec.PREPARE))
+          .number(decider);
+      TransactionCodec.checks(checks, out);
+      TransactionCodec.steps(steps, out);
+    }
+
+    @Override
+    public void addKeysTo(ReadWriteSet keys) {
+      keys.add(checks, steps);
     }
 
     @Override
@@ -283,31 +188,26 @@ public sealed interface Command {
   }
 
   /**
-   * Decides a transaction for which all other groups are prepared, and does what it does here.
+   * Commits a transaction that all other groups have prepared, and executes this group's steps.
    *
-   * @param id the transaction
    * @param others the groups that are prepared
-   * @param failedCheck which check does not hold, if this is the alternative; or {@link
-   *     Result.Transacted#ALL_HOLD}
-   * @param checks what must hold here
-   * @param steps what is done here
-   * @param results what all steps of the transaction come to, in their order; those of these steps
-   *     are put in
-   * @param places where that is, for each of these steps
-   * @param notBefore the hybrid time of the latest prepare, or 0. The commit time is not below it,
-   *     so that times follow the order of transactions whatever the clocks of nodes say
+   * @param failedCheck the check that failed if the steps are the "otherwise" branch, or else
+   *     {@link Result.Transacted#ALL_HOLD}
+   * @param results the results of all steps of the transaction, with gaps for this group's steps
+   * @param places the position in {@code results} of each of this group's steps
+   * @param notBefore the time of the latest prepare, or 0. The commit time is at least this, so
+   *     commit times follow the order of transactions despite clock skew
    */
   record Decide(
       TransactionId id,
       List<Long> others,
       int failedCheck,
       List<Precondition> checks,
-      List<Command> steps,
+      List<Operation> steps,
       List<Result> results,
       List<Integer> places,
       long notBefore)
-      implements OfTransaction {
-    /** Keeps copies. */
+      implements TwoPhase {
     public Decide {
       others = List.copyOf(others);
       checks = List.copyOf(checks);
@@ -317,76 +217,75 @@ public sealed interface Command {
     }
 
     @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(
+          id, out.octet(notBefore == 0 ? CommandCodec.DECIDE : CommandCodec.DECIDE_TIMED));
+      out.number(others.size());
+      others.forEach(out::number);
+      out.number(failedCheck + 1);
+      TransactionCodec.checks(checks, out);
+      TransactionCodec.steps(steps, out);
+      out.number(results.size());
+      results.forEach(result -> out.bytes(ResultCodec.encode(result)));
+      out.number(places.size());
+      places.forEach(out::number);
+      if (notBefore != 0) {
+        out.number(notBefore);
+      }
+    }
+
+    @Override
+    public void addKeysTo(ReadWriteSet keys) {
+      keys.add(checks, steps);
+    }
+
+    @Override
     public boolean addsData() {
       return true;
     }
   }
 
   /**
-   * Says in the place of {@link Decide} that a check of another group does not hold, unless an
-   * earlier attempt was decided.
-   *
-   * @param failedCheck which one
+   * Takes the place of {@link Decide} when a check failed in another group. If an earlier attempt
+   * committed, the session returns that attempt's result instead.
    */
-  record Decline(int failedCheck) implements OfTransaction {}
+  record Decline(int failedCheck) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.DECLINE).number(failedCheck);
+    }
+  }
+
+  /** Asks the deciding group for a transaction's outcome, and aborts it if it is undecided. */
+  record Abort(TransactionId id) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(id, out.octet(CommandCodec.ABORT));
+    }
+  }
 
   /**
-   * Asks the group that decides what became of a transaction, which is given up if it is not
-   * decided yet.
+   * Executes or discards the prepared steps, and releases their locks.
    *
-   * @param id the transaction
+   * @param time the commit time, or 0 if the transaction was aborted
    */
-  record Abort(TransactionId id) implements OfTransaction {}
+  record Resolve(TransactionId id, long time) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(id, out.octet(CommandCodec.RESOLVE)).number(time);
+    }
 
-  /**
-   * Does what was prepared, or lets go of it.
-   *
-   * @param id the transaction
-   * @param time the hybrid time at which it was decided, or 0 if it was given up
-   */
-  record Resolve(TransactionId id, long time) implements OfTransaction {
     @Override
     public long notBefore() {
       return time;
     }
   }
 
-  /**
-   * Lets go of a decision that all groups have heard of.
-   *
-   * @param id the transaction
-   */
-  record Forget(TransactionId id) implements OfTransaction {}
-
-  private static boolean addData(List<Command> steps) {
-    return steps.stream().anyMatch(Command::addsData);
-  }
-
-  /**
-   * Registers a session, under a number its client drew at random; registering it again changes
-   * nothing.
-   *
-   * @param session the number, not 0
-   */
-  record RegisterSession(long session) implements Command {}
-
-  /**
-   * Ends sessions that were last used before a hybrid time, with their windows of results: the
-   * first ones by number, as many as one entry may well remove; the result says whether there are
-   * more.
-   *
-   * @param idleSince the hybrid time
-   */
-  record ExpireSessions(long idleSince) implements Command {}
-
-  /**
-   * Removes the first entries of a dropped keyspace, and keeps that out of the history of changes:
-   * by another node's clock it could seem to have come before the drop.
-   */
-  record Purge(int keyspace, int limit) implements Command {
-    /** Returns the command that removes the same entries. */
-    public DeleteRange removal() {
-      return new DeleteRange(keyspace, KeyRange.all(), limit);
+  /** Deletes the record of a decision once all groups have resolved the transaction. */
+  record Forget(TransactionId id) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(id, out.octet(CommandCodec.FORGET));
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.core.command;
 
-import dev.quoin.kv.Batch.Write;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
@@ -8,9 +7,6 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import dev.quoin.kv.spi.message.Edit;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,24 +29,25 @@ public final class CommandCodec {
   public static final int MAX_DELETE_LIMIT = 1 << 16;
 
   private static final int FORMAT = 1;
-  private static final int PUT = 1;
-  private static final int DELETE = 2;
-  private static final int DELETE_RANGE = 3;
-  private static final int BATCH = 4;
-  private static final int REGISTER_SESSION = 5;
-  private static final int EXPIRE_SESSIONS = 6;
-  private static final int INCREMENT = 7;
-  private static final int APPEND = 8;
-  private static final int EXPIRE = 9;
-  private static final int REMOVE_EXPIRED = 10;
+
+  // The type numbers of commands. Operation.Type has the rest of the same sequence.
+  static final int REGISTER_SESSION = 5;
+  static final int EXPIRE_SESSIONS = 6;
+  static final int REMOVE_EXPIRED = 10;
+  static final int PREPARE = 13;
+  static final int DECIDE = 14;
+  static final int DECLINE = 15;
+  static final int ABORT = 16;
+  static final int RESOLVE = 17;
+  static final int FORGET = 18;
+  static final int PREPARE_TIMED = 19;
+  static final int DECIDE_TIMED = 20;
   static final int PURGE = 21;
-  private static final int LEASE = 22;
-  private static final int ADVANCE = 23;
+  static final int ADVANCE = 23;
+
   private static final int ALWAYS = 0;
   private static final int ABSENT = 1;
   private static final int VERSION_IS = 2;
-
-  private static final List<Edit.When> WHEN = List.of(Edit.When.values());
 
   private CommandCodec() {}
 
@@ -60,7 +57,7 @@ public final class CommandCodec {
     if (submission.session() != Submission.NO_SESSION) {
       out.number(submission.sequence()).number(submission.acknowledged());
     }
-    encode(submission.command(), out);
+    submission.command().encode(out);
     return out.finish();
   }
 
@@ -87,131 +84,22 @@ public final class CommandCodec {
     return new Submission(session, sequence, acknowledged, command);
   }
 
-  static void encode(Command command, BinaryWriter out) {
-    if (command instanceof Command.Traced traced) {
-      encode(traced.command(), out);
-    } else if (command instanceof Command.Put put) {
-      out.octet(PUT).number(put.keyspace()).bytes(put.key()).bytes(put.value());
-      condition(put.condition(), out);
-      out.number(put.lifespan());
-    } else if (command instanceof Command.Delete delete) {
-      out.octet(DELETE).number(delete.keyspace()).bytes(delete.key());
-      condition(delete.condition(), out);
-    } else if (command instanceof Command.DeleteRange range) {
-      out.octet(DELETE_RANGE).number(range.keyspace());
-      range(out, range.range()).number(range.limit());
-    } else if (command instanceof Command.Batch batch) {
-      out.octet(BATCH).number(batch.keyspace()).number(batch.writes().size());
-      for (Write write : batch.writes()) {
-        out.bytes(write.key());
-        out.optional(write instanceof dev.quoin.kv.Batch.Put put ? put.value() : null);
-      }
-    } else if (command instanceof Command.RegisterSession register) {
-      out.octet(REGISTER_SESSION).number(register.session());
-    } else if (command instanceof Command.ExpireSessions expire) {
-      out.octet(EXPIRE_SESSIONS).number(expire.idleSince());
-    } else if (command instanceof Command.Purge purge) {
-      out.octet(PURGE).number(purge.keyspace()).number(purge.limit());
-    } else if (command instanceof Command.OfTransaction part) {
-      TransactionCodec.encode(part, out);
-    } else if (command instanceof Command.Read read) {
-      out.octet(TransactionCodec.READ).number(read.keyspace()).bytes(read.key());
-    } else {
-      encodeUpdate(command, out);
-    }
-  }
-
-  private static void encodeUpdate(Command command, BinaryWriter out) {
-    if (command instanceof Command.Increment increment) {
-      out.octet(INCREMENT).number(increment.keyspace()).bytes(increment.key());
-      out.number(increment.delta());
-    } else if (command instanceof Command.Append append) {
-      out.octet(APPEND).number(append.keyspace()).bytes(append.key());
-      out.bytes(append.suffix()).number(append.limitBytes());
-    } else if (command instanceof Command.Expire expire) {
-      out.octet(EXPIRE).number(expire.keyspace()).bytes(expire.key());
-      out.number(expire.lifespan()).number(WHEN.indexOf(expire.when()));
-      out.number(expire.limitBytes());
-    } else if (command instanceof Command.Lease lease) {
-      out.octet(LEASE).number(lease.keyspace()).bytes(lease.key());
-      out.number(lease.edit().action().number())
-          .number(lease.edit().id())
-          .number(lease.edit().millis());
-    } else if (command instanceof Command.RemoveExpired expired) {
-      out.octet(REMOVE_EXPIRED).number(expired.from());
-    } else if (command instanceof Command.Advance advance) {
-      out.octet(ADVANCE).number(advance.time());
-    }
-  }
-
-  static Command command(BinaryReader in) {
-    int kind = in.octet();
-    return switch (kind) {
-      case PUT -> put(in);
-      case DELETE -> new Command.Delete(keyspace(in), key(in), condition(in));
-      case DELETE_RANGE ->
-          new Command.DeleteRange(
-              keyspace(in),
-              new KeyRange(bound("from", in), bound("to", in)),
-              in.number("limit", 1, MAX_DELETE_LIMIT));
-      case BATCH -> batch(in);
+  private static Command command(BinaryReader in) {
+    int type = in.octet();
+    return switch (type) {
       case REGISTER_SESSION -> register(in);
       case EXPIRE_SESSIONS -> new Command.ExpireSessions(in.number());
-      case INCREMENT -> new Command.Increment(keyspace(in), key(in), in.number());
-      case APPEND ->
-          new Command.Append(
-              keyspace(in),
-              key(in),
-              in.bytes("suffix", MAX_VALUE_BYTES),
-              in.number("limit", 0, MAX_VALUE_BYTES));
-      case EXPIRE ->
-          new Command.Expire(
-              keyspace(in),
-              key(in),
-              in.number(),
-              WHEN.get(in.number("condition", 0, WHEN.size() - 1)),
-              in.number("limit", 0, MAX_VALUE_BYTES));
-      case LEASE -> new Command.Lease(keyspace(in), key(in), lease(in));
+      case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
       case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
       case ADVANCE -> new Command.Advance(in.number());
-      case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
-      default -> TransactionCodec.decode(kind, in);
+      case PREPARE, PREPARE_TIMED -> TransactionCodec.prepare(in, type == PREPARE_TIMED);
+      case DECIDE, DECIDE_TIMED -> TransactionCodec.decide(in, type == DECIDE_TIMED);
+      case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE));
+      case ABORT -> new Command.Abort(TransactionCodec.id(in));
+      case RESOLVE -> new Command.Resolve(TransactionCodec.id(in), in.number());
+      case FORGET -> new Command.Forget(TransactionCodec.id(in));
+      default -> Operation.Type.decode(type, in);
     };
-  }
-
-  private static Command put(BinaryReader in) {
-    int keyspace = keyspace(in);
-    Bytes key = key(in);
-    Bytes value = in.bytes("value", MAX_VALUE_BYTES);
-    Condition condition = condition(in);
-    return new Command.Put(keyspace, key, value, condition, in.number());
-  }
-
-  private static Edit.Lease lease(BinaryReader in) {
-
-    try {
-      return new Edit.Lease(
-          Edit.Lease.Action.of(in.number("action", 0, 3)), in.number(), in.number());
-    } catch (IllegalArgumentException e) {
-      throw in.malformed(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static Command batch(BinaryReader in) {
-    int keyspace = keyspace(in);
-    // A removal takes three bytes, so does a put of nothing: no list is made for more than can be
-    // there.
-    int count = in.number("writes", 0, in.remaining() / 3);
-    List<Write> writes = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      Bytes key = key(in);
-      Bytes value = in.optional("value", MAX_VALUE_BYTES);
-      writes.add(
-          value == null
-              ? new dev.quoin.kv.Batch.Delete(key)
-              : new dev.quoin.kv.Batch.Put(key, value));
-    }
-    return new Command.Batch(keyspace, writes);
   }
 
   private static Command register(BinaryReader in) {
@@ -253,9 +141,10 @@ public final class CommandCodec {
         : bound.slice(0, MAX_KEY_BYTES + 1);
   }
 
-  static @Nullable Bytes bound(String name, BinaryReader in) {
-    // The smallest key after the longest one is a bound too.
-    return in.optional(name, MAX_KEY_BYTES + 1);
+  static KeyRange range(BinaryReader in) {
+    // The successor of the longest key is a valid bound.
+    return new KeyRange(
+        in.optional("from", MAX_KEY_BYTES + 1), in.optional("to", MAX_KEY_BYTES + 1));
   }
 
   static void condition(Condition condition, BinaryWriter out) {

@@ -1,7 +1,6 @@
 package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.codec.BinaryReader;
@@ -16,12 +15,12 @@ import java.util.List;
  */
 public final class QueryCodec {
   private static final int FORMAT = 1;
-  private static final int GET = 1;
-  private static final int GET_ALL = 2;
-  private static final int READ_PAGE = 3;
-  private static final int COUNT = 4;
-  private static final int GET_EXPIRY = 5;
-  private static final int READ_CHANGES = 6;
+  static final int GET = 1;
+  static final int GET_ALL = 2;
+  static final int READ_PAGE = 3;
+  static final int COUNT = 4;
+  static final int GET_EXPIRY = 5;
+  static final int READ_CHANGES = 6;
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
 
@@ -30,25 +29,7 @@ public final class QueryCodec {
   /** Returns the binary form of a query. */
   public static Bytes encode(Query query) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
-    if (query instanceof Query.Get get) {
-      out.octet(GET).number(get.keyspace()).bytes(get.key());
-    } else if (query instanceof Query.GetExpiry get) {
-      out.octet(GET_EXPIRY).number(get.keyspace()).bytes(get.key());
-    } else if (query instanceof Query.GetAll all) {
-      out.octet(GET_ALL).number(all.keyspace()).number(all.keys().size());
-      all.keys().forEach(out::bytes);
-    } else if (query instanceof Query.ReadPage page) {
-      Scan scan = page.scan();
-      CommandCodec.range(out.octet(READ_PAGE).number(page.keyspace()), scan.range());
-      out.octet((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
-      out.number(scan.limit()).number(scan.pageBytes());
-    } else if (query instanceof Query.Count count) {
-      CommandCodec.range(out.octet(COUNT).number(count.keyspace()), count.range());
-    } else if (query instanceof Query.ReadChanges changes) {
-      CommandCodec.range(out.octet(READ_CHANGES).number(changes.keyspace()), changes.range());
-      out.number(changes.group()).number(changes.from()).octet(changes.previous() ? 1 : 0);
-      out.number(changes.bytes()).number(changes.waitMillis());
-    }
+    query.encode(out);
     return out.finish();
   }
 
@@ -67,7 +48,7 @@ public final class QueryCodec {
           case GET -> new Query.Get(keyspace, key(in));
           case GET_ALL -> new Query.GetAll(keyspace, keys(in));
           case READ_PAGE -> new Query.ReadPage(keyspace, scan(in));
-          case COUNT -> new Query.Count(keyspace, range(in));
+          case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
           default -> throw in.malformed("kind: " + kind + " (expected: 1 to 6)");
@@ -90,8 +71,14 @@ public final class QueryCodec {
     return keys;
   }
 
+  static void scan(Scan scan, BinaryWriter out) {
+    CommandCodec.range(out, scan.range());
+    out.octet((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
+    out.number(scan.limit()).number(scan.pageBytes());
+  }
+
   private static Scan scan(BinaryReader in) {
-    Scan scan = Scan.range(range(in));
+    Scan scan = Scan.range(CommandCodec.range(in));
     int flags = in.number("flags", 0, REVERSE | KEYS_ONLY);
     scan = (flags & REVERSE) == 0 ? scan : scan.reversed();
     scan = (flags & KEYS_ONLY) == 0 ? scan : scan.keysOnly();
@@ -105,17 +92,11 @@ public final class QueryCodec {
   private static Query changes(int keyspace, BinaryReader in) {
     return new Query.ReadChanges(
         keyspace,
-        range(in),
+        CommandCodec.range(in),
         in.number(),
         in.number(),
         in.flag("previous"),
         in.number("bytes", 1, Integer.MAX_VALUE),
         in.number("wait", 0, Integer.MAX_VALUE));
-  }
-
-  private static KeyRange range(BinaryReader in) {
-    // The smallest key after the longest one is a bound too.
-    int most = CommandCodec.MAX_KEY_BYTES + 1;
-    return new KeyRange(in.optional("from", most), in.optional("to", most));
   }
 }

@@ -6,6 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,29 +15,17 @@ import org.jspecify.annotations.Nullable;
 /** What became of a command. Immutable. */
 public sealed interface Result {
   /**
-   * Returns the answer to the request that was carried out as a command with this result.
+   * Returns the response to the request that produced this result.
    *
-   * @throws KvException if it was refused
+   * @throws KvException if the command was refused
    */
   default Response toResponse(Request request) {
-    if (this instanceof Written written) {
-      return new Response.Written(written.version());
-    } else if (this instanceof Updated updated) {
-      return new Response.Updated(updated.version(), updated.number());
-    } else if (this instanceof Deleted deleted) {
-      return request instanceof Request.DeleteRange
-          ? new Response.Removed(deleted.count(), deleted.more())
-          : new Response.Counted(deleted.count());
-    } else if (this instanceof ConditionFailed failed) {
-      return new Response.ConditionFailed(failed.found());
-    } else if (this instanceof Transacted transacted && request instanceof Request.Transact all) {
-      return transacted.toAnswer(all);
-    } else if (this instanceof Found found) {
-      return found.entry() == null ? Response.Found.NOTHING : new Response.Found(found.entry());
-    } else if (this instanceof Refused refused) {
-      throw refused.toException();
-    }
     return Response.Done.INSTANCE;
+  }
+
+  /** Returns the result of an edit, given the version that {@link WriteView#write} returned. */
+  static Result updated(@Nullable Version written, long number) {
+    return written == null ? Refused.entryTooLarge() : new Updated(written, number);
   }
 
   /**
@@ -44,7 +33,12 @@ public sealed interface Result {
    *
    * @param version the version of every entry it wrote
    */
-  record Written(Version version) implements Result {}
+  record Written(Version version) implements Result {
+    @Override
+    public Response toResponse(Request request) {
+      return new Response.Written(version);
+    }
+  }
 
   /**
    * It changed an entry from what it was, or left it as it is.
@@ -52,7 +46,12 @@ public sealed interface Result {
    * @param version the version the entry has now, or null if it was left as it is
    * @param number the sum or the length, where the command has one
    */
-  record Updated(@Nullable Version version, long number) implements Result {}
+  record Updated(@Nullable Version version, long number) implements Result {
+    @Override
+    public Response toResponse(Request request) {
+      return new Response.Updated(version, number);
+    }
+  }
 
   /**
    * It removed.
@@ -60,14 +59,26 @@ public sealed interface Result {
    * @param count how many entries, or sessions, there were
    * @param more whether there were more than the limit
    */
-  record Deleted(long count, boolean more) implements Result {}
+  record Deleted(long count, boolean more) implements Result {
+    @Override
+    public Response toResponse(Request request) {
+      return request.range() == null
+          ? new Response.Counted(count)
+          : new Response.Removed(count, more);
+    }
+  }
 
   /**
    * Its condition did not hold, so it did nothing.
    *
    * @param found the version of the entry, or null if there is none
    */
-  record ConditionFailed(@Nullable Version found) implements Result {}
+  record ConditionFailed(@Nullable Version found) implements Result {
+    @Override
+    public Response toResponse(Request request) {
+      return new Response.ConditionFailed(found);
+    }
+  }
 
   /**
    * It was refused.
@@ -95,6 +106,18 @@ public sealed interface Result {
               .formatted(sequence, acknowledged));
     }
 
+    static Refused entryTooLarge() {
+      return new Refused(
+          ErrorCode.TOO_LARGE,
+          Outcome.NOT_APPLIED,
+          "the changes of one log entry exceed " + WriteView.MAX_LOG_ENTRY_BYTES + " bytes");
+    }
+
+    @Override
+    public Response toResponse(Request request) {
+      throw toException();
+    }
+
     /** Returns the exception that tells of this. */
     public KvException toException() {
       return new KvException(code, outcome, message);
@@ -106,7 +129,12 @@ public sealed interface Result {
    *
    * @param entry the entry, or null if there is none
    */
-  record Found(@Nullable Entry entry) implements Result {}
+  record Found(@Nullable Entry entry) implements Result {
+    @Override
+    public Response toResponse(Request request) {
+      return entry == null ? Response.Found.NOTHING : new Response.Found(entry);
+    }
+  }
 
   /**
    * What the entries of a range are like.
@@ -129,6 +157,13 @@ public sealed interface Result {
     /** Keeps a copy. */
     public Transacted {
       results = List.copyOf(results);
+    }
+
+    @Override
+    public Response toResponse(Request request) {
+      return RequestType.of(request) == RequestType.TRANSACT
+          ? toAnswer((Request.Transact) request)
+          : Response.Done.INSTANCE;
     }
 
     /** Returns the answer to the transaction that was carried out with this result. */

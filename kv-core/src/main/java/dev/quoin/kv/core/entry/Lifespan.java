@@ -31,6 +31,11 @@ public final class Lifespan {
     return expiry instanceof Expiry.Kept ? KEPT : ValueHeader.NEVER;
   }
 
+  /** Returns whether a write with this lifespan adds a record to the expiry index. */
+  public static boolean isIndexed(long lifespan) {
+    return lifespan != ValueHeader.NEVER && lifespan != KEPT;
+  }
+
   /** Returns the moment that a number stands for, of a write in the millisecond {@code now}. */
   static long resolve(long lifespan, long now, long current) {
     return lifespan == KEPT ? current : lifespan < 0 ? now - lifespan : lifespan;

@@ -1,6 +1,7 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.command.StoredEntry;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.StoredChange;
 import java.util.ArrayList;

@@ -6,7 +6,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.KeyspaceReader;
+import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.command.ReadWriteSet;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.command.TransactionId;
@@ -273,8 +276,7 @@ public final class KeyspaceStateMachine {
    * @throws KvException NOT_APPLIED: TOO_LARGE, DEADLINE_EXCEEDED, and as the engine's reads
    */
   public Response read(Query query, long hybridTime, BooleanSupplier late) {
-    return Queries.answer(
-        query,
+    return query.execute(
         tables.reader(query.keyspace()),
         tables.hasExpiring()
             ? Math.max(hybridTime, appliedTimestamp)
@@ -371,12 +373,11 @@ public final class KeyspaceStateMachine {
     } else if (command instanceof Command.Purge purge) {
       overlay.mute();
       return execute(purge.removal(), now, overlay);
-    } else if (command instanceof Command.OfTransaction part
-        && !(part instanceof Command.Transact)) {
+    } else if (command instanceof Command.TwoPhase part) {
       return transactions.execute(part, now, overlay);
     } else if (transactions.holds(command)) {
       return new Result.Locked();
     }
-    return Interpreter.execute(command, overlay);
+    return ((Operation) command).execute(overlay);
   }
 }

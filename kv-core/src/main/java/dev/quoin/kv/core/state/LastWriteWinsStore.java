@@ -246,8 +246,7 @@ public final class LastWriteWinsStore {
    * @throws KvException NOT_APPLIED, as {@link KeyspaceStateMachine#read}
    */
   public Response read(Query query, long hybridTime, BooleanSupplier late) {
-    return Queries.answer(
-        query,
+    return query.execute(
         tables.reader(query.keyspace()),
         hybridTime,
         () -> {

@@ -1,12 +1,16 @@
 package dev.quoin.kv.core.state;
 
+
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.LeaseIndex;
 import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.command.StoredEntry;
+import dev.quoin.kv.core.command.WriteView;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
@@ -33,12 +37,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that a command of a log entry meets: the engine's, with the changes of earlier commands
  * and entries laid over it. The changes go to the engine together at the end. What an entry changes
- * is bounded by {@link #BUDGET_BYTES}, counted alike on every replica and however entries are put
- * together, so that one entry always fits into one batch of every engine.
+ * is bounded by {@link #MAX_LOG_ENTRY_BYTES}, counted alike on every replica and however entries
+ * are put together, so that one entry always fits into one batch of every engine.
  */
 final class Overlay implements WriteView {
-  /** Below the least batch every engine takes, with room for sessions and the applied index. */
-  static final long BUDGET_BYTES = 24L << 20;
 
   /**
    * Up to here another entry of a full budget fits into the same batch: below what every engine
@@ -198,7 +200,7 @@ final class Overlay implements WriteView {
 
   @Override
   public boolean hasRoom(int count, long keysAndValues) {
-    return entryBytes + keysAndValues + (long) count * CHANGE_BYTES <= BUDGET_BYTES;
+    return entryBytes + keysAndValues + (long) count * CHANGE_BYTES <= MAX_LOG_ENTRY_BYTES;
   }
 
   @Override

@@ -3,8 +3,10 @@ package dev.quoin.kv.core.state;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.command.ReadWriteSet;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.core.command.TransactionSteps;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -40,7 +42,7 @@ final class PreparedTransactions {
    */
   record Held(Command.Prepare prepared, long since, ReadWriteSet footprint) {
     Held(Command.Prepare prepared, long since) {
-      this(prepared, since, ReadWriteSet.of(prepared.checks(), prepared.steps()));
+      this(prepared, since, ReadWriteSet.of(prepared));
     }
   }
 
@@ -76,31 +78,8 @@ final class PreparedTransactions {
   /** Returns whether a read has to wait; the state must have been applied that it wants to see. */
   boolean holds(Query query, boolean expires) {
     List<Held> now = held;
-    return !now.isEmpty() && now.stream().anyMatch(each -> holds(each.footprint(), query, expires));
-  }
-
-  /** What was read and expires must not be seen to be gone before it is decided. */
-  private static boolean holds(ReadWriteSet its, Query query, boolean expires) {
-    if (query instanceof Query.Get get) {
-      return holds(its, query.keyspace(), get.key(), expires);
-    } else if (query instanceof Query.GetExpiry get) {
-      return holds(its, query.keyspace(), get.key(), expires);
-    } else if (query instanceof Query.GetAll all) {
-      return all.keys().stream().anyMatch(key -> holds(its, query.keyspace(), key, expires));
-    }
-    ReadWriteSet.Span span =
-        new ReadWriteSet.Span(
-            query.keyspace(),
-            query instanceof Query.Count count
-                ? count.range()
-                : ((Query.ReadPage) query).scan().range());
-    return its.writes.stream().anyMatch(span::has)
-        || (expires && its.reads.stream().anyMatch(span::has));
-  }
-
-  private static boolean holds(ReadWriteSet its, int keyspace, Bytes key, boolean expires) {
-    ReadWriteSet.Place place = new ReadWriteSet.Place(keyspace, key);
-    return its.writes.contains(place) || (expires && its.reads.contains(place));
+    // An entry that a transaction has read must not be seen to expire before the decision.
+    return !now.isEmpty() && now.stream().anyMatch(each -> each.footprint().blocks(query, expires));
   }
 
   boolean holds(ReadWriteSet footprint) {
@@ -159,13 +138,7 @@ final class PreparedTransactions {
 
   /** Returns whether an entry must stay as it is, though it has expired. */
   boolean holds(int keyspace, Bytes key) {
-    ReadWriteSet.Place place = new ReadWriteSet.Place(keyspace, key);
-    return held.stream()
-        .anyMatch(
-            each ->
-                each.footprint().reads.contains(place)
-                    || each.footprint().writes.contains(place)
-                    || each.footprint().readSpans.stream().anyMatch(span -> span.has(place)));
+    return held.stream().anyMatch(each -> each.footprint().contains(keyspace, key));
   }
 
   private boolean isHeld(ReadWriteSet footprint, @Nullable TransactionId except) {
@@ -191,7 +164,7 @@ final class PreparedTransactions {
    *
    * @param now the hybrid time of the entry
    */
-  Result execute(Command.OfTransaction command, long now, Overlay overlay) {
+  Result execute(Command.TwoPhase command, long now, Overlay overlay) {
     forgetWhatIsOver(now, overlay);
     if (command instanceof Command.Prepare prepare) {
       return prepare(prepare, now, overlay);
@@ -239,7 +212,7 @@ final class PreparedTransactions {
     if (now > id.notAfter() || decisions.containsKey(id)) {
       return new Result.GivenUp();
     }
-    if (!held.isEmpty() && isHeld(ReadWriteSet.of(decide.checks(), decide.steps()), null)) {
+    if (!held.isEmpty() && isHeld(ReadWriteSet.of(decide), null)) {
       return new Result.Locked();
     }
     Result result = TransactionSteps.runIf(decide.checks(), decide.steps(), overlay, true);

@@ -34,8 +34,8 @@ class CodecTest {
       List.of(
           new Precondition.OfEntry(7, K, AT, false),
           new Precondition.OfRange(7, KeyRange.of(K, V), 2, 5, true));
-  private static final List<Command> STEPS =
-      List.of(new Command.Read(7, K), new Command.Increment(8, K, 1));
+  private static final List<Operation> STEPS =
+      List.of(new ReadOperation(7, K), new IncrementOperation(8, K, 1));
   private static final Result.Transacted TRANSACTED =
       new Result.Transacted(
           -1,
@@ -43,35 +43,35 @@ class CodecTest {
 
   private static Map<String, Submission> submissions() {
     Map<String, Submission> golden = new LinkedHashMap<>();
-    golden.put("0100" + "0107016b0276760000", of(new Command.Put(7, K, V, Condition.ALWAYS, 0)));
+    golden.put("0100" + "0107016b0276760000", of(new PutOperation(7, K, V, Condition.ALWAYS, 0)));
     golden.put(
         "0100" + "0107016b00" + "02ac0202" + "8001",
-        of(new Command.Put(7, K, Bytes.EMPTY, AT, 128)));
-    golden.put("0100" + "0207016b01", of(new Command.Delete(7, K, Condition.ABSENT)));
-    golden.put("0100" + "03070000" + "01", of(new Command.DeleteRange(7, KeyRange.all(), 1)));
+        of(new PutOperation(7, K, Bytes.EMPTY, AT, 128)));
+    golden.put("0100" + "0207016b01", of(new DeleteOperation(7, K, Condition.ABSENT)));
+    golden.put("0100" + "03070000" + "01", of(new DeleteRangeOperation(7, KeyRange.all(), 1)));
     golden.put(
         "0100" + "0307026b037676" + "8020",
-        of(new Command.DeleteRange(7, KeyRange.of(K, V), 4096)));
+        of(new DeleteRangeOperation(7, KeyRange.of(K, V), 4096)));
     golden.put(
         "0100" + "0407" + "03" + "016b037676" + "016b00" + "016b01",
         of(
-            new Command.Batch(
+            new BatchOperation(
                 7, Batch.builder().put(K, V).delete(K).put(K, Bytes.EMPTY).build().writes())));
     golden.put("0100" + "05ffffffffffffffffff01", of(new Command.RegisterSession(-1)));
     golden.put("0100" + "06e807", of(new Command.ExpireSessions(1000)));
-    golden.put("0100" + "0707016b" + "ffffffffffffffffff01", of(new Command.Increment(7, K, -1)));
-    golden.put("0100" + "0807016b027676" + "8001", of(new Command.Append(7, K, V, 128)));
+    golden.put("0100" + "0707016b" + "ffffffffffffffffff01", of(new IncrementOperation(7, K, -1)));
+    golden.put("0100" + "0807016b027676" + "8001", of(new AppendOperation(7, K, V, 128)));
     golden.put(
         "0100" + "0907016b" + "8001" + "03" + "05",
-        of(new Command.Expire(7, K, 128, Edit.When.IF_LATER, 5)));
+        of(new ExpireOperation(7, K, 128, Edit.When.IF_LATER, 5)));
     golden.put("0100" + "0a8001", of(new Command.RemoveExpired(128)));
     golden.put("0100" + "178001", of(new Command.Advance(128)));
     golden.put(
         "01" + "0a0503" + "0207016b00",
-        new Submission(10, 5, 3, new Command.Delete(7, K, Condition.ALWAYS)));
+        new Submission(10, 5, 3, new DeleteOperation(7, K, Condition.ALWAYS)));
     golden.put(
         "01000c020007016b02ac0202000107026b03767602050102040b07016b05" + "0708016b0100",
-        of(new Command.Transact(CHECKS, STEPS, List.of())));
+        of(new TransactOperation(CHECKS, STEPS, List.of())));
     golden.put(
         "01000d09ffffffffffffffffff010c020007016b02ac0202000107026b03"
             + "767602050102040b07016b050708016b01",
@@ -203,9 +203,9 @@ class CodecTest {
     Bytes longest = utf8("k".repeat(CommandCodec.MAX_KEY_BYTES));
     KeyRange wide = KeyRange.of(longest.concat(utf8("a".repeat(200))), longest.concat(utf8("b")));
     KeyRange cut = KeyRange.of(longest.concat(utf8("a")), longest.concat(utf8("b")));
-    Submission written = of(new Command.DeleteRange(7, wide, 1));
+    Submission written = of(new DeleteRangeOperation(7, wide, 1));
     assertThat(CommandCodec.decode(CommandCodec.encode(written)))
-        .isEqualTo(of(new Command.DeleteRange(7, cut, 1)));
+        .isEqualTo(of(new DeleteRangeOperation(7, cut, 1)));
     assertThat(QueryCodec.decode(QueryCodec.encode(new Query.Count(7, wide))))
         .isEqualTo(new Query.Count(7, cut));
   }
@@ -344,7 +344,7 @@ class CodecTest {
 
   @Test
   void recordsRefuseNonsense() {
-    assertThatThrownBy(() -> new Command.DeleteRange(1, KeyRange.all(), 0))
+    assertThatThrownBy(() -> new DeleteRangeOperation(1, KeyRange.all(), 0))
         .hasMessage("limit: 0 (expected: >= 1)");
     Command command = new Command.RegisterSession(1);
     for (long[] wrong : new long[][] {{0, 0}, {1, -1}, {1, 1}}) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.EngineDecorator;
 import dev.quoin.kv.core.Stores;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -46,7 +47,7 @@ class JoinedEntriesTest {
   }
 
   private static Submission put(Bytes key, Bytes value, Condition condition, long expiry) {
-    return Submission.of(new Command.Put(1, key, value, condition, expiry));
+    return Submission.of(new PutOperation(1, key, value, condition, expiry));
   }
 
   @Test

@@ -14,7 +14,11 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.EngineDecorator;
 import dev.quoin.kv.core.Stores;
+import dev.quoin.kv.core.command.BatchOperation;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -57,7 +61,7 @@ class KeyspaceStateMachineTest {
   }
 
   private static Command put(Bytes key, String value, Condition condition) {
-    return new Command.Put(KEYSPACE, key, utf8(value), condition, 0);
+    return new PutOperation(KEYSPACE, key, utf8(value), condition, 0);
   }
 
   private static Command put(Bytes key, String value) {
@@ -107,10 +111,10 @@ class KeyspaceStateMachineTest {
             put(A, "2", Condition.ABSENT),
             put(A, "3", new Condition.VersionIs(new Version(1, 0))),
             put(B, "4", new Condition.VersionIs(new Version(9, 9))),
-            new Command.Delete(KEYSPACE, A, new Condition.VersionIs(new Version(1, 0))),
-            new Command.Delete(KEYSPACE, B, Condition.ALWAYS),
-            new Command.Batch(KEYSPACE, Batch.builder().put(B, A).put(A, B).build().writes()),
-            new Command.Delete(KEYSPACE, B, Condition.ALWAYS));
+            new DeleteOperation(KEYSPACE, A, new Condition.VersionIs(new Version(1, 0))),
+            new DeleteOperation(KEYSPACE, B, Condition.ALWAYS),
+            new BatchOperation(KEYSPACE, Batch.builder().put(B, A).put(A, B).build().writes()),
+            new DeleteOperation(KEYSPACE, B, Condition.ALWAYS));
     assertThat(results)
         .containsExactly(
             new Result.Written(new Version(1, 0)),
@@ -147,15 +151,15 @@ class KeyspaceStateMachineTest {
   @Test
   void whatHasExpiredIsAbsent() {
     apply(
-        new Command.Put(KEYSPACE, A, utf8("1"), Condition.ALWAYS, 3),
-        new Command.Put(KEYSPACE, B, utf8("1"), Condition.ALWAYS, 3));
+        new PutOperation(KEYSPACE, A, utf8("1"), Condition.ALWAYS, 3),
+        new PutOperation(KEYSPACE, B, utf8("1"), Condition.ALWAYS, 3));
     assertThat(value(A)).isEqualTo("1");
     apply(put(utf8("other"), "x"));
     assertThat(value(A)).isEqualTo("1");
     assertThat(apply(put(A, "2", Condition.ABSENT)))
         .containsExactly(new Result.Written(new Version(3, 0)));
     assertThat(value(B)).isNull();
-    assertThat(apply(new Command.DeleteRange(KEYSPACE, KeyRange.of(B, utf8("c")), 5)))
+    assertThat(apply(new DeleteRangeOperation(KEYSPACE, KeyRange.of(B, utf8("c")), 5)))
         .containsExactly(new Result.Deleted(0, false));
     assertThat(engine.get(engine.table("d7"), B)).isNull();
   }
@@ -168,12 +172,12 @@ class KeyspaceStateMachineTest {
             put(utf8("2"), "o"),
             put(utf8("3"), "o"),
             put(utf8("8"), "o"),
-            new Command.Delete(KEYSPACE, utf8("5"), Condition.ALWAYS),
-            new Command.DeleteRange(KEYSPACE, KeyRange.of(utf8("2"), utf8("8")), 2),
-            new Command.DeleteRange(KEYSPACE, KeyRange.of(utf8("2"), utf8("8")), 2),
-            new Command.DeleteRange(KEYSPACE, KeyRange.of(utf8("8"), utf8("2")), 2),
-            new Command.DeleteRange(KEYSPACE, KeyRange.atLeast(utf8("8")), 1),
-            new Command.DeleteRange(9, KeyRange.all(), 1));
+            new DeleteOperation(KEYSPACE, utf8("5"), Condition.ALWAYS),
+            new DeleteRangeOperation(KEYSPACE, KeyRange.of(utf8("2"), utf8("8")), 2),
+            new DeleteRangeOperation(KEYSPACE, KeyRange.of(utf8("2"), utf8("8")), 2),
+            new DeleteRangeOperation(KEYSPACE, KeyRange.of(utf8("8"), utf8("2")), 2),
+            new DeleteRangeOperation(KEYSPACE, KeyRange.atLeast(utf8("8")), 1),
+            new DeleteRangeOperation(9, KeyRange.all(), 1));
     assertThat(results.subList(4, 9))
         .containsExactly(
             new Result.Deleted(2, true),
@@ -191,8 +195,8 @@ class KeyspaceStateMachineTest {
   @Test
   void oneEntryNeverOutgrowsABatchOfAnEngine() {
     Bytes large = Bytes.copyOf(new byte[10 << 20]);
-    Command put = new Command.Put(KEYSPACE, A, large, Condition.ALWAYS, 0);
-    Command batch = new Command.Batch(KEYSPACE, Batch.builder().put(B, large).build().writes());
+    Command put = new PutOperation(KEYSPACE, A, large, Condition.ALWAYS, 0);
+    Command batch = new BatchOperation(KEYSPACE, Batch.builder().put(B, large).build().writes());
     List<Result> results = apply(put, batch, put, batch, put(B, "small"));
     assertThat(results.get(1)).isEqualTo(new Result.Written(new Version(1, 1)));
     for (Result refused : results.subList(2, 4)) {
@@ -217,7 +221,7 @@ class KeyspaceStateMachineTest {
     assertThat(value(A)).isEqualTo("2");
     assertThat(submit(5, 2, 0, put(A, "3", Condition.ABSENT)))
         .isEqualTo(new Result.ConditionFailed(new Version(3, 0)));
-    apply(new Command.Delete(KEYSPACE, A, Condition.ALWAYS));
+    apply(new DeleteOperation(KEYSPACE, A, Condition.ALWAYS));
     assertThat(submit(5, 2, 0, put(A, "3", Condition.ABSENT)))
         .isEqualTo(new Result.ConditionFailed(new Version(3, 0)));
     engine.close();
@@ -379,15 +383,15 @@ class KeyspaceStateMachineTest {
           default -> Condition.ALWAYS;
         };
     return switch (random.nextInt(12)) {
-      case 0 -> new Command.Delete(keyspace, key, condition);
-      case 1 -> new Command.DeleteRange(keyspace, KeyRange.atLeast(key), 1 + random.nextInt(5));
+      case 0 -> new DeleteOperation(keyspace, key, condition);
+      case 1 -> new DeleteRangeOperation(keyspace, KeyRange.atLeast(key), 1 + random.nextInt(5));
       case 2 ->
-          new Command.Batch(
+          new BatchOperation(
               keyspace, Batch.builder().put(key, utf8("b")).delete(utf8("k1")).build().writes());
       case 3 -> new Command.ExpireSessions(HybridLogicalClock.at(random.nextInt(100)));
       case 4 -> new Command.RegisterSession(1);
       default ->
-          new Command.Put(
+          new PutOperation(
               keyspace, key, utf8("v" + random.nextInt()), condition, random.nextInt(3) * 100L);
     };
   }

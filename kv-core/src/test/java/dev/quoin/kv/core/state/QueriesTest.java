@@ -13,7 +13,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.Stores;
+import dev.quoin.kv.core.command.BatchOperation;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -62,7 +64,7 @@ class QueriesTest {
   }
 
   private void put(Bytes key, Bytes value, long expiresAtMillis) {
-    apply(new Command.Put(KEYSPACE, key, value, Condition.ALWAYS, expiresAtMillis));
+    apply(new PutOperation(KEYSPACE, key, value, Condition.ALWAYS, expiresAtMillis));
   }
 
   private Response read(Query query) {
@@ -204,7 +206,7 @@ class QueriesTest {
               while (!stop.get()) {
                 Bytes value = utf8("v" + index);
                 apply(
-                    new Command.Batch(
+                    new BatchOperation(
                         KEYSPACE,
                         Batch.builder()
                             .put(keys.get(0), value)
@@ -214,7 +216,7 @@ class QueriesTest {
               }
             });
     apply(
-        new Command.Batch(
+        new BatchOperation(
             KEYSPACE, Batch.builder().put(keys.get(0), keys.get(0)).build().writes()));
     writer.start();
     try {

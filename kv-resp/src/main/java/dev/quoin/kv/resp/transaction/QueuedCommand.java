@@ -12,6 +12,7 @@ import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.rewrite.Rewrite;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -169,7 +170,9 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
               (answers, out) ->
                   RespWriter.integer(out, ((Response.Updated) answers.get(0)).number()));
     }
-    if (request instanceof Request.Update update) {
+    RequestType type = RequestType.of(request);
+    if (type == RequestType.UPDATE) {
+      Request.Update update = (Request.Update) request;
       // Whether there was an entry that can expire shows in the entry alone.
       return update.edit() instanceof Edit.Expire expire && expire.when() == Edit.When.ALWAYS
           ? new QueuedCommand(
@@ -177,10 +180,10 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
               (answers, out) -> RespWriter.integer(out, value(answers.get(0)) == null ? 0 : 1))
           : null;
     }
-    boolean hasCondition =
-        request instanceof Request.Put put
-            && !put.options().equals(PutOptions.ALWAYS.expires(put.options().expiry()));
-    return hasCondition || request instanceof Request.GetExpiry
+    PutOptions options =
+        type == RequestType.PUT ? ((Request.Put) request).options() : PutOptions.ALWAYS;
+    boolean hasCondition = !options.equals(PutOptions.ALWAYS.expires(options.expiry()));
+    return hasCondition || type == RequestType.GET_EXPIRY
         ? null
         : new QueuedCommand(
             List.of(request),

@@ -10,6 +10,7 @@ import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Scheduler.Cancellable;
@@ -266,20 +267,21 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   /** Returns what is to be handed on; null if it was refused. */
   private @Nullable Arrival admitted(Arrival arrival) {
     Request request = arrival.request();
+    RequestType type = RequestType.of(request);
     Responder responder = arrival.responder();
     AccountTable known = table;
     Identity who = responder.identity();
     Rights rights = rights(who, known);
     if (rights == null) {
-      if (request instanceof Request.Ping) {
+      if (type == RequestType.PING) {
         return arrival;
       }
       refuse(arrival, known == null ? notReadYet() : nobody(who));
       return null;
     }
     Responder told = ReadableKeys.of(request, rights, responder);
-    if (request instanceof Request.Many many) {
-      Selection selection = Selection.of(many, rights, who.name());
+    if (type == RequestType.MANY) {
+      Selection selection = Selection.of((Request.Many) request, rights, who.name());
       if (selection != null) {
         return selection.admitted(arrival.context(), audit.watchAll(request, told));
       }
@@ -291,7 +293,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       }
     }
     Responder audited = audit.watch(request, told);
-    if (request instanceof Request.Scan || request instanceof Request.Watch) {
+    if (type == RequestType.SCAN || type == RequestType.WATCH) {
       audited =
           new StreamAuthorizer(
               () -> missing(responder.identity(), request), why -> refuse(arrival, why), audited);

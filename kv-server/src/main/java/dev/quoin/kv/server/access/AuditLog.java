@@ -1,14 +1,13 @@
 package dev.quoin.kv.server.access;
 
-import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.server.config.SecurityConfig;
-import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Identity;
@@ -103,16 +102,15 @@ final class AuditLog implements AutoCloseable {
   }
 
   private boolean isNoted(Request request) {
-    if (request instanceof Request.Many many) {
-      return many.requests().stream().anyMatch(this::isNoted);
-    }
-    if (request instanceof Request.Transact transact) {
-      return transact.parts().stream().anyMatch(this::isNoted);
-    }
-    boolean isOfEntries = request.keyspace() != null || request instanceof Request.Export;
-    return !isOfEntries
-        ? request.isWrite() && !(request instanceof Request.OpenSession)
-        : request.isWrite() || reads;
+    RequestType type = RequestType.of(request);
+    return switch (type.scope()) {
+      case PARTS -> RequestType.parts(request).stream().anyMatch(this::isNoted);
+      case KEY, KEYS, RANGE -> request.isWrite() || reads;
+      case NODE, STORE ->
+          type == RequestType.EXPORT
+              ? reads
+              : request.isWrite() && type != RequestType.OPEN_SESSION;
+    };
   }
 
   /** Records how a request has ended. */
@@ -120,29 +118,31 @@ final class AuditLog implements AutoCloseable {
     if (file == null) {
       return;
     }
-    if (request instanceof Request.Many many) {
-      for (int i = 0; i < many.requests().size(); i++) {
-        Response its =
-            response instanceof Response.Many answers ? answers.responses().get(i) : response;
-        if (isNoted(many.requests().get(i)) || isRefusal(its)) {
-          note(many.requests().get(i), its, who, client);
+    switch (RequestType.of(request)) {
+      case MANY -> {
+        List<Request> parts = RequestType.parts(request);
+        for (int i = 0; i < parts.size(); i++) {
+          Response its =
+              response instanceof Response.Many answers ? answers.responses().get(i) : response;
+          if (isNoted(parts.get(i)) || isRefusal(its)) {
+            note(parts.get(i), its, who, client);
+          }
         }
       }
-      return;
+      case TRANSACT ->
+          keysByKeyspace((Request.Transact) request, response)
+              .forEach(
+                  (keyspace, keys) -> {
+                    Map<String, Object> fields = begin(request, keyspace, who, client);
+                    addKeys(keys, fields);
+                    write(fields, end(response));
+                  });
+      default -> {
+        Map<String, Object> fields = begin(request, RequestType.keyspace(request), who, client);
+        addKeys(request, fields);
+        write(fields, end(response));
+      }
     }
-    if (request instanceof Request.Transact transact) {
-      keysByKeyspace(transact, response)
-          .forEach(
-              (keyspace, keys) -> {
-                Map<String, Object> fields = begin(request, keyspace, who, client);
-                addKeys(keys, fields);
-                write(fields, end(response));
-              });
-      return;
-    }
-    Map<String, Object> fields = begin(request, request.keyspace(), who, client);
-    addKeys(request, fields);
-    write(fields, end(response));
   }
 
   private static boolean isRefusal(Response response) {
@@ -153,7 +153,7 @@ final class AuditLog implements AutoCloseable {
   private Map<String, Object> begin(
       Request request, @Nullable String keyspace, Identity who, String client) {
     Map<String, Object> fields = begin(who.name(), client);
-    fields.put("what", RequestKind.of(request).name().toLowerCase(Locale.ROOT));
+    fields.put("what", RequestType.of(request).label());
     if (keyspace != null) {
       fields.put("keyspace", keyspace);
     }
@@ -201,18 +201,13 @@ final class AuditLog implements AutoCloseable {
   private static void addKeys(Request request, Map<String, Object> fields) {
     Bytes key = request.key();
     KeyRange range = request.range();
-    if (request instanceof Request.CreateKeyspace create) {
-      fields.put("keyspace", create.name());
-    } else if (request instanceof Request.DropKeyspace drop) {
-      fields.put("keyspace", drop.name());
-    } else if (request instanceof Request.CreatePool create) {
-      fields.put("pool", create.name());
-    } else if (request instanceof Request.ChangeNode change) {
-      fields.put("node", change.node());
-    } else if (request instanceof Request.GetAll all) {
-      addKeys(all.keys(), fields);
-    } else if (request instanceof Request.Batch several) {
-      addKeys(several.batch().writes().stream().map(Batch.Write::key).toList(), fields);
+    RequestType type = RequestType.of(request);
+    if (type == RequestType.CREATE_POOL) {
+      fields.put("pool", ((Request.CreatePool) request).name());
+    } else if (type == RequestType.CHANGE_NODE) {
+      fields.put("node", ((Request.ChangeNode) request).node());
+    } else if (type.scope() == RequestType.Scope.KEYS) {
+      addKeys(RequestType.keys(request), fields);
     } else if (key != null) {
       fields.put("key", text(key));
     } else if (range != null) {

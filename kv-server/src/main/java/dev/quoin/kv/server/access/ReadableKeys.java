@@ -5,6 +5,7 @@ import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Overview;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
@@ -20,7 +21,9 @@ final class ReadableKeys extends ForwardingResponder {
 
   /** Returns the way back to the caller of a request, as it is unless keys may be told. */
   static Responder of(Request request, Rights rights, Responder caller) {
-    return request instanceof Request.GetOverview ? new ReadableKeys(rights, caller) : caller;
+    return RequestType.of(request) == RequestType.GET_OVERVIEW
+        ? new ReadableKeys(rights, caller)
+        : caller;
   }
 
   @Override

@@ -1,12 +1,12 @@
 package dev.quoin.kv.server.access;
 
-import dev.quoin.kv.Batch;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,30 +38,34 @@ final class Rights {
     return everywhere.contains(Permission.ADMIN);
   }
 
-  /** Returns the permission that a request needs and lacks, for people; null if it is allowed. */
+  /** Returns a permission that the request needs and the user lacks, or null if it is allowed. */
   @Nullable String missing(Request request) {
-    if (isForEverybody(request)) {
-      return null;
-    }
-    if (request instanceof Request.Transact transact) {
-      return Stream.concat(
-              transact.checks().stream().map(Rights::asRead), transact.parts().stream())
-          .map(this::missing)
-          .filter(Objects::nonNull)
-          .findFirst()
-          .orElse(null);
-    }
-    String keyspace = keyspace(request);
-    if (keyspace == null || keyspace.equals(Accounts.KEYSPACE)) {
-      return everywhere.contains(Permission.ADMIN) ? null : "admin:" + Grant.ANY;
-    }
-    if (request instanceof Request.CreateKeyspace || request instanceof Request.DropKeyspace) {
-      return missing(Permission.ADMIN, keyspace, request);
-    }
-    String missing = request.isWrite() ? missing(Permission.WRITE, keyspace, request) : null;
-    return missing == null && needsRead(request)
-        ? missing(Permission.READ, keyspace, request)
-        : missing;
+    return switch (RequestType.of(request).access()) {
+      case ANY_USER -> null;
+      case ADMIN -> missingAdmin();
+      case KEYSPACE_ADMIN -> missing(Permission.ADMIN, request);
+      case READ -> missing(Permission.READ, request);
+      case WRITE -> {
+        String write = missing(Permission.WRITE, request);
+        yield write == null && revealsValue(request) ? missing(Permission.READ, request) : write;
+      }
+      case OF_PARTS ->
+          Stream.concat(checks(request).map(Rights::asRead), RequestType.parts(request).stream())
+              .map(this::missing)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
+    };
+  }
+
+  private @Nullable String missingAdmin() {
+    return isAdministrator() ? null : "admin:" + Grant.ANY;
+  }
+
+  private static Stream<Check> checks(Request request) {
+    return RequestType.of(request) == RequestType.TRANSACT
+        ? ((Request.Transact) request).checks().stream()
+        : Stream.empty();
   }
 
   /** Whether an entry is as it was says as much of it as to read its version. */
@@ -71,43 +75,24 @@ final class Rights {
         : new Request.Count(check.keyspace(), ((Check.RangeUnchanged) check).range());
   }
 
-  /** What a client has to know to find its way, and says nothing of entries. */
-  private static boolean isForEverybody(Request request) {
-    return request instanceof Request.Ping
-        || request instanceof Request.Describe
-        || request instanceof Request.ListKeyspaces
-        || request instanceof Request.GetShardMap
-        || request instanceof Request.ListReplicas
-        || request instanceof Request.OpenSession;
+  private static boolean revealsValue(Request write) {
+    return RequestType.of(write) == RequestType.UPDATE
+        && Edit.Type.of(((Request.Update) write).edit()).revealsValue();
   }
 
-  private static @Nullable String keyspace(Request request) {
-    return request instanceof Request.CreateKeyspace create
-        ? create.name()
-        : request instanceof Request.DropKeyspace drop ? drop.name() : request.keyspace();
-  }
-
-  /** A sum, or the length of a value, says something of what was there. */
-  private static boolean needsRead(Request request) {
-    return !request.isWrite()
-        || (request instanceof Request.Update update
-            && !(update.edit() instanceof Edit.Expire || update.edit() instanceof Edit.Lease));
-  }
-
-  private @Nullable String missing(Permission permission, String keyspace, Request request) {
+  private @Nullable String missing(Permission permission, Request request) {
+    String keyspace = RequestType.keyspace(request);
+    if (keyspace == null || keyspace.equals(Accounts.KEYSPACE)) {
+      return missingAdmin();
+    }
     return everywhere.contains(permission) || covers(permission, keyspace, request)
         ? null
         : permission.name().toLowerCase(Locale.ROOT) + ":" + keyspace;
   }
 
   private boolean covers(Permission permission, String keyspace, Request request) {
-    if (request instanceof Request.GetAll all) {
-      return all.keys().stream().allMatch(key -> covers(permission, keyspace, key));
-    }
-    if (request instanceof Request.Batch several) {
-      return several.batch().writes().stream()
-          .map(Batch.Write::key)
-          .allMatch(key -> covers(permission, keyspace, key));
+    if (RequestType.of(request).scope() == RequestType.Scope.KEYS) {
+      return RequestType.keys(request).stream().allMatch(key -> covers(permission, keyspace, key));
     }
     Bytes key = request.key();
     if (key != null) {

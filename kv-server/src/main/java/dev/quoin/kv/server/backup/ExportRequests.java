@@ -1,11 +1,13 @@
 package dev.quoin.kv.server.backup;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.export.RemoteExport;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 
 /**
@@ -15,8 +17,9 @@ import dev.quoin.kv.spi.message.Response;
 public record ExportRequests(RequestService others, Export export) implements RequestService {
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    if (request instanceof Request.Export asked) {
-      caller.answer(new Response.Exported(RemoteExport.answer(export, asked.call())));
+    if (RequestType.of(request) == RequestType.EXPORT) {
+      Bytes call = ((Request.Export) request).call();
+      caller.answer(new Response.Exported(RemoteExport.answer(export, call)));
     } else {
       others.execute(context, request, caller);
     }

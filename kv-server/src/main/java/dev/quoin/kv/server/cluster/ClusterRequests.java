@@ -1,15 +1,16 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -72,9 +73,10 @@ public final class ClusterRequests implements RequestService {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    if (request instanceof Request.Describe) {
+    RequestType type = RequestType.of(request);
+    if (type == RequestType.DESCRIBE) {
       caller.answer(new Response.Described(facts.get()));
-    } else if (request instanceof Request.ListReplicas) {
+    } else if (type == RequestType.LIST_REPLICAS) {
       caller.answer(new Response.Replicas(cluster.replicas()));
     } else {
       RoutingContext asked = RoutingContext.of(context, shards.map());
@@ -109,80 +111,64 @@ public final class ClusterRequests implements RequestService {
   }
 
   private CompletableFuture<Answer> answer(RoutingContext asked, Request request) {
-    if (request instanceof Request.Watch watch) {
-      return watches.watch(asked, watch);
+    RequestType type = RequestType.of(request);
+    // Watches and transactions look up unknown keyspaces themselves.
+    if (type != RequestType.WATCH
+        && type != RequestType.TRANSACT
+        && UnknownKeyspaces.concerns(asked, request)) {
+      return unknown
+          .find(asked, request)
+          .thenCompose(
+              found ->
+                  found
+                      ? answer(asked.by(shards.map()), request)
+                      : completed(EmptyKeyspace.answer(request)));
     }
-    if (request instanceof Request.Transact transact) {
-      Request missing = UnknownKeyspaces.missing(asked, transact);
-      return missing == null
-          ? answerKnown(asked, request)
-          : unknown
-              .find(asked, missing)
-              .thenCompose(
-                  found ->
-                      found
-                          ? answer(asked.by(shards.map()), request)
-                          : answerKnown(asked, request));
-    }
-    return UnknownKeyspaces.concerns(asked, request)
-        ? unknown
-            .find(asked, request)
+    return switch (type) {
+      case GET, GET_EXPIRY -> keys.read(asked, request);
+      case PUT, UPDATE, DELETE, BATCH -> keys.write(asked, request);
+      case MANY -> many(asked, (Request.Many) request);
+      case TRANSACT -> transact(asked, (Request.Transact) request);
+      case WATCH -> watches.watch(asked, (Request.Watch) request);
+      case GET_ALL -> wide.getAll(asked, (Request.GetAll) request);
+      case COUNT -> wide.count(asked, (Request.Count) request);
+      case DELETE_RANGE -> wide.deleteRange(asked, (Request.DeleteRange) request);
+      case OPEN_SESSION -> sessions.open(asked, (Request.OpenSession) request);
+      case CREATE_POOL -> catalog.createPool(asked, (Request.CreatePool) request);
+      case CREATE_KEYSPACE -> catalog.create(asked, (Request.CreateKeyspace) request);
+      case DROP_KEYSPACE -> catalog.drop(asked, (Request.DropKeyspace) request);
+      case CHANGE_NODE -> catalog.changeNode(asked, (Request.ChangeNode) request);
+      case FINISH_UPGRADE -> catalog.finishUpgrade(asked);
+      case GET_SHARD_MAP -> completed(catalog.map(asked, (Request.GetShardMap) request));
+      case LIST_KEYSPACES -> completed(CatalogVerbs.keyspaces(asked));
+      case PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
+          throw new IllegalStateException(type.label() + " must be handled before this point");
+    };
+  }
+
+  private static CompletableFuture<Answer> completed(Response response) {
+    return CompletableFuture.completedFuture(Answer.of(response));
+  }
+
+  private CompletableFuture<Answer> transact(RoutingContext asked, Request.Transact transact) {
+    Request missing = UnknownKeyspaces.missing(asked, transact);
+    return missing == null
+        ? commit(asked, transact)
+        : unknown
+            .find(asked, missing)
             .thenCompose(
                 found ->
-                    found
-                        ? answer(asked.by(shards.map()), request)
-                        : CompletableFuture.completedFuture(
-                            Answer.of(EmptyKeyspace.answer(request))))
-        : answerKnown(asked, request);
+                    found ? transact(asked.by(shards.map()), transact) : commit(asked, transact));
   }
 
-  private CompletableFuture<Answer> answerKnown(RoutingContext asked, Request request) {
-    if (request instanceof Request.Transact transact) {
-      // A client that is told UNSUPPORTED falls back to counted fencing tokens, which are smaller.
-      // A stale copy of the catalog must not cause that.
-      return transact.needsLeases() && !shards.hasLevel(FeatureLevel.IDENTITIES)
-          ? barrier
-              .pass(asked.deadlineNanos())
-              .thenCompose(current -> transactions.transact(asked, transact))
-          : transactions.transact(asked, transact);
-    } else if (request instanceof Request.Get || request instanceof Request.GetExpiry) {
-      return keys.read(asked, request);
-    } else if (request instanceof Request.Put
-        || request instanceof Request.Update
-        || request instanceof Request.Delete
-        || request instanceof Request.Batch) {
-      return keys.write(asked, request);
-    } else if (request instanceof Request.Many many) {
-      return many(asked, many);
-    } else if (request instanceof Request.GetAll all) {
-      return wide.getAll(asked, all);
-    } else if (request instanceof Request.Count count) {
-      return wide.count(asked, count);
-    } else if (request instanceof Request.DeleteRange delete) {
-      return wide.deleteRange(asked, delete);
-    } else if (request instanceof Request.OpenSession open) {
-      return sessions.open(asked, open);
-    }
-    return ofCatalog(asked, request);
-  }
-
-  private CompletableFuture<Answer> ofCatalog(RoutingContext asked, Request request) {
-    if (request instanceof Request.CreatePool create) {
-      return catalog.createPool(asked, create);
-    } else if (request instanceof Request.CreateKeyspace create) {
-      return catalog.create(asked, create);
-    } else if (request instanceof Request.DropKeyspace drop) {
-      return catalog.drop(asked, drop);
-    } else if (request instanceof Request.ChangeNode change) {
-      return catalog.changeNode(asked, change);
-    } else if (request instanceof Request.FinishUpgrade) {
-      return catalog.finishUpgrade(asked);
-    } else if (request instanceof Request.GetShardMap get) {
-      return CompletableFuture.completedFuture(Answer.of(catalog.map(asked, get)));
-    } else if (request instanceof Request.ListKeyspaces) {
-      return CompletableFuture.completedFuture(Answer.of(CatalogVerbs.keyspaces(asked)));
-    }
-    throw new IllegalStateException(request + " is not answered here");
+  private CompletableFuture<Answer> commit(RoutingContext asked, Request.Transact transact) {
+    // A client that gets UNSUPPORTED falls back to counted fencing tokens, which are smaller. A
+    // stale copy of the catalog must not cause that.
+    return transact.needsLeases() && !shards.hasLevel(Feature.LEASES.level())
+        ? barrier
+            .pass(asked.deadlineNanos())
+            .thenCompose(current -> transactions.transact(asked, transact))
+        : transactions.transact(asked, transact);
   }
 
   /** All at once; each has a result of its own, and each write its own place in the session. */

@@ -7,6 +7,7 @@ import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Precondition;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.command.TransactOperation;
 import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.spi.message.Check;
@@ -97,7 +98,7 @@ final class ClusterTransactions {
         asked,
         new ShardMap.Shard(group, List.of(), null),
         request,
-        new Command.Transact(then.checks(), then.steps(), otherwise.steps()));
+        new TransactOperation(then.checks(), then.steps(), otherwise.steps()));
   }
 
   /**

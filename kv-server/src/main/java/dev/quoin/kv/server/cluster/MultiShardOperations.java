@@ -7,8 +7,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.KeyspaceLimits;
+import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Query;
-import dev.quoin.kv.core.command.RequestTranslator;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -39,7 +40,7 @@ final class MultiShardOperations {
     Set<Bytes> keys = new LinkedHashSet<>(all.keys());
     Map<Shard, List<Bytes>> byShard = new LinkedHashMap<>();
     for (Bytes key : keys) {
-      RequestTranslator.checkKey(keyspace, key);
+      KeyspaceLimits.checkKey(keyspace, key);
       byShard.computeIfAbsent(asked.map().shard(keyspace, key), none -> new ArrayList<>()).add(key);
     }
     List<CompletableFuture<Answer>> parts = new ArrayList<>();
@@ -84,7 +85,7 @@ final class MultiShardOperations {
   CompletableFuture<Answer> count(RoutingContext asked, Request.Count count) {
     KeyspaceRoute keyspace = asked.keyspace(count.keyspace());
     List<Shard> concerned = asked.map().shards(keyspace, count.range());
-    Query query = RequestTranslator.query(keyspace.number(), count);
+    Query query = Query.of(keyspace.number(), count);
     Consistency consistency = shards.consistency(keyspace, null);
     if (concerned.size() == 1) {
       return shards.readOne(asked, concerned.get(0), query, consistency);
@@ -107,7 +108,7 @@ final class MultiShardOperations {
   CompletableFuture<Answer> deleteRange(RoutingContext asked, Request.DeleteRange delete) {
     KeyspaceRoute keyspace = asked.keyspace(delete.keyspace());
     List<Shard> concerned = asked.map().shards(keyspace, delete.range());
-    Command command = RequestTranslator.command(keyspace, delete, REMOVED_PER_STEP);
+    Command command = Operation.of(keyspace, delete, REMOVED_PER_STEP);
     if (concerned.size() == 1) {
       return shards.writeOne(asked, concerned.get(0), delete, command);
     }

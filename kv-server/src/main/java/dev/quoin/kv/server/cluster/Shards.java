@@ -3,11 +3,9 @@ package dev.quoin.kv.server.cluster;
 import dev.quoin.kv.Acknowledgement;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.Shard;
@@ -17,16 +15,21 @@ import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,13 @@ import org.jspecify.annotations.Nullable;
  * another node leads. Thread-safe; nothing blocks.
  */
 final class Shards {
+  /** Highest level first. Raft pools ignore a requested acknowledgement, so it needs no level. */
+  private static final List<Feature> GATED =
+      Stream.of(Feature.values())
+          .filter(feature -> feature != Feature.EVENTUAL_POOLS)
+          .sorted(Comparator.comparingInt(Feature::level).reversed())
+          .toList();
+
   private final Cluster cluster;
 
   Shards(Cluster cluster) {
@@ -52,18 +62,19 @@ final class Shards {
     return map;
   }
 
-  /** Throws UNSUPPORTED for what older nodes of the cluster would not understand. */
+  /** Throws UNSUPPORTED if the request needs a higher feature level than the cluster has. */
   void checkFeatures(Request request) {
-    boolean isUpdate =
-        request instanceof Request.Update
-            || request instanceof Request.GetExpiry
-            || (request instanceof Request.Put put && !Expiry.NEVER.equals(put.options().expiry()));
-    if (request.needsLeases()) {
-      checkLevel(FeatureLevel.IDENTITIES, "leases that own entries");
-    } else if (isUpdate) {
-      checkLevel(FeatureLevel.UPDATES, "expiry, increment and append");
-    } else if (request instanceof Request.Transact) {
-      checkLevel(FeatureLevel.TRANSACTIONS, "transactions");
+    int level = cluster.catalog().featureLevel();
+    if (level == Feature.LATEST_LEVEL) {
+      return;
+    }
+    for (Feature feature : GATED) {
+      if (level < feature.level() && feature.isNeededBy(request)) {
+        throw KvException.notApplied(
+            ErrorCode.UNSUPPORTED,
+            "%s need feature level %s, but the cluster has level %s; run \"kv upgrade finish\" once all nodes have this release"
+                .formatted(feature.description(), feature.level(), level));
+      }
     }
   }
 
@@ -74,17 +85,6 @@ final class Shards {
   /** Returns whether all nodes understand a feature level. */
   boolean hasLevel(int level) {
     return cluster.catalog().featureLevel() >= level;
-  }
-
-  private void checkLevel(int expected, String use) {
-    int level = cluster.catalog().featureLevel();
-    if (level < expected) {
-      throw KvException.notApplied(
-          ErrorCode.UNSUPPORTED,
-          "the cluster has feature level %s (expected: %s, for %s): run"
-                  .formatted(level, expected, use)
-              + " \"kv upgrade finish\" once all its nodes have this release");
-    }
   }
 
   /** Has a command carried out that is the whole request. */
@@ -112,18 +112,12 @@ final class Shards {
     Shard shard = stamp == RequestContext.NO_STAMP ? target : target.stamped(stamp);
     Submission submission = asked.submission(command);
     CompletableFuture<Applied> applying =
-        acknowledgement(request) == Acknowledgement.STRONG
+        RequestType.acknowledgement(request) == Acknowledgement.STRONG
             ? shard.submitStrongly(submission, asked.deadlineNanos())
             : shard.submit(submission, asked.deadlineNanos());
     return applying.thenApply(
         applied ->
             new Answer(applied.result().toResponse(request), seen(asked, shard, applied.index())));
-  }
-
-  private static @Nullable Acknowledgement acknowledgement(Request request) {
-    return request instanceof Request.Put put
-        ? put.options().acknowledgement()
-        : request instanceof Request.Delete delete ? delete.options().acknowledgement() : null;
   }
 
   /** Does a read that is the whole request. */

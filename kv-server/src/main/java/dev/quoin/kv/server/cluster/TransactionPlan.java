@@ -1,9 +1,8 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Precondition;
-import dev.quoin.kv.core.command.TransactionTranslator;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -31,7 +30,10 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
    * @param stepOf which part of the request each of them is
    */
   record Part(
-      List<Precondition> checks, List<Integer> checkOf, List<Command> steps, List<Integer> stepOf) {
+      List<Precondition> checks,
+      List<Integer> checkOf,
+      List<Operation> steps,
+      List<Integer> stepOf) {
     Part() {
       this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
@@ -56,7 +58,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
       Request step = steps.get(i);
       KeyspaceRoute keyspace = asked.keyspace(String.valueOf(step.keyspace()));
       Part part = plan.at(group(asked, keyspace, Objects.requireNonNull(step.key())));
-      part.steps().add(TransactionTranslator.step(keyspace, step));
+      part.steps().add(Operation.step(keyspace, step));
       part.stepOf().add(i);
     }
     return plan;
@@ -75,7 +77,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
       part.checks()
           .add(
               groups.size() == 1
-                  ? TransactionTranslator.check(keyspace, check, isNegated)
+                  ? Precondition.of(keyspace, check, isNegated)
                   : measured(keyspace, (Check.RangeUnchanged) check));
       part.checkOf().add(index);
     }

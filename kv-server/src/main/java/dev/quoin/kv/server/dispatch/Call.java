@@ -5,8 +5,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Responder;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -139,9 +141,10 @@ final class Call implements RequestService.Caller {
     if (begun || failure == null) {
       dispatcher.listener().ended(kind, failure, queuedNanos, nanos);
       dispatcher.slow().ended(request, responder, failure, nanos, now);
-      if (request instanceof Request.Many many) {
-        int writes = (int) many.requests().stream().filter(Request::isWrite).count();
-        dispatcher.listener().endedTogether(many.requests().size() - writes, writes);
+      if (kind == RequestKind.MANY) {
+        List<Request> parts = RequestType.parts(request);
+        int writes = (int) parts.stream().filter(Request::isWrite).count();
+        dispatcher.listener().endedTogether(parts.size() - writes, writes);
       }
     } else {
       dispatcher.listener().refused(kind, failure, nanos);

@@ -157,11 +157,11 @@ public final class Dispatcher implements RequestHandler {
 
   /** Returns the call of a request that is to be run, null if it was seen to. */
   private @Nullable Call letIn(RequestContext context, Request request, Responder responder) {
-    if (request instanceof Request.Ping) {
+    RequestKind kind = RequestKind.of(request);
+    if (kind == RequestKind.PING) {
       responder.answer(Response.Done.INSTANCE, true);
       return null;
     }
-    RequestKind kind = RequestKind.of(request);
     long now = clock.nanos();
     long waited = responder.waitedNanos(now);
     // What takes long waits for its turn until its deadline.
@@ -178,7 +178,7 @@ public final class Dispatcher implements RequestHandler {
     Call call = new Call(this, context, request, responder, kind, bytes, now - waited);
     if (closed) {
       call.fail(new Refusal(ErrorCode.UNAVAILABLE, "the node is stopping"));
-    } else if (request instanceof Request.Scan) {
+    } else if (kind == RequestKind.SCAN) {
       ScanStream stream = new ScanStream(this, call, longThreads);
       streams.add(stream);
       stream.start();

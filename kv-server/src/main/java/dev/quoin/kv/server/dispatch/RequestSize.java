@@ -1,6 +1,7 @@
 package dev.quoin.kv.server.dispatch;
 
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 
 /** About how much memory a request takes while it is under way. */
 final class RequestSize {
@@ -13,14 +14,10 @@ final class RequestSize {
   private RequestSize() {}
 
   static long of(Request request) {
-    long more = 0;
-    if (request instanceof Request.Many many) {
-      more = FIXED * many.requests().size();
-    } else if (request instanceof Request.Transact transact) {
-      more = FIXED * (transact.then().size() + transact.otherwise().size());
-    } else if (request instanceof Request.Scan scan) {
-      more = Math.min(scan.scan().pageBytes(), LONGEST_PAGE);
-    }
+    long more =
+        RequestType.of(request) == RequestType.SCAN
+            ? Math.min(((Request.Scan) request).scan().pageBytes(), LONGEST_PAGE)
+            : FIXED * RequestType.parts(request).size();
     return FIXED + request.bytes() + more;
   }
 }

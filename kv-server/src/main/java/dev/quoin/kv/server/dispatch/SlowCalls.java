@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class SlowCalls {
       Responder caller,
       @Nullable ErrorCode failure,
       long tookNanos) {
-    Request first = request instanceof Request.Many many ? many.requests().get(0) : request;
+    Request first = kind == RequestKind.MANY ? RequestType.parts(request).get(0) : request;
     String keyspace = first.keyspace();
     Bytes key = request.key();
     return new SlowCall(

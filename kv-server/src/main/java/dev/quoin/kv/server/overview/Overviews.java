@@ -12,6 +12,7 @@ import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -103,7 +104,7 @@ public final class Overviews implements RequestService, AutoCloseable {
 
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {
-    if (!(request instanceof Request.GetOverview)) {
+    if (RequestType.of(request) != RequestType.GET_OVERVIEW) {
       requests.execute(context, request, caller);
       return;
     }

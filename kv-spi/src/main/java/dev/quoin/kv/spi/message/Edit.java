@@ -4,7 +4,10 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KvException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link Request.Update} does to an entry. Immutable. */
@@ -166,5 +169,41 @@ public sealed interface Edit {
     IF_LATER,
     /** It expires later than it is to, or stays. */
     IF_EARLIER
+  }
+
+  /** The descriptor of each kind of edit. Not part of the SPI: it may change in any release. */
+  enum Type {
+    INCREMENT(Increment.class, Feature.UPDATES, true),
+    APPEND(Append.class, Feature.UPDATES, true),
+    EXPIRE(Expire.class, Feature.UPDATES, false),
+    LEASE(Lease.class, Feature.LEASES, false);
+
+    private static final Map<Class<?>, Type> BY_CLASS =
+        Stream.of(values()).collect(Collectors.toMap(type -> type.record, type -> type));
+
+    private final Class<? extends Edit> record;
+    private final Feature feature;
+    private final boolean revealsValue;
+
+    Type(Class<? extends Edit> record, Feature feature, boolean revealsValue) {
+      this.record = record;
+      this.feature = feature;
+      this.revealsValue = revealsValue;
+    }
+
+    public static Type of(Edit edit) {
+      return Objects.requireNonNull(BY_CLASS.get(edit.getClass()));
+    }
+
+    Feature feature() {
+      return feature;
+    }
+
+    /**
+     * Returns whether the response depends on the value, so that the edit needs read permission.
+     */
+    public boolean revealsValue() {
+      return revealsValue;
+    }
   }
 }

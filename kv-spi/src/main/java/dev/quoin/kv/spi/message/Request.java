@@ -3,7 +3,6 @@ package dev.quoin.kv.spi.message;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.DeleteOptions;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
@@ -61,26 +60,22 @@ public sealed interface Request {
 
   /** Returns whether nodes of the first release do not know it; wires then refuse it to them. */
   default boolean needsUpdates() {
-    return this instanceof Put put
-        ? !(put.options().expiry() instanceof Expiry.Never)
-        : this instanceof GetExpiry || this instanceof Update || this instanceof FinishUpgrade;
+    return Feature.UPDATES.isNeededBy(this);
   }
 
   /** Returns whether nodes before the release with transactions do not know it. */
   default boolean needsTransactions() {
-    return false;
+    return Feature.TRANSACTIONS.isNeededBy(this);
   }
 
   /** Returns whether nodes before the release with eventual pools do not know it. */
   default boolean needsEventualPools() {
-    return this instanceof CreatePool
-        || (this instanceof Put put && put.options().acknowledgement() != null)
-        || (this instanceof Delete delete && delete.options().acknowledgement() != null);
+    return Feature.EVENTUAL_POOLS.isNeededBy(this);
   }
 
   /** Returns whether nodes before the release with {@link Edit.Lease} do not know it. */
   default boolean needsLeases() {
-    return this instanceof Update update && update.edit() instanceof Edit.Lease;
+    return Feature.LEASES.isNeededBy(this);
   }
 
   /** Returns how many bytes its keys and values have. */
@@ -442,11 +437,15 @@ public sealed interface Request {
     }
 
     private static boolean mayHave(Request part) {
-      return part instanceof Put put
-          ? put.options().equals(PutOptions.ALWAYS.expires(put.options().expiry()))
-          : part instanceof Delete delete
-              ? delete.options().equals(DeleteOptions.ALWAYS)
-              : part instanceof Get || part instanceof Update;
+      return switch (RequestType.of(part)) {
+        case GET, UPDATE -> true;
+        case PUT -> {
+          PutOptions options = ((Put) part).options();
+          yield options.equals(PutOptions.ALWAYS.expires(options.expiry()));
+        }
+        case DELETE -> ((Delete) part).options().equals(DeleteOptions.ALWAYS);
+        default -> false;
+      };
     }
 
     /** Returns all that it may do. */
@@ -465,16 +464,6 @@ public sealed interface Request {
         return then.get(0).key();
       }
       return checks.get(0) instanceof Check.Unchanged one ? one.key() : null;
-    }
-
-    @Override
-    public boolean needsTransactions() {
-      return true;
-    }
-
-    @Override
-    public boolean needsLeases() {
-      return parts().stream().anyMatch(Request::needsLeases);
     }
 
     @Override
@@ -507,25 +496,15 @@ public sealed interface Request {
 
     /** Returns whether a request may travel with others. */
     public static boolean mayHave(Request request) {
-      return request instanceof Get
-          || request instanceof Put
-          || request instanceof Update
-          || request instanceof Delete;
+      return switch (RequestType.of(request)) {
+        case GET, PUT, UPDATE, DELETE -> true;
+        default -> false;
+      };
     }
 
     @Override
     public boolean isWrite() {
       return requests.stream().anyMatch(Request::isWrite);
-    }
-
-    @Override
-    public boolean needsUpdates() {
-      return requests.stream().anyMatch(Request::needsUpdates);
-    }
-
-    @Override
-    public boolean needsEventualPools() {
-      return requests.stream().anyMatch(Request::needsEventualPools);
     }
 
     @Override

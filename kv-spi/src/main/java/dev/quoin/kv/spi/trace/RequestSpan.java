@@ -1,13 +1,11 @@
 package dev.quoin.kv.spi.trace;
 
 import dev.quoin.kv.spi.message.Request;
-import java.util.Locale;
-import java.util.regex.Pattern;
+import dev.quoin.kv.spi.message.RequestType;
 import org.jspecify.annotations.Nullable;
 
 /** The span of a request at either end of a wire, named as databases name theirs. */
 public final class RequestSpan {
-  private static final Pattern WORD = Pattern.compile("(?<=[a-z])(?=[A-Z])");
 
   private RequestSpan() {}
 
@@ -18,7 +16,7 @@ public final class RequestSpan {
    */
   public static Span begin(
       Tracer tracer, Span.Kind kind, Request request, @Nullable String parent) {
-    String operation = operation(request);
+    String operation = RequestType.of(request).label();
     String keyspace = request.keyspace();
     String name = keyspace == null ? operation : operation + " " + keyspace;
     Span span = tracer.begin(kind, name, parent);
@@ -34,19 +32,10 @@ public final class RequestSpan {
     return size < 2 ? span : span.set("db.operation.batch.size", size);
   }
 
-  /** Returns its name as metrics have it, such as {@code get_all}. */
-  private static String operation(Request request) {
-    return WORD.matcher(request.getClass().getSimpleName())
-        .replaceAll("_")
-        .toLowerCase(Locale.ROOT);
-  }
-
   private static int size(Request request) {
-    if (request instanceof Request.Many many) {
-      return many.requests().size();
-    } else if (request instanceof Request.Batch batch) {
-      return batch.batch().writes().size();
-    }
-    return request instanceof Request.GetAll all ? all.keys().size() : 1;
+    RequestType type = RequestType.of(request);
+    return type == RequestType.MANY
+        ? RequestType.parts(request).size()
+        : type.scope() == RequestType.Scope.KEYS ? RequestType.keys(request).size() : 1;
   }
 }

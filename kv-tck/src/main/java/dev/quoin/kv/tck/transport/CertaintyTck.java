@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.tck.Awaits;
@@ -38,7 +38,7 @@ abstract class CertaintyTck extends TransportSuite {
   void noteWhatIsHandled() {
     node.does(
         (context, request, responder) -> {
-          if (request instanceof Request.Put) {
+          if (RequestType.of(request) == RequestType.PUT) {
             handled.add(numberOf(request));
           }
           TestNode.echo(context, request, responder);

@@ -10,6 +10,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -142,7 +143,7 @@ abstract class NetworkTck extends TransportSuite {
     Bytes page = UnsafeBytes.wrap(new byte[PAGE_BYTES]);
     node.does(
         (context, request, responder) -> {
-          if (request instanceof Request.Scan) {
+          if (RequestType.of(request) == RequestType.SCAN) {
             PageSource source = new PageSource(responder, 2_048, page);
             sources.add(source);
             scans.add(new TestNode.Arrival(context, request, responder));

@@ -5,6 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +27,7 @@ final class RandomAnswers {
 
   /** Returns the answers of a request: one, or the pages of a scan. */
   List<Response> answers(Request request) {
-    boolean toGroups = isOfEntries(request);
+    boolean toGroups = RequestType.of(request).accessesEntries();
     if (toGroups && chance(8) == 0) {
       return List.of(clusters.moved());
     }
@@ -36,25 +37,8 @@ final class RandomAnswers {
         .toList();
   }
 
-  /** Returns whether a request is for the shards of some keys. */
-  private static boolean isOfEntries(Request request) {
-    return request instanceof Request.Get
-        || request instanceof Request.GetAll
-        || request instanceof Request.GetExpiry
-        || request instanceof Request.Put
-        || request instanceof Request.Update
-        || request instanceof Request.Delete
-        || request instanceof Request.DeleteRange
-        || request instanceof Request.Batch
-        || request instanceof Request.Scan
-        || request instanceof Request.Count
-        || request instanceof Request.Many
-        || request instanceof Request.Transact
-        || request instanceof Request.Watch;
-  }
-
   private List<Response> plain(Request request) {
-    if (!(request instanceof Request.Scan)) {
+    if (RequestType.of(request) != RequestType.SCAN) {
       return List.of(answer(request));
     }
     List<Response> pages = new ArrayList<>();
@@ -65,56 +49,39 @@ final class RandomAnswers {
   }
 
   private Response answer(Request request) {
-    if (request instanceof Request.Describe) {
-      return new Response.Described(facts());
-    }
-    if (request instanceof Request.ListKeyspaces) {
-      return new Response.Names(records.list(records::text));
-    }
-    if (request instanceof Request.Get get) {
-      return odd() ? Response.Found.NOTHING : new Response.Found(entry(get.key()));
-    }
-    if (request instanceof Request.GetAll get) {
-      return new Response.Entries(
-          get.keys().stream().filter(key -> odd()).map(this::entry).toList());
-    }
-    if (request instanceof Request.Put) {
-      return odd() ? new Response.Written(records.version()) : conditionFailed();
-    }
-    if (request instanceof Request.Update) {
-      return new Response.Updated(odd() ? null : records.version(), records.anyLong());
-    }
-    if (request instanceof Request.GetExpiry) {
-      return odd() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
-    }
-    if (request instanceof Request.Delete) {
-      return odd() ? new Response.Counted(chance(2)) : conditionFailed();
-    }
-    if (request instanceof Request.DeleteRange) {
-      return new Response.Removed(records.positive(), odd());
-    }
-    if (request instanceof Request.Batch) {
-      return new Response.Written(records.version());
-    }
-    if (request instanceof Request.Count) {
-      return new Response.Counted(records.positive());
-    }
-    if (request instanceof Request.Many many) {
-      return new Response.Many(many.requests().stream().map(this::partOrFailure).toList());
-    }
-    if (request instanceof Request.Transact transact) {
-      return transacted(transact);
-    }
-    if (request instanceof Request.Watch) {
-      return new Response.Changes(1 + chance(9), records.list(this::changes));
-    }
-    if (request instanceof Request.GetShardMap) {
-      return odd() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
-    }
-    if (request instanceof Request.ListReplicas) {
-      return new Response.Replicas(records.list(clusters::replica));
-    }
-    return Response.Done.INSTANCE;
+    return switch (RequestType.of(request)) {
+      case DESCRIBE -> new Response.Described(facts());
+      case LIST_KEYSPACES -> new Response.Names(records.list(records::text));
+      case GET ->
+          odd() ? Response.Found.NOTHING : new Response.Found(entry(((Request.Get) request).key()));
+      case GET_ALL ->
+          new Response.Entries(
+              RequestType.keys(request).stream().filter(key -> odd()).map(this::entry).toList());
+      case PUT -> odd() ? new Response.Written(records.version()) : conditionFailed();
+      case UPDATE -> new Response.Updated(odd() ? null : records.version(), records.anyLong());
+      case GET_EXPIRY ->
+          odd() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
+      case DELETE -> odd() ? new Response.Counted(chance(2)) : conditionFailed();
+      case DELETE_RANGE -> new Response.Removed(records.positive(), odd());
+      case BATCH -> new Response.Written(records.version());
+      case COUNT -> new Response.Counted(records.positive());
+      case MANY ->
+          new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
+      case TRANSACT -> transacted((Request.Transact) request);
+      case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
+      case GET_SHARD_MAP -> odd() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
+      case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
+      case PING,
+          OPEN_SESSION,
+          CREATE_POOL,
+          CREATE_KEYSPACE,
+          DROP_KEYSPACE,
+          CHANGE_NODE,
+          FINISH_UPGRADE ->
+          Response.Done.INSTANCE;
+      case SCAN, GET_OVERVIEW, EXPORT ->
+          throw new IllegalArgumentException("no random response to " + request);
+    };
   }
 
   private Response.Changes.Part changes() {
@@ -142,13 +109,12 @@ final class RandomAnswers {
   }
 
   private Response unconditional(Request part) {
-    return part instanceof Request.Get
-        ? answer(part)
-        : part instanceof Request.Update
-            ? new Response.Updated(null, records.anyLong())
-            : part instanceof Request.Delete
-                ? new Response.Counted(chance(2))
-                : Response.Done.INSTANCE;
+    return switch (RequestType.of(part)) {
+      case GET -> answer(part);
+      case UPDATE -> new Response.Updated(null, records.anyLong());
+      case DELETE -> new Response.Counted(chance(2));
+      default -> Response.Done.INSTANCE;
+    };
   }
 
   private Response partOrFailure(Request part) {

@@ -8,6 +8,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.tck.Seeds;
 import java.time.Duration;
@@ -122,10 +123,12 @@ abstract class RecordTck extends TransportSuite {
 
   /** Returns what tells this request from others; not all that is in requests has an equals. */
   private static Object comparable(Request request) {
-    if (request instanceof Request.Batch batch) {
+    if (RequestType.of(request) == RequestType.BATCH) {
+      Request.Batch batch = (Request.Batch) request;
       return List.of(batch.keyspace(), batch.batch().writes());
     }
-    if (request instanceof Request.Scan scan) {
+    if (RequestType.of(request) == RequestType.SCAN) {
+      Request.Scan scan = (Request.Scan) request;
       Scan what = scan.scan();
       return List.of(
           scan.keyspace(),

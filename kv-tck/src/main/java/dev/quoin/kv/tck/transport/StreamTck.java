@@ -7,7 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
@@ -39,7 +39,7 @@ abstract class StreamTck extends TransportSuite {
   private void serves(int pages, Bytes value) {
     node.does(
         (context, request, responder) -> {
-          if (request instanceof Request.Scan) {
+          if (RequestType.of(request) == RequestType.SCAN) {
             PageSource source = new PageSource(responder, pages, value);
             sources.add(source);
             source.start();
@@ -53,7 +53,7 @@ abstract class StreamTck extends TransportSuite {
   private void keepsScans() {
     node.does(
         (context, request, responder) -> {
-          if (request instanceof Request.Scan) {
+          if (RequestType.of(request) == RequestType.SCAN) {
             node.keep(context, request, responder);
           } else {
             TestNode.echo(context, request, responder);

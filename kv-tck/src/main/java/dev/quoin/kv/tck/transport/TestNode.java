@@ -2,10 +2,12 @@ package dev.quoin.kv.tck.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
@@ -74,12 +76,16 @@ final class TestNode implements RequestHandler {
   }
 
   static Response echoOf(Request request) {
-    if (request instanceof Request.Get get) {
-      return new Response.Found(new Entry(get.key(), get.key(), new Version(1, 0)));
-    }
-    if (request instanceof Request.Put put) {
-      return new Response.Written(new Version(put.value().length(), put.value().hashCode()));
-    }
-    return Response.Done.INSTANCE;
+    return switch (RequestType.of(request)) {
+      case GET -> {
+        Bytes key = ((Request.Get) request).key();
+        yield new Response.Found(new Entry(key, key, new Version(1, 0)));
+      }
+      case PUT -> {
+        Bytes value = ((Request.Put) request).value();
+        yield new Response.Written(new Version(value.length(), value.hashCode()));
+      }
+      default -> Response.Done.INSTANCE;
+    };
   }
 }

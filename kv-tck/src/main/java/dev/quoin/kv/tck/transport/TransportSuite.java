@@ -161,7 +161,7 @@ abstract class TransportSuite {
 
   /** Returns the number of the key of a read or write that was made here. */
   static long numberOf(Request request) {
-    Bytes key = request instanceof Request.Put put ? put.key() : ((Request.Get) request).key();
+    Bytes key = requireNonNull(request.key());
     return Long.parseLong(key.toUtf8().substring("key-".length()));
   }
 

@@ -1,26 +1,18 @@
 package dev.quoin.kv.testkit.simulation;
 
 import dev.quoin.kv.AsyncKeyspace;
-import dev.quoin.kv.Batch;
-import dev.quoin.kv.Bytes;
-import dev.quoin.kv.DeleteOptions;
-import dev.quoin.kv.Entry;
-import dev.quoin.kv.Expiry;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Lease;
-import dev.quoin.kv.Page;
-import dev.quoin.kv.PutOptions;
-import dev.quoin.kv.ReadOptions;
-import dev.quoin.kv.Scan;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
-import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
 import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.internal.BlockingKeyspace;
+import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -31,10 +23,6 @@ import dev.quoin.kv.spi.transaction.Transactions;
 import dev.quoin.kv.spi.watch.StoreWatch;
 import dev.quoin.kv.spi.watch.WatchableStore;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Collection;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -115,7 +103,7 @@ final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
 
   @Override
   public Keyspace keyspace(String name) {
-    return new Blocking(client.keyspace(name).async());
+    return new Blocking((Edits.Async) client.keyspace(name).async());
   }
 
   /** Returns the keyspaces that the nodes know of now. */
@@ -128,21 +116,17 @@ final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
   @Override
   public void close() {}
 
-  private final class Blocking implements Keyspace {
-    private final AsyncKeyspace async;
+  private final class Blocking extends BlockingKeyspace {
+    private final Edits.Async async;
 
-    Blocking(AsyncKeyspace async) {
+    Blocking(Edits.Async async) {
+      super(async);
       this.async = async;
     }
 
     @Override
-    public String name() {
-      return async.name();
-    }
-
-    @Override
-    public Duration timeout() {
-      return async.timeout();
+    protected <T> T await(CompletableFuture<T> call) {
+      return cluster.await(call);
     }
 
     @Override
@@ -156,78 +140,8 @@ final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
     }
 
     @Override
-    public Optional<Entry> get(Bytes key, ReadOptions options) {
-      return cluster.await(async.get(key, options));
-    }
-
-    @Override
-    public Map<Bytes, Entry> getAll(Collection<Bytes> keys, ReadOptions options) {
-      return cluster.await(async.getAll(keys, options));
-    }
-
-    @Override
-    public Version put(Bytes key, Bytes value, PutOptions options) {
-      return cluster.await(async.put(key, value, options));
-    }
-
-    @Override
-    public Optional<Version> putIfAbsent(Bytes key, Bytes value) {
-      return cluster.await(async.putIfAbsent(key, value));
-    }
-
-    @Override
-    public Optional<Version> compareAndSet(Bytes key, Version expected, Bytes value) {
-      return cluster.await(async.compareAndSet(key, expected, value));
-    }
-
-    @Override
-    public Optional<Instant> expiry(Bytes key) {
-      return cluster.await(async.expiry(key));
-    }
-
-    @Override
-    public boolean expire(Bytes key, Expiry expiry) {
-      return cluster.await(async.expire(key, expiry));
-    }
-
-    @Override
-    public long increment(Bytes key, long delta) {
-      return cluster.await(async.increment(key, delta));
-    }
-
-    @Override
-    public long append(Bytes key, Bytes suffix) {
-      return cluster.await(async.append(key, suffix));
-    }
-
-    @Override
-    public boolean delete(Bytes key, DeleteOptions options) {
-      return cluster.await(async.delete(key, options));
-    }
-
-    @Override
-    public long deleteRange(KeyRange range) {
-      return cluster.await(async.deleteRange(range));
-    }
-
-    @Override
-    public Version batch(Batch batch) {
-      return cluster.await(async.batch(batch));
-    }
-
-    @Override
-    public Page scan(Scan scan) {
-      return cluster.await(async.scan(scan));
-    }
-
-    @Override
     public Watch watch(KeyRange range, WatchOptions options) {
       return StoreWatch.begin(SimulatedKv.this, platform, name(), range, options);
-    }
-
-    @Override
-    public long count(KeyRange range) {
-      return cluster.await(async.count(range));
     }
   }
 }

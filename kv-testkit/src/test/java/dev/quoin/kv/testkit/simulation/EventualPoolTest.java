@@ -24,6 +24,7 @@ import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -152,7 +153,8 @@ class EventualPoolTest {
     ShardMap.KeyspaceRoute keyspace = map.keyspace(EventualPool.FAST);
     ShardMap.Pool pool = Objects.requireNonNull(map.pools().get(keyspace.pool()));
     for (ShardMap.Shard shard : pool.shards()) {
-      Command put = new Command.Put(keyspace.number(), utf8("k"), utf8(value), Condition.ALWAYS, 0);
+      Command put =
+          new PutOperation(keyspace.number(), utf8("k"), utf8(value), Condition.ALWAYS, 0);
       long deadline = cluster.world().time().nanos() + Duration.ofSeconds(5).toNanos();
       cluster.await(at.shard(shard.group()).submit(Submission.of(put), deadline));
     }

@@ -9,6 +9,8 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Operation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.entry.Condition;
@@ -22,7 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** For how long a transaction may hold its keys. */
 class SlowTransactionsTest {
   private static final TransactionId ID = new TransactionId(Long.MAX_VALUE, 1);
-  private static final Command PUT = new Command.Put(1, utf8("k"), utf8("v"), Condition.ALWAYS, 0);
+  private static final Operation PUT =
+      new PutOperation(1, utf8("k"), utf8("v"), Condition.ALWAYS, 0);
 
   @Test
   void oneThatTakesOverASecondCommits() {
@@ -57,7 +60,7 @@ class SlowTransactionsTest {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual().nodes(1), 1)) {
       cluster.node("n1").fillDisk(0);
       Command large =
-          new Command.Put(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
+          new PutOperation(1, utf8("large"), Bytes.copyOf(new byte[20_000]), Condition.ALWAYS, 0);
       var unused =
           node(cluster, "n1")
               .shard(1)

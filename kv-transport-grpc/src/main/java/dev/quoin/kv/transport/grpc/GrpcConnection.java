@@ -3,8 +3,10 @@ package dev.quoin.kv.transport.grpc;
 import com.google.protobuf.Message;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Call;
 import dev.quoin.kv.spi.transport.Connection;
@@ -14,6 +16,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +49,7 @@ final class GrpcConnection implements Connection {
   private final Deadlines deadlines;
   private final @Nullable String authorization;
   private final int maxRequestBytes;
-  private final boolean knowsUpdates;
-  private final boolean knowsTransactions;
-  private final boolean knowsEventualPools;
-  private final boolean knowsLeases;
-  private final boolean knowsWatches;
+  private final List<Feature> missingFeatures;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
   private volatile State state = State.OPEN;
@@ -66,11 +65,7 @@ final class GrpcConnection implements Connection {
     this.channel = channel;
     this.deadlines = deadlines;
     this.maxRequestBytes = Values.atMostMax(node.getMaxRequestBytes());
-    this.knowsUpdates = node.getUpdates();
-    this.knowsTransactions = node.getTransactions();
-    this.knowsEventualPools = node.getEventualPools();
-    this.knowsLeases = node.getLeases();
-    this.knowsWatches = node.getWatches();
+    this.missingFeatures = HelloFeatures.missing(node);
   }
 
   @Override
@@ -80,7 +75,7 @@ final class GrpcConnection implements Connection {
 
   @Override
   public Call call(RequestContext context, Request request, AnswerListener listener) {
-    if (request instanceof Request.Export) {
+    if (RequestType.of(request) == RequestType.EXPORT) {
       listener.failed(
           refusal(
               ErrorCode.UNSUPPORTED,
@@ -129,30 +124,12 @@ final class GrpcConnection implements Connection {
     if (remainingNanos <= 0) {
       return refusal(ErrorCode.DEADLINE_EXCEEDED, "the time was up before the call was made");
     }
-    if (!knowsUpdates && request.needsUpdates()) {
-      return refusal(
-          ErrorCode.UNSUPPORTED,
-          "the node does not know expiry and updates (expected: one of a later release)");
-    }
-    if (!knowsLeases && request.needsLeases()) {
-      return refusal(
-          ErrorCode.UNSUPPORTED,
-          "the node does not know leases (expected: one of a later release)");
-    }
-    if (!knowsTransactions && request.needsTransactions()) {
-      return refusal(
-          ErrorCode.UNSUPPORTED,
-          "the node does not know transactions (expected: one of a later release)");
-    }
-    if (!knowsWatches && request instanceof Request.Watch) {
-      return refusal(
-          ErrorCode.UNSUPPORTED,
-          "the node does not know watches (expected: one of a later release)");
-    }
-    if (!knowsEventualPools && request.needsEventualPools()) {
-      return refusal(
-          ErrorCode.UNSUPPORTED,
-          "the node does not know eventual pools (expected: one of a later release)");
+    for (Feature feature : missingFeatures) {
+      if (feature.isNeededBy(request)) {
+        return refusal(
+            ErrorCode.UNSUPPORTED,
+            "the node does not support " + feature.description() + "; upgrade it");
+      }
     }
     int size = message.getSerializedSize();
     return size <= maxRequestBytes

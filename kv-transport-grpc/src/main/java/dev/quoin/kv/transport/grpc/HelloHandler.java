@@ -32,14 +32,9 @@ final class HelloHandler implements ServerCallHandler<HelloRequest, HelloRespons
   HelloHandler(ListenOptions options, RequestHandler handler) {
     this.handler = handler;
     this.self =
-        HelloResponse.newBuilder()
+        HelloFeatures.announce(HelloResponse.newBuilder())
             .setClusterId(options.clusterId())
             .setMaxRequestBytes(options.maxFrameBytes())
-            .setUpdates(true)
-            .setTransactions(true)
-            .setWatches(true)
-            .setEventualPools(true)
-            .setLeases(true)
             .build();
   }
 

@@ -6,6 +6,7 @@ import dev.quoin.kv.DeleteOptions;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.transport.grpc.v1.BatchRequest;
 import dev.quoin.kv.transport.grpc.v1.CountRequest;
 import dev.quoin.kv.transport.grpc.v1.DeleteRangeRequest;
@@ -209,14 +210,12 @@ final class Requests {
 
   static ManyRequest.Operation.Builder operation(Request part) {
     ManyRequest.Operation.Builder sent = ManyRequest.Operation.newBuilder();
-    if (part instanceof Request.Get get) {
-      return sent.setGet(get(get));
-    } else if (part instanceof Request.Put put) {
-      return sent.setPut(put(put));
-    } else if (part instanceof Request.Update update) {
-      return sent.setUpdate(Updates.update(update));
-    }
-    return sent.setDelete(delete((Request.Delete) part));
+    return switch (RequestType.of(part)) {
+      case GET -> sent.setGet(get((Request.Get) part));
+      case PUT -> sent.setPut(put((Request.Put) part));
+      case UPDATE -> sent.setUpdate(Updates.update((Request.Update) part));
+      default -> sent.setDelete(delete((Request.Delete) part));
+    };
   }
 
   static Request.Many many(ManyRequest request) {

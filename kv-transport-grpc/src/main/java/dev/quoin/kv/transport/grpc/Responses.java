@@ -1,8 +1,10 @@
 package dev.quoin.kv.transport.grpc;
 
+
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.BatchResponse;
 import dev.quoin.kv.transport.grpc.v1.ConditionFailed;
@@ -153,18 +155,22 @@ final class Responses {
       ManyResponse.Result.Builder result = sent.addResultsBuilder();
       if (part instanceof Response.Failed failed) {
         result.setFailure(failure(failed));
-      } else if (asked.get(i) instanceof Request.Get) {
-        result.setGet(
-            AnswerContexts.encode(part, GetResponse.getDefaultInstance(), Responses::get));
-      } else if (asked.get(i) instanceof Request.Put) {
-        result.setPut(
-            AnswerContexts.encode(part, PutResponse.getDefaultInstance(), Responses::put));
-      } else if (asked.get(i) instanceof Request.Update) {
-        result.setUpdate(
-            AnswerContexts.encode(part, UpdateResponse.getDefaultInstance(), Updates::update));
-      } else {
-        result.setDelete(
-            AnswerContexts.encode(part, DeleteResponse.getDefaultInstance(), Responses::delete));
+        continue;
+      }
+      switch (RequestType.of(asked.get(i))) {
+        case GET ->
+            result.setGet(
+                AnswerContexts.encode(part, GetResponse.getDefaultInstance(), Responses::get));
+        case PUT ->
+            result.setPut(
+                AnswerContexts.encode(part, PutResponse.getDefaultInstance(), Responses::put));
+        case UPDATE ->
+            result.setUpdate(
+                AnswerContexts.encode(part, UpdateResponse.getDefaultInstance(), Updates::update));
+        default ->
+            result.setDelete(
+                AnswerContexts.encode(
+                    part, DeleteResponse.getDefaultInstance(), Responses::delete));
       }
     }
     return sent.build();

@@ -53,21 +53,24 @@ final class Updates {
         Requests.in(
                 request.keyspace(), UpdateRequest.newBuilder(), UpdateRequest.Builder::setKeyspace)
             .setKey(Values.bytes(request.key()));
-    if (request.edit() instanceof Edit.Increment increment) {
-      sent.setIncrement(increment.delta());
-    } else if (request.edit() instanceof Edit.Append append) {
-      sent.setAppend(Values.bytes(append.suffix()));
-    } else if (request.edit() instanceof Edit.Lease lease) {
-      sent.setLease(
-          UpdateRequest.Lease.newBuilder()
-              .setActionValue(lease.action().number())
-              .setId(lease.id())
-              .setMillis(lease.millis()));
-    } else if (request.edit() instanceof Edit.Expire expire) {
-      sent.setExpire(
-          Expire.newBuilder().setExpiry(expiry(expire.expiry())).setWhen(when(expire.when())));
-    }
-    return sent;
+    Edit edit = request.edit();
+    return switch (Edit.Type.of(edit)) {
+      case INCREMENT -> sent.setIncrement(((Edit.Increment) edit).delta());
+      case APPEND -> sent.setAppend(Values.bytes(((Edit.Append) edit).suffix()));
+      case EXPIRE -> {
+        Edit.Expire expire = (Edit.Expire) edit;
+        yield sent.setExpire(
+            Expire.newBuilder().setExpiry(expiry(expire.expiry())).setWhen(when(expire.when())));
+      }
+      case LEASE -> {
+        Edit.Lease lease = (Edit.Lease) edit;
+        yield sent.setLease(
+            UpdateRequest.Lease.newBuilder()
+                .setActionValue(lease.action().number())
+                .setId(lease.id())
+                .setMillis(lease.millis()));
+      }
+    };
   }
 
   static Request.Update update(UpdateRequest request) {

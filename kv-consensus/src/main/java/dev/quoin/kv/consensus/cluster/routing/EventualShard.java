@@ -18,6 +18,8 @@ import dev.quoin.kv.consensus.peer.ShardCalls;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
@@ -144,7 +146,7 @@ public final class EventualShard implements Shard {
   }
 
   private CompletableFuture<Applied> write(Command command, boolean strong, long deadlineNanos) {
-    boolean isRepeatable = !strong && !(command instanceof Command.DeleteRange);
+    boolean isRepeatable = !strong && !(command instanceof DeleteRangeOperation);
     Duration timeout = Duration.ofNanos(deadlineNanos - ways.clock.nanos());
     if (clientStamp != RequestContext.NO_STAMP) {
       checkClientStamp(isRepeatable ? Stamps.MAX_AGE : timeout.plus(SKEW));
@@ -228,7 +230,7 @@ public final class EventualShard implements Shard {
                   return stampAndSend(command, false);
                 }
                 Result overwritten =
-                    command instanceof Command.Delete
+                    command instanceof DeleteOperation
                         ? new Result.Deleted(0, false)
                         : new Result.Written(new Version(stamp, 0));
                 return CompletableFuture.completedFuture(new Applied(stamp, overwritten));

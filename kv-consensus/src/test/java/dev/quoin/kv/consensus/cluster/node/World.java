@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
@@ -142,7 +143,7 @@ public final class World implements AutoCloseable {
 
   void put(String node, long group, int keyspace, String key, String value) {
     Command put =
-        new Command.Put(keyspace, Bytes.utf8(key), Bytes.utf8(value), Condition.ALWAYS, 0);
+        new PutOperation(keyspace, Bytes.utf8(key), Bytes.utf8(value), Condition.ALWAYS, 0);
     nodes.get(node).shard(group).submit(Submission.of(put), deadline()).join();
   }
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.tck.Awaits;
@@ -87,7 +88,7 @@ final class Writers {
   private void write(long number) {
     Cluster node = choose(number);
     Bytes key = Bytes.utf8("w" + number);
-    Command put = new Command.Put(1, key, key, Condition.ALWAYS, 0);
+    Command put = new PutOperation(1, key, key, Condition.ALWAYS, 0);
     var unused =
         node.shard(number % shards + 1)
             .submit(Submission.of(put), World.deadline())

@@ -20,6 +20,7 @@ import dev.quoin.kv.consensus.cluster.node.ClusterNode;
 import dev.quoin.kv.consensus.cluster.node.World;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
@@ -86,7 +87,7 @@ class StoreFoundingTest {
             .join()
             .response();
     assertThat(((Response.Page) page).entries()).isEqualTo(users);
-    Command put = new Command.Put(2, utf8("new"), utf8("v"), Condition.ALWAYS, 0);
+    Command put = new PutOperation(2, utf8("new"), utf8("v"), Condition.ALWAYS, 0);
     Result written = shard.submit(Submission.of(put), World.deadline()).join().result();
     Version highest = users.stream().map(Entry::version).max(Version::compareTo).orElseThrow();
     assertThat(((Result.Written) written).version()).isGreaterThan(highest);

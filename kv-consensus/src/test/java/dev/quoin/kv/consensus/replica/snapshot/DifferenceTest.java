@@ -9,6 +9,10 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.Worlds;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.DeleteRangeOperation;
+import dev.quoin.kv.core.command.Operation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.state.LogEntry;
@@ -47,10 +51,10 @@ class DifferenceTest {
     return new LogEntry(index, index << 16, submissions);
   }
 
-  private static Command put(int keyspace, Bytes key, int length, SplittableRandom random) {
+  private static Operation put(int keyspace, Bytes key, int length, SplittableRandom random) {
     byte[] value = new byte[length];
     random.nextBytes(value);
-    return new Command.Put(
+    return new PutOperation(
         keyspace,
         key,
         UnsafeBytes.wrap(value),
@@ -69,12 +73,13 @@ class DifferenceTest {
       Bytes key = Bytes.utf8("key" + random.nextInt(700));
       log.add(
           switch (random.nextInt(12)) {
-            case 0, 1 -> entry(index, new Command.Delete(keyspace, key, Condition.ALWAYS));
+            case 0, 1 -> entry(index, new DeleteOperation(keyspace, key, Condition.ALWAYS));
             case 2 -> entry(index, new Command.RegisterSession(random.nextInt(1, 90)));
             case 3 ->
                 entry(
                     index,
-                    new Command.DeleteRange(keyspace, KeyRange.atLeast(key), random.nextInt(1, 9)));
+                    new DeleteRangeOperation(
+                        keyspace, KeyRange.atLeast(key), random.nextInt(1, 9)));
             default ->
                 entry(
                     index,
@@ -115,7 +120,7 @@ class DifferenceTest {
           entry(
               entries + i + 1,
               i % 4 == 0
-                  ? new Command.Delete(1, key, Condition.ALWAYS)
+                  ? new DeleteOperation(1, key, Condition.ALWAYS)
                   : put(1, key, 256, random)));
     }
     try (Node ahead = node(Worlds.Engine.MMAP, "a");

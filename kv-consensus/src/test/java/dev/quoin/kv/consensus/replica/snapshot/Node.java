@@ -4,6 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.Worlds;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.DeleteOperation;
+import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.state.LogEntry;
@@ -63,8 +65,8 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
       Bytes key = Bytes.utf8("k" + index % 50);
       Command command =
           index % 9 == 0
-              ? new Command.Delete(1, key, Condition.ALWAYS)
-              : new Command.Put(1, key, value(index), Condition.ALWAYS, 0);
+              ? new DeleteOperation(1, key, Condition.ALWAYS)
+              : new PutOperation(1, key, value(index), Condition.ALWAYS, 0);
       engine
           .machine()
           .apply(

@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.ReplicaStatus.Role;
 import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
@@ -39,14 +40,14 @@ import org.jspecify.annotations.Nullable;
  * Maybe a text is 0, or 1 and the text.
  */
 final class ClusterCodec {
-  private static final int GET_SHARD_MAP = 14;
-  private static final int LIST_REPLICAS = 15;
-  private static final int CREATE_KEYSPACE = 16;
-  private static final int DROP_KEYSPACE = 17;
-  private static final int CHANGE_NODE = 18;
-  private static final int FINISH_UPGRADE = 21;
-  private static final int CREATE_POOL = 24;
-  private static final int EXPORT = 25;
+  static final int GET_SHARD_MAP = 14;
+  static final int LIST_REPLICAS = 15;
+  static final int CREATE_KEYSPACE = 16;
+  static final int DROP_KEYSPACE = 17;
+  static final int CHANGE_NODE = 18;
+  static final int FINISH_UPGRADE = 21;
+  static final int CREATE_POOL = 24;
+  static final int EXPORT = 25;
 
   private static final int MOVED = 14;
   private static final int MAPPED = 15;
@@ -59,42 +60,35 @@ final class ClusterCodec {
   private ClusterCodec() {}
 
   static void write(FrameWriter out, Request request) {
-    if (request instanceof Request.GetShardMap get) {
-      out.unsignedByte(GET_SHARD_MAP);
-      out.varLong(get.epoch());
-    } else if (request instanceof Request.ListReplicas) {
-      out.unsignedByte(LIST_REPLICAS);
-    } else if (request instanceof Request.CreateKeyspace create) {
-      out.unsignedByte(CREATE_KEYSPACE);
-      out.text(create.name());
-      out.text(create.pool());
-      out.text(create.rule().toString());
-    } else if (request instanceof Request.CreatePool create) {
-      out.unsignedByte(CREATE_POOL);
-      out.text(create.name());
-      out.unsignedByte(create.mode() == PoolMode.RAFT ? 0 : 1);
-      out.varInt(create.shards());
-      out.text(create.engine());
-    } else if (request instanceof Request.DropKeyspace drop) {
-      out.unsignedByte(DROP_KEYSPACE);
-      out.text(drop.name());
-    } else if (request instanceof Request.ChangeNode change) {
-      out.unsignedByte(CHANGE_NODE);
-      out.text(change.node());
-      out.unsignedByte(
-          switch (change.change()) {
-            case ADD -> 1;
-            case DRAIN -> 2;
-            case REMOVE -> 3;
-          });
-      out.unsignedByte(change.force() ? 1 : 0);
-    } else if (request instanceof Request.FinishUpgrade) {
-      out.unsignedByte(FINISH_UPGRADE);
-    } else if (request instanceof Request.Export export) {
-      out.unsignedByte(EXPORT);
-      out.bytes(export.call());
-    } else {
-      throw new IllegalArgumentException("no number for " + request.getClass().getName());
+    switch (RequestType.of(request)) {
+      case GET_SHARD_MAP -> out.varLong(((Request.GetShardMap) request).epoch());
+      case CREATE_KEYSPACE -> {
+        Request.CreateKeyspace create = (Request.CreateKeyspace) request;
+        out.text(create.name());
+        out.text(create.pool());
+        out.text(create.rule().toString());
+      }
+      case CREATE_POOL -> {
+        Request.CreatePool create = (Request.CreatePool) request;
+        out.text(create.name());
+        out.unsignedByte(create.mode() == PoolMode.RAFT ? 0 : 1);
+        out.varInt(create.shards());
+        out.text(create.engine());
+      }
+      case DROP_KEYSPACE -> out.text(((Request.DropKeyspace) request).name());
+      case CHANGE_NODE -> {
+        Request.ChangeNode change = (Request.ChangeNode) request;
+        out.text(change.node());
+        out.unsignedByte(
+            switch (change.change()) {
+              case ADD -> 1;
+              case DRAIN -> 2;
+              case REMOVE -> 3;
+            });
+        out.unsignedByte(change.force() ? 1 : 0);
+      }
+      case EXPORT -> out.bytes(((Request.Export) request).call());
+      default -> throw new IllegalArgumentException("not a cluster request: " + request);
     }
   }
 

@@ -6,8 +6,10 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Requests as bytes: the body of a frame of kind {@link Frame#REQUEST}.
@@ -93,94 +95,86 @@ public final class RequestCodec {
     return request;
   }
 
+  private static int number(RequestType type) {
+    return switch (type) {
+      case PING -> PING;
+      case DESCRIBE -> DESCRIBE;
+      case LIST_KEYSPACES -> LIST_KEYSPACES;
+      case OPEN_SESSION -> OPEN_SESSION;
+      case GET -> GET;
+      case GET_ALL -> GET_ALL;
+      case PUT -> PUT;
+      case DELETE -> DELETE;
+      case DELETE_RANGE -> DELETE_RANGE;
+      case BATCH -> BATCH;
+      case SCAN -> SCAN;
+      case COUNT -> COUNT;
+      case MANY -> MANY;
+      case GET_EXPIRY -> UpdateCodec.GET_EXPIRY;
+      case UPDATE -> UpdateCodec.UPDATE;
+      case TRANSACT -> TransactionCodec.TRANSACT;
+      case WATCH -> WatchCodec.WATCH;
+      case GET_SHARD_MAP -> ClusterCodec.GET_SHARD_MAP;
+      case LIST_REPLICAS -> ClusterCodec.LIST_REPLICAS;
+      case CREATE_POOL -> ClusterCodec.CREATE_POOL;
+      case CREATE_KEYSPACE -> ClusterCodec.CREATE_KEYSPACE;
+      case DROP_KEYSPACE -> ClusterCodec.DROP_KEYSPACE;
+      case CHANGE_NODE -> ClusterCodec.CHANGE_NODE;
+      case FINISH_UPGRADE -> ClusterCodec.FINISH_UPGRADE;
+      case EXPORT -> ClusterCodec.EXPORT;
+      case GET_OVERVIEW ->
+          throw new IllegalArgumentException("the native protocol has no " + type.label());
+    };
+  }
+
   private static void write(FrameWriter out, Request request) {
-    if (request instanceof Request.Get || request instanceof Request.Put) {
-      writePart(out, request);
-    } else if (request instanceof Request.Delete || request instanceof Request.Update) {
-      writePart(out, request);
-    } else if (request instanceof Request.GetExpiry get) {
-      UpdateCodec.write(out, get);
-    } else if (request instanceof Request.Many many) {
-      out.unsignedByte(MANY);
-      writeParts(out, many.requests());
-    } else if (request instanceof Request.Transact transact) {
-      TransactionCodec.write(out, transact);
-    } else if (request instanceof Request.Watch watch) {
-      WatchCodec.write(out, watch);
-    } else if (request instanceof Request.GetAll all) {
-      out.unsignedByte(GET_ALL);
-      out.name(all.keyspace());
-      out.varInt(all.keys().size());
-      for (Bytes key : all.keys()) {
-        out.bytes(key);
-      }
-      ValueCodec.write(out, all.options());
-    } else if (request instanceof Request.DeleteRange delete) {
-      out.unsignedByte(DELETE_RANGE);
-      out.name(delete.keyspace());
-      ValueCodec.write(out, delete.range());
-    } else if (request instanceof Request.Count count) {
-      out.unsignedByte(COUNT);
-      out.name(count.keyspace());
-      ValueCodec.write(out, count.range());
-    } else if (request instanceof Request.Batch batch) {
-      writeBatch(out, batch);
-    } else if (request instanceof Request.Scan scan) {
-      writeScan(out, scan);
-    } else {
-      writeSmall(out, request);
+    RequestType type = RequestType.of(request);
+    out.unsignedByte(number(type));
+    if (type.accessesEntries() && type.scope() != RequestType.Scope.PARTS) {
+      out.name(Objects.requireNonNull(request.keyspace()));
     }
+    if (type.scope() == RequestType.Scope.KEY) {
+      out.bytes(Objects.requireNonNull(request.key()));
+    } else if (type.scope() == RequestType.Scope.RANGE) {
+      ValueCodec.write(out, Objects.requireNonNull(request.range()));
+    }
+    switch (type) {
+      case PING, DESCRIBE, LIST_KEYSPACES, LIST_REPLICAS, FINISH_UPGRADE, DELETE_RANGE, COUNT -> {}
+      case OPEN_SESSION -> out.fixedLong(((Request.OpenSession) request).session());
+      case GET -> ValueCodec.write(out, ((Request.Get) request).options());
+      case GET_EXPIRY -> ValueCodec.write(out, ((Request.GetExpiry) request).options());
+      case GET_ALL -> writeGetAll(out, (Request.GetAll) request);
+      case PUT -> {
+        Request.Put put = (Request.Put) request;
+        out.bytes(put.value());
+        ValueCodec.write(out, put.options());
+      }
+      case DELETE -> ValueCodec.write(out, ((Request.Delete) request).options());
+      case UPDATE -> UpdateCodec.write(out, ((Request.Update) request).edit());
+      case BATCH -> writeBatch(out, (Request.Batch) request);
+      case SCAN -> writeScan(out, (Request.Scan) request);
+      case MANY -> writeParts(out, ((Request.Many) request).requests());
+      case TRANSACT -> TransactionCodec.write(out, (Request.Transact) request);
+      case WATCH -> WatchCodec.write(out, (Request.Watch) request);
+      default -> ClusterCodec.write(out, request);
+    }
+  }
+
+  private static void writeGetAll(FrameWriter out, Request.GetAll request) {
+    out.varInt(request.keys().size());
+    request.keys().forEach(out::bytes);
+    ValueCodec.write(out, request.options());
   }
 
   static void writeParts(FrameWriter out, List<Request> parts) {
     out.varInt(parts.size());
     for (Request part : parts) {
-      writePart(out, part);
-    }
-  }
-
-  private static void writePart(FrameWriter out, Request request) {
-    if (request instanceof Request.Get get) {
-      out.unsignedByte(GET);
-      out.name(get.keyspace());
-      out.bytes(get.key());
-      ValueCodec.write(out, get.options());
-    } else if (request instanceof Request.Put put) {
-      out.unsignedByte(PUT);
-      out.name(put.keyspace());
-      out.bytes(put.key());
-      out.bytes(put.value());
-      ValueCodec.write(out, put.options());
-    } else if (request instanceof Request.Delete delete) {
-      out.unsignedByte(DELETE);
-      out.name(delete.keyspace());
-      out.bytes(delete.key());
-      ValueCodec.write(out, delete.options());
-    } else if (request instanceof Request.Update update) {
-      UpdateCodec.write(out, update);
-    } else {
-      throw new IllegalArgumentException("not a part of many: " + request);
-    }
-  }
-
-  private static void writeSmall(FrameWriter out, Request request) {
-    if (request instanceof Request.Ping) {
-      out.unsignedByte(PING);
-    } else if (request instanceof Request.Describe) {
-      out.unsignedByte(DESCRIBE);
-    } else if (request instanceof Request.ListKeyspaces) {
-      out.unsignedByte(LIST_KEYSPACES);
-    } else if (request instanceof Request.OpenSession open) {
-      out.unsignedByte(OPEN_SESSION);
-      out.fixedLong(open.session());
-    } else {
-      ClusterCodec.write(out, request);
+      write(out, part);
     }
   }
 
   private static void writeBatch(FrameWriter out, Request.Batch request) {
-    out.unsignedByte(BATCH);
-    out.name(request.keyspace());
+
     List<Batch.Write> writes = request.batch().writes();
     out.varInt(writes.size());
     for (Batch.Write write : writes) {
@@ -194,9 +188,7 @@ public final class RequestCodec {
 
   private static void writeScan(FrameWriter out, Request.Scan request) {
     Scan scan = request.scan();
-    out.unsignedByte(SCAN);
-    out.name(request.keyspace());
-    ValueCodec.write(out, scan.range());
+
     out.unsignedByte((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
     out.varLong(scan.limit());
     out.varInt(scan.pageBytes());

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Transactions as bytes. The types go on where those of {@code UpdateCodec} end. Only a node whose
- * {@link Welcome} has the feature {@link Welcome#TRANSACTIONS} knows them.
+ * {@link Welcome} has the feature {@code TRANSACTIONS} knows them.
  *
  * <pre>
  *  request              fields
@@ -39,7 +39,7 @@ final class TransactionCodec {
   private TransactionCodec() {}
 
   static void write(FrameWriter out, Request.Transact request) {
-    out.unsignedByte(TRANSACT);
+
     out.varInt(request.checks().size());
     for (Check check : request.checks()) {
       write(out, check);

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.time.Instant;
 /**
  * What is asked and told of expiry, and changes of an entry from what it is, as bytes. The types go
  * on where those of {@code ClusterCodec} end. Only a node whose {@link Welcome} has the feature
- * {@link Welcome#UPDATES} knows them.
+ * {@link Feature#UPDATES} knows them.
  *
  * <pre>
  *  request              fields
@@ -58,44 +59,41 @@ final class UpdateCodec {
 
   private UpdateCodec() {}
 
-  static void write(FrameWriter out, Request.GetExpiry request) {
-    out.unsignedByte(GET_EXPIRY);
-    out.name(request.keyspace());
-    out.bytes(request.key());
-    ValueCodec.write(out, request.options());
-  }
-
   static Request getExpiry(FrameReader in) {
     return new Request.GetExpiry(in.name(), in.bytes(), ValueCodec.readOptions(in));
   }
 
-  static void write(FrameWriter out, Request.Update request) {
-    out.unsignedByte(UPDATE);
-    out.name(request.keyspace());
-    out.bytes(request.key());
-    if (request.edit() instanceof Edit.Increment increment) {
-      out.unsignedByte(INCREMENT);
-      out.fixedLong(increment.delta());
-    } else if (request.edit() instanceof Edit.Append append) {
-      out.unsignedByte(APPEND);
-      out.bytes(append.suffix());
-    } else if (request.edit() instanceof Edit.Lease lease) {
-      out.unsignedByte(LEASE);
-      out.unsignedByte(lease.action().number());
-      out.fixedLong(lease.id());
-      out.varLong(lease.millis());
-    } else if (request.edit() instanceof Edit.Expire expire) {
-      out.unsignedByte(EXPIRE);
-      out.unsignedByte(form(expire.expiry()));
-      writeValue(out, expire.expiry());
-      out.unsignedByte(
-          switch (expire.when()) {
-            case ALWAYS -> 0;
-            case IF_NONE -> 1;
-            case IF_ANY -> 2;
-            case IF_LATER -> 3;
-            case IF_EARLIER -> 4;
-          });
+  static void write(FrameWriter out, Edit edit) {
+    Edit.Type type = Edit.Type.of(edit);
+    out.unsignedByte(
+        switch (type) {
+          case INCREMENT -> INCREMENT;
+          case APPEND -> APPEND;
+          case EXPIRE -> EXPIRE;
+          case LEASE -> LEASE;
+        });
+    switch (type) {
+      case INCREMENT -> out.fixedLong(((Edit.Increment) edit).delta());
+      case APPEND -> out.bytes(((Edit.Append) edit).suffix());
+      case EXPIRE -> {
+        Edit.Expire expire = (Edit.Expire) edit;
+        out.unsignedByte(form(expire.expiry()));
+        writeValue(out, expire.expiry());
+        out.unsignedByte(
+            switch (expire.when()) {
+              case ALWAYS -> 0;
+              case IF_NONE -> 1;
+              case IF_ANY -> 2;
+              case IF_LATER -> 3;
+              case IF_EARLIER -> 4;
+            });
+      }
+      case LEASE -> {
+        Edit.Lease lease = (Edit.Lease) edit;
+        out.unsignedByte(lease.action().number());
+        out.fixedLong(lease.id());
+        out.varLong(lease.millis());
+      }
     }
   }
 

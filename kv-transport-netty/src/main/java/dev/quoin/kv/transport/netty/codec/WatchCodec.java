@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches as bytes. The types go on where those of {@code TransactionCodec} end. Only a node whose
- * {@link Welcome} has the feature {@link Welcome#WATCHES} knows them.
+ * {@link Welcome} has the feature {@code WATCHES} knows them.
  *
  * <pre>
  *  request      fields
@@ -40,9 +40,7 @@ final class WatchCodec {
   private WatchCodec() {}
 
   static void write(FrameWriter out, Request.Watch request) {
-    out.unsignedByte(WATCH);
-    out.name(request.keyspace());
-    ValueCodec.write(out, request.range());
+
     out.bytes(request.token());
     out.unsignedByte(request.previous() ? 1 : 0);
     out.varInt(request.waitMillis());

@@ -2,9 +2,11 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import io.netty.buffer.ByteBuf;
+import java.util.stream.Stream;
 
 /**
  * What a listener answers to a {@link Hello}; frames follow, unless it is a refusal.
@@ -20,8 +22,7 @@ import io.netty.buffer.ByteBuf;
  *
  * @param status 0, or the number of the error code for which it refuses
  * @param version the version of the protocol that is spoken from here on
- * @param features what is understood beyond the first build of this version, a bit each: {@link
- *     #UPDATES}, {@link #TRANSACTIONS}, {@link #WATCHES}
+ * @param features the {@linkplain Feature#bit bits} of the features that the node supports
  * @param maxFrameBytes the longest frame that is taken
  * @param clusterId the cluster that listens, or empty
  * @param node the name of the node that listens, or empty
@@ -35,29 +36,8 @@ public record Welcome(
     String clusterId,
     String node,
     String why) {
-  /** Puts with an expiry, and the requests of {@code UpdateCodec}. */
-  public static final int UPDATES = 1;
 
-  /** The request of {@code TransactionCodec}. */
-  public static final int TRANSACTIONS = 2;
-
-  /** The request of {@code WatchCodec}. */
-  public static final int WATCHES = 4;
-
-  /** Pools of a mode, and who must have a write. */
-  public static final int EVENTUAL_POOLS = 8;
-
-  /** Reads for backups. */
-  public static final int EXPORTS = 16;
-
-  /** The node reads the stamp of a context. */
-  public static final int STAMPS = 32;
-
-  /** The node knows the edit of a lease. */
-  public static final int LEASES = 64;
-
-  private static final int ALL =
-      UPDATES | TRANSACTIONS | WATCHES | EVENTUAL_POOLS | EXPORTS | STAMPS | LEASES;
+  private static final int ALL = Stream.of(Feature.values()).mapToInt(Feature::bit).sum();
 
   /** Returns the welcome of this version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
@@ -85,12 +65,9 @@ public record Welcome(
 
   /** Returns whether a request is understood there. */
   public boolean understands(Request request) {
-    return ((features & UPDATES) != 0 || !request.needsUpdates())
-        && ((features & TRANSACTIONS) != 0 || !request.needsTransactions())
-        && ((features & WATCHES) != 0 || !(request instanceof Request.Watch))
-        && ((features & EVENTUAL_POOLS) != 0 || !request.needsEventualPools())
-        && ((features & LEASES) != 0 || !request.needsLeases())
-        && ((features & EXPORTS) != 0 || !(request instanceof Request.Export));
+    return features == ALL
+        || Stream.of(Feature.values())
+            .noneMatch(feature -> (features & feature.bit()) == 0 && feature.isNeededBy(request));
   }
 
   /** Returns the error code for which this refuses. */
@@ -131,6 +108,8 @@ public record Welcome(
 
   /** Returns a context without the fields that the node cannot read. */
   public RequestContext readable(RequestContext context) {
-    return (features & STAMPS) != 0 ? context : context.withStamp(RequestContext.NO_STAMP);
+    return (features & Feature.STAMPS.bit()) != 0
+        ? context
+        : context.withStamp(RequestContext.NO_STAMP);
   }
 }

@@ -15,6 +15,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -47,22 +48,23 @@ final class Samples {
     all.put("welcome", new Welcome(0, Hello.VERSION, 0, 20 << 20, "cluster-7", "", ""));
     all.put(
         "welcome-updates",
-        new Welcome(0, Hello.VERSION, Welcome.UPDATES, 20 << 20, "cluster-7", "", ""));
-    int transactions = Welcome.UPDATES | Welcome.TRANSACTIONS;
+        new Welcome(0, Hello.VERSION, Feature.UPDATES.bit(), 20 << 20, "cluster-7", "", ""));
+    int transactions = Feature.UPDATES.bit() | Feature.TRANSACTIONS.bit();
     all.put(
         "welcome-transactions",
         new Welcome(0, Hello.VERSION, transactions, 20 << 20, "cluster-7", "", ""));
     all.put(
         "welcome-watches",
         new Welcome(
-            0, Hello.VERSION, transactions | Welcome.WATCHES, 20 << 20, "cluster-7", "", ""));
-    int eventual = transactions | Welcome.WATCHES | Welcome.EVENTUAL_POOLS;
+            0, Hello.VERSION, transactions | Feature.WATCHES.bit(), 20 << 20, "cluster-7", "", ""));
+    int eventual = transactions | Feature.WATCHES.bit() | Feature.EVENTUAL_POOLS.bit();
     all.put(
         "welcome-eventual-pools",
         new Welcome(0, Hello.VERSION, eventual, 20 << 20, "cluster-7", "", ""));
     all.put(
         "welcome-exports",
-        new Welcome(0, Hello.VERSION, eventual | Welcome.EXPORTS, 20 << 20, "cluster-7", "", ""));
+        new Welcome(
+            0, Hello.VERSION, eventual | Feature.EXPORTS.bit(), 20 << 20, "cluster-7", "", ""));
     all.put("welcome-stamps-and-leases", Welcome.of(20 << 20, "cluster-7"));
     all.put(
         "welcome-refusal",

@@ -1,9 +1,7 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.spi.message.Edit;
@@ -61,13 +59,13 @@ public final class LeaseIndex {
   private LeaseIndex() {}
 
   /** Returns the key of a lease's record. */
-  static Bytes key(int keyspace, long lease) {
+  public static Bytes key(int keyspace, long lease) {
     return Bytes.copyOf(
         ByteBuffer.allocate(LEASE_KEY_BYTES).put(LEASE).putInt(keyspace).putLong(lease).flip());
   }
 
   /** Returns the key in the index that a command must lock, besides its own. */
-  public static Bytes lockedBy(Command.Lease command) {
+  public static Bytes lockedBy(LeaseOperation command) {
     return command.edit().action() == Edit.Lease.Action.TOKEN
         ? Bytes.copyOf(
             ByteBuffer.allocate(1 + Integer.BYTES).put(TOKEN).putInt(command.keyspace()).flip())
@@ -75,12 +73,12 @@ public final class LeaseIndex {
   }
 
   /** Returns the millisecond at which a lease ends, given its record; long ago if there is none. */
-  static long endMillis(@Nullable StoredEntry record) {
+  public static long endMillis(@Nullable StoredEntry record) {
     return record == null ? 1 : State.of(record.value()).endMillis();
   }
 
   /** Never depends on the lease for success: a prepared transaction must be able to commit. */
-  static Result execute(Command.Lease command, WriteView view) {
+  static Result execute(LeaseOperation command, WriteView view) {
     StoredEntry entry =
         command.edit().action() == Edit.Lease.Action.ATTACH
             ? view.find(command.keyspace(), command.key())
@@ -89,7 +87,7 @@ public final class LeaseIndex {
         (entry == null ? 0 : entry.value().length())
             + (PRUNED_PER_RENEWAL + 4L) * EngineLimits.GUARANTEED_KEY_BYTES;
     if (!view.hasRoom(PRUNED_PER_RENEWAL + 4, bytes)) {
-      return Interpreter.tooLarge();
+      return Result.Refused.entryTooLarge();
     }
     long number =
         switch (command.edit().action()) {
@@ -101,7 +99,7 @@ public final class LeaseIndex {
     return new Result.Updated(null, number);
   }
 
-  private static long attach(Command.Lease command, @Nullable StoredEntry entry, WriteView view) {
+  private static long attach(LeaseOperation command, @Nullable StoredEntry entry, WriteView view) {
     Bytes lease = lockedBy(command);
     State state = state(lease, view);
     if (state == null) {
@@ -127,7 +125,7 @@ public final class LeaseIndex {
     return state.number();
   }
 
-  private static long renew(Command.Lease command, WriteView view) {
+  private static long renew(LeaseOperation command, WriteView view) {
     Bytes lease = lockedBy(command);
     State state = state(lease, view);
     if (state == null || state.endMillis() <= now(view)) {
@@ -139,7 +137,7 @@ public final class LeaseIndex {
   }
 
   /** Drops members whose entry has another owner by now; returns where to continue. */
-  private static Bytes prune(Command.Lease command, Bytes lease, Bytes from, WriteView view) {
+  private static Bytes prune(LeaseOperation command, Bytes lease, Bytes from, WriteView view) {
     List<Bytes> members = members(lease, from, PRUNED_PER_RENEWAL, view);
     for (Bytes member : members) {
       if (!owns(command, entryKey(member, view), view)) {
@@ -149,7 +147,7 @@ public final class LeaseIndex {
     return members.size() < PRUNED_PER_RENEWAL ? Bytes.EMPTY : members.get(members.size() - 1);
   }
 
-  private static long release(Command.Lease command, WriteView view) {
+  private static long release(LeaseOperation command, WriteView view) {
     boolean isOwner = owns(command, command.key(), view);
     if (isOwner) {
       view.remove(command.keyspace(), command.key());
@@ -158,12 +156,12 @@ public final class LeaseIndex {
     return isOwner ? 1 : 0;
   }
 
-  private static boolean owns(Command.Lease command, Bytes key, WriteView view) {
+  private static boolean owns(LeaseOperation command, Bytes key, WriteView view) {
     StoredEntry entry = view.find(command.keyspace(), key);
     return entry != null && entry.header().lease() == command.edit().id();
   }
 
-  private static long token(Command.Lease command, WriteView view) {
+  private static long token(LeaseOperation command, WriteView view) {
     Bytes key = lockedBy(command);
     StoredEntry last = view.find(INDEX, key);
     long token =
@@ -207,7 +205,7 @@ public final class LeaseIndex {
   }
 
   /** Returns the most bytes that one {@link #reap} changes. */
-  static long maxReapBytes() {
+  public static long maxReapBytes() {
     return REAPED_PER_STEP * 4L * EngineLimits.GUARANTEED_KEY_BYTES;
   }
 

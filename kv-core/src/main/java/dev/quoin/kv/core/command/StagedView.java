@@ -1,8 +1,7 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.entry.ValueHeader;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
@@ -138,7 +138,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   }
 
   /** Returns the first key of a range, of an entry that has expired or not; null if it is empty. */
-  @Nullable Bytes first(KeyRange range) {
+  public @Nullable Bytes first(KeyRange range) {
     try (Cursor cursor = engine.scan(table, ScanRange.forward(range).withoutValues())) {
       return cursor.next() ? cursor.key() : null;
     }

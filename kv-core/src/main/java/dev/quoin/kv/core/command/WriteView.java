@@ -1,8 +1,11 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.entry.Lifespan;
 import dev.quoin.kv.core.entry.ValueHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * one thread. Keyspaces go by their number.
  */
 public interface WriteView {
+  /** The maximum number of bytes that the commands of one log entry may change. */
+  long MAX_LOG_ENTRY_BYTES = 24L << 20;
+
   /** Returns the header of what the command writes; it never expires. */
   ValueHeader stamp();
 
@@ -27,6 +33,31 @@ public interface WriteView {
 
   /** Writes an entry. */
   void put(int keyspace, Bytes key, Bytes value, ValueHeader header);
+
+  /**
+   * Writes an entry with the command's stamp, and records its expiry in the expiry index.
+   *
+   * @param before the current entry; needed only if {@code lifespan} is {@link Lifespan#KEPT}
+   * @return the new version, or null if the changes do not fit
+   */
+  default @Nullable Version write(
+      int keyspace, Bytes key, Bytes value, long lifespan, @Nullable StoredEntry before) {
+    boolean isIndexed = Lifespan.isIndexed(lifespan);
+    long bytes = (long) key.length() + value.length();
+    if (!(isIndexed ? hasRoom(2, bytes + key.length()) : hasRoom(1, bytes))) {
+      return null;
+    }
+    long current = before == null ? ValueHeader.NEVER : before.header().expiresAtMillis();
+    ValueHeader stamp = stamp();
+    ValueHeader header = stamp.living(lifespan, current);
+    put(keyspace, key, value, header);
+    if (isIndexed) {
+      long now = HybridLogicalClock.millis(stamp.timestamp());
+      Bytes record = ExpiryIndex.key(keyspace, key, header.expiresAtMillis(), now);
+      put(ExpiryIndex.KEYSPACE, record, ExpiryIndex.value(key), stamp);
+    }
+    return stamp.version();
+  }
 
   /** Removes an entry if it is there. */
   void remove(int keyspace, Bytes key);

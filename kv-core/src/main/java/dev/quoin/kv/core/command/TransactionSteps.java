@@ -1,39 +1,24 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.command;
 
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.Version;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Precondition;
-import dev.quoin.kv.core.command.Result;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Carries transactions out, or the parts of them that concern one group. */
-final class TransactionSteps {
+public final class TransactionSteps {
   /** The most bytes of values that a transaction reads. */
   private static final long MAX_READ_BYTES = 256 << 10;
 
-  /** The version of what a transaction has written, as long as it is under way. */
-  private static final Version UNWRITTEN = new Version(0, 0);
-
   private TransactionSteps() {}
-
-  /** Carries out a transaction that concerns nothing else. */
-  static Result transact(Command.Transact transact, WriteView view) {
-    int failed = firstFailed(transact.checks(), view, new ArrayList<>());
-    return run(failed, failed < 0 ? transact.then() : transact.otherwise(), view, true);
-  }
 
   /**
    * Carries out steps if all checks hold.
    *
    * @param isDone whether the view gets to see their changes
    */
-  static Result runIf(
-      List<Precondition> checks, List<Command> steps, WriteView view, boolean isDone) {
+  public static Result runIf(
+      List<Precondition> checks, List<Operation> steps, WriteView view, boolean isDone) {
     List<Result> measured = new ArrayList<>();
     int failed = firstFailed(checks, view, measured);
     if (failed >= 0) {
@@ -48,13 +33,12 @@ final class TransactionSteps {
   }
 
   /** All steps are done, or none: the first one that is refused is the result. */
-  static Result run(int failedCheck, List<Command> steps, WriteView view, boolean isDone) {
+  public static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean isDone) {
     StagedView staged = new StagedView(view);
     List<Result> results = new ArrayList<>(steps.size());
     long read = 0;
-    for (Command step : steps) {
-      Result result =
-          step instanceof Command.Read one ? read(one, staged) : Interpreter.execute(step, staged);
+    for (Operation step : steps) {
+      Result result = step.execute(staged);
       if (result instanceof Result.Refused) {
         return result;
       }
@@ -75,20 +59,10 @@ final class TransactionSteps {
     return new Result.Transacted(failedCheck, results);
   }
 
-  private static Result read(Command.Read read, StagedView view) {
-    StoredEntry found = view.find(read.keyspace(), read.key());
-    if (found == null) {
-      return new Result.Found(null);
-    }
-    Version version =
-        view.hasWritten(read.keyspace(), read.key()) ? UNWRITTEN : found.header().version();
-    return new Result.Found(new Entry(read.key(), found.value(), version));
-  }
-
   /**
    * Returns the place of the first check that does not hold, or {@link Result.Transacted#ALL_HOLD}.
    */
-  private static int firstFailed(List<Precondition> checks, WriteView view, List<Result> measured) {
+  static int firstFailed(List<Precondition> checks, WriteView view, List<Result> measured) {
     for (int i = 0; i < checks.size(); i++) {
       if (!holds(checks.get(i), view, measured)) {
         return i;
@@ -99,7 +73,7 @@ final class TransactionSteps {
 
   private static boolean holds(Precondition check, WriteView view, List<Result> measured) {
     if (check instanceof Precondition.OfEntry one) {
-      return one.condition().holds(version(view.find(one.keyspace(), one.key())))
+      return one.condition().holds(StoredEntry.version(view.find(one.keyspace(), one.key())))
           != one.isNegated();
     }
     Precondition.OfRange range = (Precondition.OfRange) check;
@@ -109,9 +83,5 @@ final class TransactionSteps {
       return true;
     }
     return found.equals(new Result.Measured(range.count(), range.digest())) != range.isNegated();
-  }
-
-  private static @Nullable Version version(@Nullable StoredEntry entry) {
-    return entry == null ? null : entry.header().version();
   }
 }

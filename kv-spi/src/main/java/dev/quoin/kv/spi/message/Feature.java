@@ -1,0 +1,80 @@
+package dev.quoin.kv.spi.message;
+
+import dev.quoin.kv.Expiry;
+import java.util.stream.Stream;
+
+/**
+ * A capability that nodes of earlier releases lack. A client learns a node's features in the
+ * handshake, and a cluster uses a feature once it has reached the feature's level. Not part of the
+ * SPI: it may change in any release.
+ */
+public enum Feature {
+  UPDATES(2, 1, "expiry, increment and append"),
+  TRANSACTIONS(3, 2, "transactions"),
+  WATCHES(1, 4, "watches"),
+  EVENTUAL_POOLS(4, 8, "eventual pools"),
+  EXPORTS(1, 16, "backups"),
+  /** Commit times that follow the order of transactions, and purges that leave no history. */
+  POINT_IN_TIME(5, 0, "point-in-time restores"),
+  /** Eventual writes that carry the timestamp of their sender. */
+  STAMPS(6, 32, "client timestamps"),
+  LEASES(6, 64, "leases"),
+  CONCURRENT_MOVES(6, 0, "concurrent replica moves"),
+  /** Leases that survive a forward jump of the cluster's time. */
+  TIME_JUMPS(7, 0, "time jumps");
+
+  /** The feature level of the first release. */
+  public static final int FIRST_LEVEL = 1;
+
+  /** The highest feature level that this release supports. */
+  public static final int LATEST_LEVEL =
+      Stream.of(values()).mapToInt(Feature::level).max().orElseThrow();
+
+  private final int level;
+  private final int bit;
+  private final String description;
+
+  Feature(int level, int bit, String description) {
+    this.level = level;
+    this.bit = bit;
+    this.description = description;
+  }
+
+  /** Returns the lowest feature level at which a cluster may use this feature. */
+  public int level() {
+    return level;
+  }
+
+  /** Returns the feature's bit in the native handshake, or 0 if only nodes use the feature. */
+  public int bit() {
+    return bit;
+  }
+
+  /** Returns a plural noun phrase for messages. */
+  public String description() {
+    return description;
+  }
+
+  /** Returns whether a node needs this feature to execute the request. */
+  public boolean isNeededBy(Request request) {
+    RequestType type = RequestType.of(request);
+    return type.feature() == this
+        || switch (type) {
+          case PUT ->
+              this == UPDATES
+                  ? !(((Request.Put) request).options().expiry() instanceof Expiry.Never)
+                  : isNeededToAcknowledge(request);
+          case DELETE -> isNeededToAcknowledge(request);
+          case UPDATE -> Edit.Type.of(((Request.Update) request).edit()).feature() == this;
+          case MANY -> RequestType.parts(request).stream().anyMatch(this::isNeededBy);
+          // Every node that supports transactions also supports updates.
+          case TRANSACT ->
+              this != UPDATES && RequestType.parts(request).stream().anyMatch(this::isNeededBy);
+          default -> false;
+        };
+  }
+
+  private boolean isNeededToAcknowledge(Request request) {
+    return this == EVENTUAL_POOLS && RequestType.acknowledgement(request) != null;
+  }
+}
