@@ -13,14 +13,14 @@
   <artifactId>kv-bench</artifactId>
 
   <name>Quoin :: kv-bench</name>
-  <description>Comparisons with peers, on one machine.</description>
+  <description>Benchmarks against other stores (kv bench) and fault injection tests (kv torture).</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.bench</quoin.module.name>
-    <!-- The benchmarks that offer a fixed rate fail on a starved machine. So this module has one
-         JVM, and runs its cluster benchmarks last, when the tests of kv-dist have ended. -->
+    <!-- Fixed-rate benchmarks fail on a CPU-starved machine, so this module uses one JVM and runs
+         its cluster benchmarks last, after the tests of kv-dist have finished. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
-    <!-- Chronicle Map and LMDB need the opens; an assertion of MVStore does not hold while it compacts. -->
+    <!-- Chronicle Map and LMDB need the module flags. One of the assertions in MVStore fails during compaction. -->
     <quoin.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=jdk.unsupported/sun.misc=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-opens=jdk.compiler/com.sun.tools.javac=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED -da:org.h2.mvstore...</quoin.jvm.opens>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
@@ -76,7 +76,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- The processes that tests start end before the second compiler pays off. -->
+            <!-- Child processes in tests are too short-lived to benefit from the C2 compiler. -->
             <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1</JAVA_TOOL_OPTIONS>
           </environmentVariables>
         </configuration>
@@ -89,7 +89,7 @@
       <build>
         <plugins>
           <plugin>
-            <!-- The class path that the kv script starts from. -->
+            <!-- Writes the class path that the kv script uses. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>

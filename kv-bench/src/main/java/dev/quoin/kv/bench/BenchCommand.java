@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.cli.BenchContribution;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,95 +12,110 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that measures: how it refuses options, and what its end says. */
-public abstract class BenchCommand implements Callable<Integer> {
-  /** Everything was measured. */
+/**
+ * Base class of the benchmark commands: option validation, progress output and exit codes.
+ *
+ * <p>Each command is its own service provider, so subclasses must be public and listed in {@code
+ * META-INF/services}.
+ */
+public abstract class BenchCommand implements Callable<Integer>, BenchContribution {
+  /** The exit code of a benchmark that ran to completion. */
   protected static final int OK = 0;
 
-  /** Something could not be measured. */
+  /** The exit code of a benchmark that could not take all of its measurements. */
   protected static final int UNAVAILABLE = 3;
 
-  /** Given by picocli before the command is called. */
+  /** Injected by picocli before the command is called. */
   @Spec protected CommandSpec spec;
 
-  /** Measures, prints, and returns whether everything could be measured. */
+  /** The body of a benchmark command. */
   @FunctionalInterface
-  protected interface Measuring {
-    /** Does it. */
+  protected interface Benchmark {
+    /** Runs the benchmark, prints its report, and returns whether every measurement succeeded. */
     boolean run(PrintWriter out) throws IOException, InterruptedException;
   }
 
-  /** Tells how far it is. */
+  @Override
+  public final Object command() {
+    return this;
+  }
+
+  /** Prints a progress line to standard error. */
   protected final void progress(String line) {
     spec.commandLine().getErr().println(line);
   }
 
-  /** Measures and returns the exit code. */
-  protected final int measure(Measuring measuring) throws InterruptedException {
+  /** Runs a benchmark and returns the exit code. */
+  protected final int measure(Benchmark benchmark) throws InterruptedException {
     try {
-      return measuring.run(spec.commandLine().getOut()) ? OK : UNAVAILABLE;
+      return benchmark.run(spec.commandLine().getOut()) ? OK : UNAVAILABLE;
     } catch (IOException e) {
       progress("error: " + e.getMessage());
       return UNAVAILABLE;
     }
   }
 
-  /** Returns what was asked for of what is known, each once; "all" stands for everything. */
-  protected final List<String> some(String option, List<String> asked, List<String> known) {
-    if (asked.equals(List.of("all"))) {
+  /**
+   * Validates the values of a list option and returns them without duplicates. The value "all"
+   * selects every known value.
+   */
+  protected final List<String> select(String option, List<String> requested, List<String> known) {
+    if (requested.equals(List.of("all"))) {
       return known;
     }
     check(
-        !asked.isEmpty(),
+        !requested.isEmpty(),
         option + " is empty (expected: all or some of %s)",
         String.join(", ", known));
-    for (String name : asked) {
+    for (String name : requested) {
       check(
           known.contains(name),
           option + ": %s (expected: all or some of " + String.join(", ", known) + ")",
           name);
     }
-    return asked.stream().distinct().toList();
+    return requested.stream().distinct().toList();
   }
 
-  /** Refuses settings of nodes that are not written as {@code name=value}. */
-  protected final void checkSettings(List<String> settings) {
+  /** Throws a usage error unless every node setting has the form {@code name=value}. */
+  public final void checkSettings(List<String> settings) {
     for (String each : settings) {
       check(each.matches("[a-z.-]+=.+"), "--set: %s (expected: name=value)", each);
     }
   }
 
-  /** Refuses a heap that is not written as for {@code -Xmx}. */
+  /** Throws a usage error unless the heap size is valid for {@code -Xmx}. */
   protected final void checkHeap(String heap) {
     check(heap.matches("[1-9]\\d*[kKmMgG]?"), "--heap: %s (expected: a size such as 512m)", heap);
   }
 
-  /** Refuses a number that is out of its range. */
-  protected final void within(String option, int value, int least, int most) {
+  /** Throws a usage error if the value is outside the inclusive range. */
+  protected final void checkRange(String option, int value, int min, int max) {
     check(
-        value >= least && value <= most,
-        option + ": %s (expected: " + least + " to " + most + ")",
+        value >= min && value <= max,
+        option + ": %s (expected: " + min + " to " + max + ")",
         value);
   }
 
-  /** Returns the address that an option names. */
-  protected final Endpoint endpoint(String option, String text, int usualPort) {
+  /** Parses the value of an option as {@code host:port}, or throws a usage error. */
+  protected final Endpoint endpoint(String option, String text, int examplePort) {
     try {
       return Endpoint.parse(text);
     } catch (KvException e) {
       throw usage(
-          option + ": " + text + " (expected: host:port, such as localhost:" + usualPort + ")");
+          option + ": " + text + " (expected: host:port, such as localhost:" + examplePort + ")");
     }
   }
 
-  /** Refuses a value; the message has a place for it. */
+  /**
+   * Throws a usage error if the condition is false. The message is a format string for the value.
+   */
   protected final void check(boolean condition, String message, Object value) {
     if (!condition) {
       throw usage(String.format(Locale.ROOT, message, value));
     }
   }
 
-  /** Returns what tells of a mistake in the options. */
+  /** Returns an exception that picocli reports as a usage error. */
   protected final ParameterException usage(String message) {
     return new ParameterException(spec.commandLine(), message);
   }

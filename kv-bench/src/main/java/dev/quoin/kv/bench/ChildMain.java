@@ -4,6 +4,7 @@ import dev.quoin.kv.bench.contender.ContenderKind;
 import dev.quoin.kv.bench.contender.Contenders;
 import dev.quoin.kv.bench.report.MeasurementJson;
 import dev.quoin.kv.bench.workload.Floors;
+import dev.quoin.kv.bench.workload.Measurement;
 import dev.quoin.kv.bench.workload.RunPlan;
 import dev.quoin.kv.bench.workload.StoreRun;
 import java.io.FileDescriptor;
@@ -13,14 +14,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * The process in which one contender runs once, so that nobody inherits another one's compiled
- * code, heap or threads. Tells its parent on standard output: {@value #STEP} and a step, or a
- * measurement as JSON; everything else that libraries print goes to standard error.
+ * The entry point of the child process that runs one contender for one round. A fresh JVM keeps
+ * contenders from inheriting each other's compiled code, heap or threads.
+ *
+ * <p>Each line on standard output is either {@value #STEP} followed by a progress message, or a
+ * measurement as JSON. Output from libraries is redirected to standard error.
  */
 final class ChildMain {
-  /** How a line with a step begins. */
+  /** The prefix of a progress line. */
   static final String STEP = "# ";
 
   private ChildMain() {}
@@ -32,28 +36,19 @@ final class ChildMain {
     Path directory = Path.of(arguments[0]);
     List<String> rest = Arrays.asList(arguments).subList(1, arguments.length);
     RunPlan plan = RunPlan.of(rest);
+    Consumer<String> progress = step -> parent.println(STEP + step);
+    Consumer<Measurement> results = result -> parent.println(MeasurementJson.line(result));
     if (plan.contender().equals(Floors.NAME)) {
-      new Floors(
-              plan,
-              directory,
-              step -> parent.println(STEP + step),
-              row -> parent.println(MeasurementJson.line(row)))
-          .run();
+      new Floors(plan, directory, progress, results).run();
     } else {
       ContenderKind kind = Contenders.all().get(plan.contender());
       if (kind == null) {
-        throw new IllegalArgumentException("contender: " + plan.contender());
+        throw new IllegalArgumentException("unknown contender: " + plan.contender());
       }
-      new StoreRun(
-              kind,
-              plan,
-              directory,
-              step -> parent.println(STEP + step),
-              row -> parent.println(MeasurementJson.line(row)))
-          .run();
+      new StoreRun(kind, plan, directory, progress, results).run();
     }
     parent.flush();
-    // Threads that a library leaves behind do not keep this process.
+    // Halt, because libraries may leave non-daemon threads running.
     Runtime.getRuntime().halt(0);
   }
 }

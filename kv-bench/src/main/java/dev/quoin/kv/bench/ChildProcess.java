@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Starts a process for one contender's run, and hands on what it tells. */
+/** Builds the command lines of child JVMs, and runs a contender in a child JVM. */
 public final class ChildProcess {
   /**
-   * What LMDB's buffers and Chronicle Map need; the same for all, so that nobody runs otherwise.
+   * The module flags that LMDB's buffers and Chronicle Map need. Every contender gets them, so that
+   * all run with the same flags.
    */
   private static final List<String> OPENS =
       List.of(
@@ -33,17 +35,20 @@ public final class ChildProcess {
 
   private static final int SHOWN_LINES = 12;
 
-  /** There on Linux, and nowhere else does the JVM know the flag. */
+  /** Exists only on Linux, the only system on which the JVM accepts the huge pages flag. */
   private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage");
 
   private ChildProcess() {}
 
-  /** Returns the launcher of the running JVM. */
+  /** Returns the path of the running JVM's {@code java} executable. */
   public static String java() {
     return Path.of(System.getProperty("java.home"), "bin", "java").toString();
   }
 
-  /** Returns the start of a command on this class path, to which the caller adds the main class. */
+  /**
+   * Returns a {@code java} command line with this JVM's class path. The caller appends the main
+   * class.
+   */
   public static List<String> command(String heap) {
     List<String> command = new ArrayList<>(List.of(java()));
     command.addAll(flags(heap));
@@ -52,7 +57,7 @@ public final class ChildProcess {
     return command;
   }
 
-  /** Returns the flags of every process, without the ones that only open packages. */
+  /** Returns the JVM flags shared by all child processes, excluding the module flags. */
   public static List<String> flags(String heap) {
     List<String> flags =
         new ArrayList<>(
@@ -74,12 +79,12 @@ public final class ChildProcess {
   }
 
   /**
-   * Runs a plan to its end.
+   * Runs a plan in a child JVM and waits for the JVM to exit.
    *
-   * @param directory for the store and the log of the process; exists
-   * @return {@code null} if it ended well, else how it ended and the last it said
+   * @param directory an existing directory for the store and the child's log
+   * @return {@code null} on success, otherwise the exit code and an excerpt from the child's log
    */
-  static @org.jspecify.annotations.Nullable String run(
+  static @Nullable String run(
       RunPlan plan,
       String heap,
       Path directory,
@@ -96,9 +101,7 @@ public final class ChildProcess {
     Process child = new ProcessBuilder(command).redirectError(log.toFile()).start();
     Thread killer = new Thread(child::destroyForcibly);
     Runtime.getRuntime().addShutdownHook(killer);
-    try (BufferedReader lines =
-        new BufferedReader(
-            new java.io.InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8))) {
+    try (BufferedReader lines = child.inputReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith(ChildMain.STEP)) {
           progress.accept(line.substring(ChildMain.STEP.length()));
@@ -107,18 +110,21 @@ public final class ChildProcess {
         }
       }
       int code = child.waitFor();
-      return code == 0 ? null : "process ended with " + code + ": " + tail(log);
+      return code == 0 ? null : "the process exited with code " + code + ": " + tail(log);
     } finally {
       child.destroyForcibly();
       Runtime.getRuntime().removeShutdownHook(killer);
     }
   }
 
-  /** Returns what a log says about why its process failed. */
+  /**
+   * Returns the first exception or error in the log of a failed process, or else the log's last
+   * lines.
+   */
   public static String tail(Path log) throws IOException {
     List<String> lines =
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
-    // The exception, if there is one, says more than the frames below it.
+    // The exception's message is more useful than the stack frames at the end of the log.
     return lines.stream()
         .filter(line -> line.contains("Exception") || line.contains("Error"))
         .findFirst()

@@ -2,12 +2,13 @@ package dev.quoin.kv.bench;
 
 import dev.quoin.kv.bench.contender.ContenderKind;
 import dev.quoin.kv.bench.contender.ContenderKind.Role;
+import dev.quoin.kv.bench.report.EngineRatios;
 import dev.quoin.kv.bench.report.JsonReport;
 import dev.quoin.kv.bench.report.Machine;
 import dev.quoin.kv.bench.report.Medians;
+import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.report.SvgChart;
 import dev.quoin.kv.bench.report.TextReport;
-import dev.quoin.kv.bench.report.Verdict;
 import dev.quoin.kv.bench.workload.Directories;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Measurement;
@@ -17,7 +18,6 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,17 +31,20 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** All rounds of all contenders, interleaved, each run in a process of its own; then the report. */
+/**
+ * Runs the storage engine benchmark and prints its report. Rounds are interleaved across
+ * contenders, and each run has a separate process.
+ */
 final class Comparison {
-  /** Copies of the data that the greediest contender may have on disk at one moment. */
+  /** The most disk space that a contender may use at one time, as a multiple of the data size. */
   private static final int DISK_FACTOR = 8;
 
   /**
-   * What to run.
+   * The parameters of the benchmark.
    *
-   * @param sizes lengths of values
-   * @param rounds how often everybody has a turn
-   * @param data where stores are made, or {@code null} for a new directory here
+   * @param sizes the value sizes, in bytes
+   * @param rounds the number of runs per contender
+   * @param data the parent directory of the stores, or {@code null} for the current directory
    */
   record Plan(
       long keys,
@@ -59,8 +62,7 @@ final class Comparison {
       @Nullable Path data,
       @Nullable Path json,
       @Nullable Path chart,
-      String format,
-      List<String> contenders) {}
+      String format) {}
 
   private final Map<String, ContenderKind> kinds;
   private final List<ContenderKind> chosen;
@@ -79,7 +81,7 @@ final class Comparison {
     this.progress = progress;
   }
 
-  /** Runs and reports; returns whether anything was measured. */
+  /** Runs the benchmark, prints its report, and returns whether any measurement succeeded. */
   boolean run(PrintWriter out) throws IOException, InterruptedException {
     Path base = plan.data() != null ? plan.data() : Path.of("").toAbsolutePath();
     Files.createDirectories(base);
@@ -113,7 +115,7 @@ final class Comparison {
     long usable = Files.getFileStore(base).getUsableSpace();
     if (usable < needed) {
       throw new IOException(
-          "disk space at %s: %s MiB (expected: >= %s MiB); choose another with --data, or fewer --keys"
+          "%s has %s MiB free, but the benchmark needs %s MiB; choose another directory with --data, or reduce --keys"
               .formatted(base, usable >> 20, needed >> 20));
     }
   }
@@ -153,7 +155,7 @@ final class Comparison {
 
   private RunPlan runPlan(
       String name, int round, int size, Durability durability, boolean withDurable) {
-    // Durable puts are the same whatever the durability of the rest: once is enough.
+    // Durable puts always use SYNC, so they run for only one value of --durability.
     Set<String> workloads =
         plan.workloads().stream()
             .filter(workload -> withDurable || !workload.equals("durable"))
@@ -175,12 +177,16 @@ final class Comparison {
 
   private void fork(Path directory, String prefix, RunPlan run)
       throws IOException, InterruptedException {
-    Path own = Files.createTempDirectory(directory, run.contender() + "-");
-    String ended =
+    Path runDirectory = Files.createTempDirectory(directory, run.contender() + "-");
+    String failure =
         ChildProcess.run(
-            run, plan.heap(), own, step -> progress.accept(prefix + step), measurements::add);
-    if (ended != null) {
-      progress.accept(prefix + ended);
+            run,
+            plan.heap(),
+            runDirectory,
+            step -> progress.accept(prefix + step),
+            measurements::add);
+    if (failure != null) {
+      progress.accept(prefix + failure);
       measurements.add(
           new Measurement(
               run.contender(),
@@ -190,9 +196,9 @@ final class Comparison {
               1,
               run.repeat(),
               Map.of(),
-              ended));
+              failure));
     }
-    Directories.remove(own);
+    Directories.remove(runDirectory);
   }
 
   private Map<String, String> header(Path directory) throws IOException {
@@ -200,74 +206,58 @@ final class Comparison {
     header.put("flags", String.join(" ", ChildProcess.flags(plan.heap())));
     header.put(
         "data",
-        "%s keys of %s bytes (decimal, zero-padded; every second number), values of %s bytes (random)"
+        "%s keys of %s bytes (zero-padded even numbers), random values of %s bytes"
             .formatted(
                 plan.keys(),
                 plan.keyBytes(),
                 plan.sizes().stream().map(String::valueOf).collect(Collectors.joining(", "))));
     header.put(
         "runs",
-        ("%s rounds, interleaved, medians; a process per contender and round; warm-up on %s keys;"
-                + " workloads cut after %s s; seed %s")
+        ("medians of %s interleaved rounds; one process per contender and round; warm-up with %s"
+                + " keys; time limit of %s s per workload; seed %s")
             .formatted(plan.rounds(), plan.warmupKeys(), plan.capSeconds(), plan.seed()));
-    header.put("threads", "1, but mixed: %s and durable-64: 64".formatted(plan.threads()));
-    header.put("durability", "beside each workload: what a write has survived when it returns");
-    header.put("latencies", "µs per call (of batches: of ten); floor: rate by the machine's own");
+    header.put("threads", "%s for mixed, 64 for durable-64, otherwise 1".formatted(plan.threads()));
+    header.put("durability", "shown after each workload name; applies when a write returns");
+    header.put(
+        "latencies",
+        "µs per call (per batch of ten for batch); the floor column is the rate relative to the"
+            + " machine's baseline");
     return header;
   }
 
   private void report(Map<String, String> header, PrintWriter out) throws IOException {
     Medians medians = new Medians(measurements);
-    List<Verdict.Bar> bars = new ArrayList<>();
+    List<Ratio> ratios = new ArrayList<>();
     for (int size : plan.sizes()) {
       for (Durability durability : plan.durabilities()) {
-        List<Verdict.Bar> judged = new ArrayList<>(Verdict.judge(medians, kinds, size, durability));
-        if (isHeapSmall(size)) {
-          judged.addAll(Verdict.smallHeap(medians, kinds, size, durability));
-        }
-        for (Verdict.Bar bar : judged) {
-          String what = "%s B %s: %s".formatted(size, durability, bar.what());
-          bars.add(new Verdict.Bar(bar.verdict(), what, bar.found()));
-        }
+        ratios.addAll(new EngineRatios(medians, kinds.values(), size, durability).compute());
       }
     }
     StringWriter json = new StringWriter();
-    JsonReport.write(json, header, settings(), measurements, medians, bars);
+    JsonReport.write(json, header, settings(), measurements, medians, ratios);
     if (plan.format().equals("json")) {
       out.println(json);
     } else {
-      out.print(TextReport.render(header, medians, bars, plan.format().equals("table")));
+      out.print(TextReport.render(header, medians, ratios, plan.format().equals("table")));
     }
     out.flush();
     if (plan.json() != null) {
-      write(plan.json(), json.toString());
+      OutputOptions.write(plan.json(), json.toString());
     }
     if (plan.chart() != null) {
-      write(plan.chart(), chart(header, medians));
+      OutputOptions.write(plan.chart(), chart(header, medians));
     }
-  }
-
-  /** Whether the data is at least eight times the heap, so that it shows who keeps what there. */
-  private boolean isHeapSmall(int size) {
-    String heap = plan.heap().toLowerCase(Locale.ROOT);
-    if (!heap.matches("\\d+[kmg]?")) {
-      return false;
-    }
-    long number = Long.parseLong(heap.replaceAll("[kmg]", ""));
-    char unit = heap.charAt(heap.length() - 1);
-    long bytes = number << (unit == 'g' ? 30 : unit == 'm' ? 20 : unit == 'k' ? 10 : 0);
-    return plan.keys() * (plan.keyBytes() + size) >= 8 * bytes;
   }
 
   private String chart(Map<String, String> header, Medians medians) {
     int size = plan.sizes().get(0);
-    Set<String> ours =
+    Set<String> engines =
         kinds.values().stream()
             .filter(kind -> kind.role() == Role.ENGINE)
             .map(ContenderKind::name)
             .collect(Collectors.toSet());
     return SvgChart.render(
-        "Storage engines, operations a second",
+        "Storage engines, operations per second",
         "%s keys of %s B, values of %s B, %s; %s"
             .formatted(
                 plan.keys(),
@@ -276,7 +266,7 @@ final class Comparison {
                 plan.durabilities().get(0),
                 header.get("machine")),
         medians,
-        ours,
+        engines,
         size);
   }
 
@@ -286,15 +276,5 @@ final class Comparison {
       settings.put(kind.name(), kind.settings() + "; " + kind.durabilities());
     }
     return settings;
-  }
-
-  private static void write(Path file, String content) throws IOException {
-    Path parent = file.toAbsolutePath().getParent();
-    if (parent != null) {
-      Files.createDirectories(parent);
-    }
-    try (Writer writer = Files.newBufferedWriter(file)) {
-      writer.write(content);
-    }
   }
 }

@@ -16,82 +16,98 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv bench engines}: reads the options and hands over to {@link Comparison}. */
+/** {@code kv bench engines}: parses the options and runs a {@link Comparison}. */
 @Command(
     name = "engines",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Compares storage engines with the libraries below them, with other stores, and with what"
-          + " the machine itself can do.",
-      "Each contender runs in a process of its own, in turn, as often as --repeats says."
+      "Compares Quoin's storage engines with the libraries they use, with other embedded stores,"
+          + " and with the machine's raw I/O and memory speed.",
+      "Contenders run one at a time, each in a separate process, once per round."
     })
-final class EnginesCommand extends BenchCommand {
+public final class EnginesCommand extends BenchCommand {
   @Option(
       names = "--quick",
-      description = "About a minute: few keys, one size of values, one round.")
+      description = "Run for about a minute, with few keys, one value size and one round.")
   boolean quick;
 
-  @Option(names = "--keys", description = "Entries (default: 1000000; quick: 10000).")
+  @Option(names = "--keys", description = "Number of keys (default: 1000000; quick: 10000).")
   @Nullable Long keys;
 
-  @Option(names = "--key-bytes", description = "Length of keys (default: 16).")
+  @Option(names = "--key-bytes", description = "Key size in bytes (default: 16).")
   int keyBytes = 16;
 
   @Option(
       names = "--value-bytes",
       split = ",",
-      description = "Lengths of values (default: 1024,100; quick: 1024).")
+      description = "Value sizes in bytes (default: 1024,100; quick: 1024).")
   @Nullable List<Integer> valueBytes;
 
-  @Option(names = "--contenders", split = ",", description = "Who (default: all; see --settings).")
+  @Option(
+      names = "--contenders",
+      split = ",",
+      description = "Stores to compare (default: all; --settings lists them).")
   @Nullable List<String> contenders;
 
-  @Option(names = "--workloads", split = ",", description = "What (default: all; see --settings).")
+  @Option(
+      names = "--workloads",
+      split = ",",
+      description = "Workloads to run (default: all; --settings lists them).")
   @Nullable List<String> workloads;
 
   @Option(
       names = "--durability",
       split = ",",
-      description = "none, buffered or sync, for all but the durable puts (default: buffered).")
+      description =
+          "Durability of writes: none, buffered or sync. The durable workload always uses sync"
+              + " (default: buffered).")
   List<String> durabilities = List.of("buffered");
 
-  @Option(names = "--threads", description = "Threads of the mixed workload (default: 8).")
+  @Option(
+      names = "--threads",
+      description = "Number of threads in the mixed workload (default: 8).")
   int threads = 8;
 
-  @Option(names = "--repeats", description = "Rounds, interleaved (default: 3; quick: 1).")
+  @Option(names = "--repeats", description = "Number of interleaved rounds (default: 3; quick: 1).")
   @Nullable Integer repeats;
 
   @Option(
       names = "--heap",
-      description = "Heap of every process, as for -Xmx (default: 2g; quick: 512m).")
+      description = "Heap size of each process, as for -Xmx (default: 2g; quick: 512m).")
   @Nullable String heap;
 
   @Option(
       names = "--cap-seconds",
       description =
-          "After how long a workload is cut short; a load is then finished in batches"
-              + " (default: 60; quick: 1).")
+          "Time limit per workload, in seconds. If loading a store reaches the limit, the remaining"
+              + " keys are written in batches (default: 60; quick: 1).")
   @Nullable Double capSeconds;
 
   @Option(
       names = "--data",
-      description = "Where stores are made and removed (default: a new directory here).")
+      description = "Directory for temporary data (default: the current directory).")
   @Nullable Path data;
 
-  @Option(names = "--json", description = "Write everything into this file, as JSON.")
+  @Option(names = "--json", description = "Write all results to this file as JSON.")
   @Nullable Path json;
 
-  @Option(names = "--chart", description = "Write the rates into this file, as an SVG picture.")
+  @Option(names = "--chart", description = "Write a throughput chart to this file as SVG.")
   @Nullable Path chart;
 
-  @Option(names = "-w", description = "How to write: simple (latencies), table (everything), json.")
+  @Option(
+      names = "-w",
+      description =
+          "Output format: simple (throughput and latency), table (all columns) or json (default:"
+              + " table).")
   String format = "table";
 
-  @Option(names = "--settings", description = "Print who takes part, how it is set, and stop.")
+  @Option(
+      names = "--settings",
+      description = "List the contenders, their settings and the workloads, then exit.")
   boolean settings;
 
-  @Option(names = "--seed", description = "Where shuffling starts from (default: 1).")
+  @Option(names = "--seed", description = "Seed for the key order and the values (default: 1).")
   long seed = 1;
 
   @Override
@@ -103,17 +119,17 @@ final class EnginesCommand extends BenchCommand {
       return OK;
     }
     List<ContenderKind> chosen = chosen(kinds);
-    Comparison comparison = new Comparison(kinds, chosen, plan(chosen), this::progress);
+    Comparison comparison = new Comparison(kinds, chosen, plan(), this::progress);
     return comparison.run(spec.commandLine().getOut()) ? OK : UNAVAILABLE;
   }
 
-  private Comparison.Plan plan(List<ContenderKind> chosen) {
-    check(keyBytes >= Dataset.LEAST_KEY_BYTES, "--key-bytes: %s (expected: >= 16)", keyBytes);
+  private Comparison.Plan plan() {
+    check(keyBytes >= Dataset.MIN_KEY_BYTES, "--key-bytes: %s (expected: >= 16)", keyBytes);
     check(threads >= 1, "--threads: %s (expected: >= 1)", threads);
     List<Integer> sizes =
         valueBytes != null ? valueBytes : quick ? List.of(1024) : List.of(1024, 100);
     for (int size : sizes) {
-      check(size >= Dataset.LEAST_VALUE_BYTES, "--value-bytes: %s (expected: >= 24)", size);
+      check(size >= Dataset.MIN_VALUE_BYTES, "--value-bytes: %s (expected: >= 24)", size);
     }
     long entries = keys != null ? keys : quick ? 10_000 : 1_000_000;
     check(entries >= 100, "--keys: %s (expected: >= 100)", entries);
@@ -124,8 +140,8 @@ final class EnginesCommand extends BenchCommand {
         "-w: %s (expected: simple, table or json)",
         format);
     List<String> all = new ArrayList<>(new TreeSet<>(Rows.WORKLOADS.keySet()));
-    List<String> asked = workloads != null ? workloads : all;
-    for (String workload : asked) {
+    List<String> requested = workloads != null ? workloads : all;
+    for (String workload : requested) {
       check(all.contains(workload), "--workloads: %s (expected: some of " + all + ")", workload);
     }
     return new Comparison.Plan(
@@ -134,7 +150,7 @@ final class EnginesCommand extends BenchCommand {
         sizes,
         durabilities.stream().map(this::durability).toList(),
         threads,
-        asked,
+        requested,
         rounds,
         heap != null ? heap : quick ? "512m" : "2g",
         capSeconds != null ? capSeconds : quick ? 1.0 : 60,
@@ -144,8 +160,7 @@ final class EnginesCommand extends BenchCommand {
         data,
         json,
         chart,
-        format,
-        chosen.stream().map(ContenderKind::name).toList());
+        format);
   }
 
   private Durability durability(String name) {

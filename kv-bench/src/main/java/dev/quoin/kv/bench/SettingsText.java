@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Who takes part and how it is set, and what can be run, as text. */
+/** Renders the output of {@code --settings}: the contenders, their settings and the workloads. */
 final class SettingsText {
   private SettingsText() {}
 
@@ -19,7 +19,7 @@ final class SettingsText {
               "%s (%s, %s)%n  %s%n",
               kind.name(),
               kind.role().name().toLowerCase(Locale.ROOT),
-              kind.ordered() ? "ordered" : "not ordered",
+              kind.ordered() ? "ordered" : "unordered",
               kind.settings()));
       for (Durability durability : Durability.values()) {
         text.append(
@@ -27,7 +27,7 @@ final class SettingsText {
                 "  %-9s %s%n", durability, kind.durabilities().getOrDefault(durability, "—")));
       }
     }
-    text.append(String.format("%nworkloads and their rows:%n"));
+    text.append(String.format("%nworkloads and the rows they report:%n"));
     new TreeMap<>(Rows.WORKLOADS)
         .forEach(
             (name, rows) ->

@@ -1,9 +1,10 @@
 /**
- * The comparison of storage engines: {@code kv bench engines}. Start at {@code Comparison}; what is
- * compared is in {@code contender}, what is measured in {@code workload}, what is told in {@code
- * report}.
+ * {@code kv bench engines}, and the code that all benchmark commands share. The engine benchmark
+ * starts at {@code Comparison}; its stores are in {@code contender}, its workloads in {@code
+ * workload} and its output in {@code report}.
  *
- * <p>May depend on the command's hook for such comparisons and on the packages below.
+ * <p>May depend on the command line's service interfaces, on those three packages and on {@code
+ * load}.
  */
 @NullMarked
 package dev.quoin.kv.bench;

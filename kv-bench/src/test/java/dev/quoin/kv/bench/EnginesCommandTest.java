@@ -20,7 +20,7 @@ class EnginesCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int execute(String... arguments) {
-    return new CommandLine(new EnginesContribution().command())
+    return new CommandLine(new EnginesCommand())
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);

@@ -1,112 +1,88 @@
 package dev.quoin.kv.bench.cluster;
 
 import dev.quoin.kv.bench.BenchCommand;
-import java.nio.file.Path;
+import dev.quoin.kv.bench.OutputOptions;
+import dev.quoin.kv.bench.TimingOptions;
+import dev.quoin.kv.bench.cluster.local.NodeOptions;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kv bench cluster}: reads the options and hands over to {@link ClusterComparison}. */
+/** {@code kv bench cluster}: parses the options and runs a {@link ClusterComparison}. */
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measures writes and linearizable reads of a cluster, and those of etcd beside them.",
-      "Starts three nodes on this machine unless --endpoints names some that run."
+      "Measures writes and linearizable reads on a cluster, and optionally compares them with"
+          + " etcd.",
+      "Starts three nodes on this machine unless --endpoints is given. The fsync baseline is"
+          + " measured in --data, which should be on the same disk as the stores."
     })
-final class ClusterCommand extends BenchCommand {
+public final class ClusterCommand extends BenchCommand {
   @Option(
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Nodes that run already; their keys key:* are overwritten.")
+      description =
+          "Nodes of a running cluster to measure. Overwrites keys that start with 'key:'.")
   List<String> endpoints = List.of();
 
   @Option(
       names = "--etcd",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Members of an etcd cluster that get the same load; the same holds for them.")
+      description =
+          "Members of a running etcd cluster to compare with. Overwrites keys that start with"
+              + " 'key:'.")
   List<String> etcd = List.of();
 
   @Option(
       names = "--workloads",
       split = ",",
-      description = "writes, offered, single, reads or all (default: all).")
+      description = "Workloads to run: writes, offered, single, reads or all (default: all).")
   List<String> workloads = List.of("all");
 
-  @Option(names = "--clients", description = "How many write at once (default: 500).")
+  @Option(names = "--clients", description = "Number of concurrent writers (default: 500).")
   int clients = 500;
 
-  @Option(names = "--readers", description = "How many read at once (default: 256).")
+  @Option(names = "--readers", description = "Number of concurrent readers (default: 256).")
   int readers = 256;
 
-  @Option(names = "--rate", description = "Writes a second that are offered (default: 2000).")
+  @Option(
+      names = "--rate",
+      description = "Writes sent per second in the offered workload (default: 2000).")
   double rate = 2_000;
 
-  @Option(names = "--keys", description = "Entries (default: 10000).")
+  @Option(names = "--keys", description = "Number of keys (default: 10000).")
   int keys = 10_000;
 
-  @Option(names = "--value-bytes", description = "Length of values (default: 256).")
+  @Option(names = "--value-bytes", description = "Value size in bytes (default: 256).")
   int valueBytes = 256;
 
-  @Option(names = "--seconds", description = "How long a cell is measured (default: 10).")
-  double seconds = 10;
-
-  @Option(
-      names = "--warmup",
-      description = "How long its load runs before that, in seconds (default: 2).")
-  double warmup = 2;
-
-  @Option(
-      names = "--burn-in",
-      description =
-          "How long each load runs before the first round, in seconds: compilers of new nodes are"
-              + " busy for a minute or two (default: 30).")
-  double burnIn = 30;
-
-  @Option(names = "--repeats", description = "Rounds, interleaved (default: 3).")
-  int repeats = 3;
-
-  @Option(names = "--nodes", description = "How many nodes are started (default: 3).")
+  @Option(names = "--nodes", description = "Number of nodes to start (default: 3).")
   int nodes = 3;
 
-  @Option(names = "--engine", description = "Theirs: mmap, rocks or lmdb (default: mmap).")
-  String engine = "mmap";
+  @Mixin final NodeOptions nodeOptions = new NodeOptions();
 
-  @Option(names = "--heap", description = "Heap of each node, as for -Xmx (default: 512m).")
-  String heap = "512m";
+  @Mixin final TimingOptions timing = new TimingOptions(30);
 
   @Option(
-      names = "--set",
-      paramLabel = "NAME=VALUE",
-      description = "A setting of nodes that are started, such as cluster.shards=64.")
-  List<String> settings = List.of();
-
-  @Option(names = "--client-threads", description = "Event loops of our client (default: 1).")
+      names = "--client-threads",
+      description = "Number of event loop threads in the Quoin client (default: 1).")
   int clientThreads = 1;
 
   @Option(
       names = "--etcd-connections",
-      description = "Connections to each member of etcd (default: 1).")
+      description = "Number of connections to each etcd member (default: 1).")
   int etcdConnections = 1;
 
+  @Mixin final OutputOptions output = new OutputOptions();
+
   @Option(
-      names = "--data",
-      description =
-          "Where nodes that are started have their data, and where fsync is measured: the disk"
-              + " that etcd is on (default: a new directory here).")
-  @Nullable Path data;
-
-  @Option(names = "--json", description = "Write everything into this file, as JSON.")
-  @Nullable Path json;
-
-  @Option(names = "-w", description = "How to write: table or json (default: table).")
-  String format = "table";
-
-  @Option(names = "--seed", description = "Where random values start from (default: 1).")
+      names = "--seed",
+      description = "Seed for the random values and arrival times (default: 1).")
   long seed = 1;
 
   @Override
@@ -115,27 +91,25 @@ final class ClusterCommand extends BenchCommand {
   }
 
   private ClusterPlan plan() {
-    check(List.of("table", "json").contains(format), "-w: %s (expected: table or json)", format);
+    output.validate(this);
     endpoints.forEach(each -> endpoint("--endpoints", each, 7400));
     etcd.forEach(each -> endpoint("--etcd", each, 2379));
-    within("--clients", clients, 1, 4_000);
-    within("--readers", readers, 1, 4_000);
+    checkRange("--clients", clients, 1, 4_000);
+    checkRange("--readers", readers, 1, 4_000);
     check(rate >= 1 && rate <= 1e6, "--rate: %s (expected: 1 to 1000000)", rate);
-    within("--keys", keys, 1, 10_000_000);
-    within("--value-bytes", valueBytes, 1, 1 << 20);
-    check(seconds > 0 && seconds <= 3600, "--seconds: %s (expected: > 0, <= 3600)", seconds);
-    check(warmup >= 0 && warmup <= 3600, "--warmup: %s (expected: 0 to 3600)", warmup);
-    check(burnIn >= 0 && burnIn <= 3600, "--burn-in: %s (expected: 0 to 3600)", burnIn);
-    within("--repeats", repeats, 1, 1_000);
-    within("--nodes", nodes, 1, 9);
-    checkHeap(heap);
-    checkSettings(settings);
+    checkRange("--keys", keys, 1, 10_000_000);
+    checkRange("--value-bytes", valueBytes, 1, 1 << 20);
+    timing.validate(this);
+    checkRange("--nodes", nodes, 1, 9);
+    nodeOptions.validate(this);
+    List<String> settings = nodeOptions.settings();
     check(
         settings.isEmpty() || endpoints.isEmpty(),
-        "--set: %s (expected: no --endpoints)",
+        "--set %s cannot be combined with --endpoints, because it applies only to nodes that this"
+            + " command starts",
         settings);
-    within("--client-threads", clientThreads, 1, 64);
-    within("--etcd-connections", etcdConnections, 1, 1_000);
+    checkRange("--client-threads", clientThreads, 1, 64);
+    checkRange("--etcd-connections", etcdConnections, 1, 1_000);
     return new ClusterPlan(
         endpoints,
         etcd,
@@ -146,24 +120,17 @@ final class ClusterCommand extends BenchCommand {
         keys,
         valueBytes,
         nodes,
-        engine,
-        heap,
-        settings,
+        nodeOptions,
         clientThreads,
         etcdConnections,
-        seconds,
-        warmup,
-        burnIn,
-        repeats,
+        timing,
         seed,
-        data,
-        json,
-        format);
+        output);
   }
 
   private List<Workload> workloads() {
-    List<String> known = Workload.OF_STORES.stream().map(Workload::text).toList();
-    List<String> chosen = some("--workloads", workloads, known);
-    return Workload.OF_STORES.stream().filter(each -> chosen.contains(each.text())).toList();
+    List<String> known = Workload.STORE_WORKLOADS.stream().map(Workload::text).toList();
+    List<String> chosen = select("--workloads", workloads, known);
+    return Workload.STORE_WORKLOADS.stream().filter(each -> chosen.contains(each.text())).toList();
   }
 }

@@ -1,31 +1,23 @@
 package dev.quoin.kv.bench.cluster;
 
+import dev.quoin.kv.bench.OutputOptions;
+import dev.quoin.kv.bench.TimingOptions;
+import dev.quoin.kv.bench.cluster.local.NodeOptions;
 import dev.quoin.kv.bench.report.Numbers;
-import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What to run.
+ * The parameters of {@code kv bench cluster}.
  *
- * @param endpoints the nodes that run already, or none if some are to be started
- * @param etcd the same of etcd, or none if it takes no part
- * @param workloads some of {@link Workload#OF_STORES}
- * @param clients how many write at once
- * @param readers how many read at once
- * @param rate how many writes a second are offered
- * @param nodes how many are started
- * @param engine theirs
- * @param heap that of each process that is started
- * @param settings of each that is started, as {@code cluster.shards=64}
- * @param clientThreads event loops of our client
- * @param etcdConnections connections to each member of etcd
- * @param seconds how long each cell is measured
- * @param warmupSeconds how long the same load runs before that
- * @param burnInSeconds how long each runs before the first round, for the compilers of the nodes
- * @param rounds how often every cell has a turn
- * @param data where stores are made, or null for a new directory here
- * @param json where everything is written to, or null
+ * @param endpoints the nodes of a running cluster, or empty to start a local cluster
+ * @param etcd the etcd members to compare with, or empty
+ * @param workloads a subset of {@link Workload#STORE_WORKLOADS}
+ * @param clients the number of concurrent writers
+ * @param readers the number of concurrent readers
+ * @param rate the writes per second of {@link Workload#OFFERED}
+ * @param nodes the number of nodes to start
+ * @param clientThreads the number of event loop threads in the Quoin client
+ * @param etcdConnections the number of connections to each etcd member
  */
 record ClusterPlan(
     List<String> endpoints,
@@ -37,23 +29,16 @@ record ClusterPlan(
     int keys,
     int valueBytes,
     int nodes,
-    String engine,
-    String heap,
-    List<String> settings,
+    NodeOptions nodeOptions,
     int clientThreads,
     int etcdConnections,
-    double seconds,
-    double warmupSeconds,
-    double burnInSeconds,
-    int rounds,
+    TimingOptions timing,
     long seed,
-    @Nullable Path data,
-    @Nullable Path json,
-    String format) {
-  /** How many replicas a write has, and so how many write for each. */
+    OutputOptions output) {
+  /** The replication factor, which is also the number of writers in the fsync baseline. */
   static final int REPLICAS = 3;
 
-  /** Returns what a workload is, as people read it. */
+  /** Returns the label of a workload in the report. */
   String describe(Workload workload) {
     return switch (workload) {
       case WRITES -> clients + " clients write";

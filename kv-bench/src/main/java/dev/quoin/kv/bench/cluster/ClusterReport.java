@@ -2,21 +2,19 @@ package dev.quoin.kv.bench.cluster;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quoin.kv.bench.load.Figures;
 import dev.quoin.kv.bench.report.JsonParts;
-import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.report.Report;
-import dev.quoin.kv.bench.report.Verdict.Bar;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What was measured, as a table and as JSON. */
+/** The results of the cluster benchmark, rendered as text or JSON. */
 record ClusterReport(
-    Map<String, String> header, ClusterPlan plan, List<Row> medians, List<Bar> bars) {
-  private static final List<String> HEAD =
+    Map<String, String> header, ClusterPlan plan, List<Row> medians, List<Ratio> ratios) {
+  private static final List<String> HEADINGS =
       List.of(
           "load",
           "store",
@@ -29,50 +27,35 @@ record ClusterReport(
           "client µs/op",
           "errors");
 
-  /** How many columns are words. */
-  private static final int WORDS = 2;
+  /** The number of leading text columns, which are left-aligned. */
+  private static final int TEXT_COLUMNS = 2;
 
   String text() {
-    List<List<String>> table = new ArrayList<>(List.of(HEAD));
+    List<List<String>> table = new ArrayList<>(List.of(HEADINGS));
     List<String> problems = new ArrayList<>();
     for (Row row : medians) {
-      table.add(cells(row));
-      if (row.figures().problem() != null) {
+      table.add(Report.row(row.metrics(), plan.describe(row.key().workload()), row.key().store()));
+      if (row.metrics().problem() != null) {
         problems.add(
             "%s, %s: %s"
                 .formatted(
                     plan.describe(row.key().workload()),
                     row.key().store(),
-                    row.figures().problem()));
+                    row.metrics().problem()));
       }
     }
     return new Report(header)
         .title("loads")
-        .table(table, WORDS, false)
+        .table(table, TEXT_COLUMNS, false)
         .problems(problems)
-        .bars(bars)
+        .ratios(ratios)
         .toString();
   }
 
-  private List<String> cells(Row row) {
-    Figures figures = row.figures();
-    return List.of(
-        plan.describe(row.key().workload()),
-        row.key().store(),
-        Numbers.count(figures.rate()),
-        Numbers.digits(figures.p50()),
-        Numbers.digits(figures.p95()),
-        Numbers.digits(figures.p99()),
-        Numbers.digits(figures.max()),
-        Numbers.digits(figures.serverMicros()),
-        Numbers.digits(figures.clientMicros()),
-        Long.toString(figures.errors()));
-  }
-
   /**
-   * Returns everything as one object.
+   * Returns the report as a JSON object.
    *
-   * @param measurements the rows of every round
+   * @param measurements the results of every round
    */
   String json(List<Row> measurements) throws IOException {
     StringWriter text = new StringWriter();
@@ -82,7 +65,7 @@ record ClusterReport(
       JsonParts.texts(json, "header", header);
       rows(json, "measurements", measurements);
       rows(json, "medians", medians);
-      JsonParts.bars(json, bars);
+      JsonParts.ratios(json, ratios);
       json.writeEndObject();
     }
     return text.toString();
@@ -95,7 +78,7 @@ record ClusterReport(
       json.writeStringField("workload", row.key().workload().text());
       json.writeStringField("load", plan.describe(row.key().workload()));
       json.writeStringField("store", row.key().store());
-      JsonParts.figures(json, row.figures());
+      JsonParts.metrics(json, row.metrics());
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -1,11 +1,13 @@
 package dev.quoin.kv.bench.cluster;
 
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.cluster.store.OfferedWrites;
+import dev.quoin.kv.bench.cluster.store.StoreTarget;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.spi.runtime.Clock;
 
-/** Runs one workload of one store. */
+/** Runs one workload against one store. */
 final class ClusterRun {
   private final ClusterPlan plan;
   private final Runner runner;
@@ -18,26 +20,29 @@ final class ClusterRun {
   }
 
   /**
-   * Runs it.
+   * Runs the workload and returns its metrics.
    *
-   * @param seconds how long it is measured
-   * @param seed says when requests are due in an open loop
+   * @param seconds the measurement time, excluding the warm-up
+   * @param seed the seed for the arrival times of an open-loop workload
    */
-  Figures run(StoreSubject store, Workload workload, double seconds, long seed)
+  LoadMetrics run(StoreTarget store, Workload workload, double seconds, long seed)
       throws InterruptedException {
     return switch (workload) {
       case WRITES -> closed(store, Operation.SET, plan.clients(), seconds);
       case OFFERED ->
-          new OfferedWrites(clock, runner.payload().keyCount(), plan.rate(), plan.warmupSeconds())
+          new OfferedWrites(
+                  clock, runner.payload().keyCount(), plan.rate(), plan.timing().warmupSeconds())
               .run(store, seconds, seed);
       case SINGLE -> closed(store, Operation.SET, 1, seconds);
       case READS -> closed(store, Operation.GET, plan.readers(), seconds);
-      case FSYNC, ECHO -> throw new IllegalArgumentException(workload + " is of no store");
+      case FSYNC, ECHO ->
+          throw new IllegalArgumentException(
+              workload + " is a baseline and cannot run against a store");
     };
   }
 
-  private Figures closed(StoreSubject store, Operation operation, int clients, double seconds)
+  private LoadMetrics closed(StoreTarget store, Operation operation, int clients, double seconds)
       throws InterruptedException {
-    return runner.run(store, operation, clients, 1, plan.warmupSeconds(), seconds);
+    return runner.run(store, operation, clients, 1, plan.timing().warmupSeconds(), seconds);
   }
 }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.bench.cluster;
 
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,21 +15,21 @@ import java.util.concurrent.Executors;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /**
- * One fsync while as many others write as there are replicas: each appends a record to a file of
- * its own and syncs it, again and again. Below that no write that a majority keeps can be.
+ * Measures the latency of an fsync, which is the lower bound for a replicated write. One thread per
+ * replica repeatedly appends a record to a separate file and syncs it.
  */
 final class FsyncFloor {
-  private static final long LONGEST_NANOS = 60_000_000_000L;
+  private static final long MAX_LATENCY_NANOS = 60_000_000_000L;
 
-  /** What a log adds to key and value, about. */
+  /** The approximate number of bytes that a log record adds to its key and value. */
   private static final int FRAMING_BYTES = 64;
 
   private FsyncFloor() {}
 
-  /** Runs it below a directory, which is to be on the disk of the stores. */
-  static Figures run(Path directory, int writers, int recordBytes, double seconds)
+  /** Runs the measurement in a directory, which should be on the same disk as the stores. */
+  static LoadMetrics run(Path directory, int writers, int recordBytes, double seconds)
       throws IOException, InterruptedException {
-    ConcurrentHistogram latencies = new ConcurrentHistogram(LONGEST_NANOS, 3);
+    ConcurrentHistogram latencies = new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
     ExecutorService threads = Executors.newFixedThreadPool(writers);
     try {
       long end = System.nanoTime() + (long) (seconds * 1e9);
@@ -44,7 +44,7 @@ final class FsyncFloor {
     } finally {
       threads.shutdown();
     }
-    return Figures.of(latencies, seconds, Double.NaN, Double.NaN, 0, null);
+    return LoadMetrics.of(latencies, seconds, Double.NaN, Double.NaN, 0, null);
   }
 
   private static void write(Path file, int bytes, long end, ConcurrentHistogram latencies) {
@@ -55,7 +55,7 @@ final class FsyncFloor {
         channel.write(content.clear());
         channel.force(false);
         long now = System.nanoTime();
-        latencies.recordValue(Math.min(now - start, LONGEST_NANOS));
+        latencies.recordValue(Math.min(now - start, MAX_LATENCY_NANOS));
         start = now;
       }
       Files.delete(file);

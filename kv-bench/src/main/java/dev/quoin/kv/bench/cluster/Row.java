@@ -1,13 +1,13 @@
 package dev.quoin.kv.bench.cluster;
 
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 
-/** What came out of one workload of one store. */
-record Row(Key key, Figures figures) {
+/** The result of one workload on one store. */
+record Row(Key key, LoadMetrics metrics) {
   /**
-   * What is run.
+   * Identifies a row.
    *
-   * @param store its name, or {@link #FLOOR}
+   * @param store the store's name, or {@link #FLOOR} for a baseline
    */
   record Key(Workload workload, String store) {
     static final String FLOOR = "floor";

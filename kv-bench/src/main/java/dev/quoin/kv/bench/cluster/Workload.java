@@ -3,25 +3,25 @@ package dev.quoin.kv.bench.cluster;
 import java.util.List;
 import java.util.Locale;
 
-/** What is measured. */
+/** The workloads and baselines of the cluster benchmark. */
 enum Workload {
-  /** Many clients, each of which writes again when its write is answered. */
+  /** Many clients that write in a closed loop. */
   WRITES,
-  /** Writes that are due at a fixed rate, whatever became of those before. */
+  /** Writes sent at a fixed rate in an open loop. */
   OFFERED,
-  /** One client that writes again when its write is answered. */
+  /** One client that writes in a closed loop. */
   SINGLE,
-  /** Many clients, each of which reads again when its read is answered. */
+  /** Many clients that read in a closed loop. */
   READS,
-  /** A floor: one fsync while as many others write as there are replicas. */
+  /** A baseline: fsync latency with one concurrent writer per replica. */
   FSYNC,
-  /** A floor: a round trip over the loopback. */
+  /** A baseline: one round trip over the loopback interface. */
   ECHO;
 
-  /** What stores are asked to do, in the order in which it is run. */
-  static final List<Workload> OF_STORES = List.of(WRITES, OFFERED, SINGLE, READS);
+  /** The workloads that run against stores, in order. */
+  static final List<Workload> STORE_WORKLOADS = List.of(WRITES, OFFERED, SINGLE, READS);
 
-  /** Returns the name it has as an option and in JSON. */
+  /** Returns the name used on the command line and in JSON. */
   String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -1,10 +1,11 @@
 /**
- * A running cluster under load, and etcd under the same: {@code kv bench cluster}.
+ * {@code kv bench cluster}, which measures a cluster and compares it with etcd. Start at {@code
+ * ClusterComparison}. Both systems get the same workloads, keys and values through their regular
+ * client libraries.
  *
- * <p>Start at {@code ClusterComparison}. Both are called through the client library that their
- * users have ({@code Store}), by the same loads, keys and values. May depend on the command's hook,
- * the client, the loads, the echo of the transports' comparison, and the report; only {@code
- * EtcdStore} sees jetcd.
+ * <p>The subpackages {@code backup}, {@code eventual}, {@code failures}, {@code transactions} and
+ * {@code watch} hold one further command each. {@code local}, {@code store} and {@code scenario}
+ * hold the code that the commands share.
  */
 @NullMarked
 package dev.quoin.kv.bench.cluster;

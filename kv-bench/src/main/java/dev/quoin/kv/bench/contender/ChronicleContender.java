@@ -7,12 +7,12 @@ import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 
 /**
- * Chronicle Map: a hash map in a mapped file whose size is fixed when it is made. Unordered, and
- * without a call that makes a write survive a power loss.
+ * Chronicle Map, a hash map in a memory-mapped file of fixed size. It is unordered and has no way
+ * to make a write survive a power loss.
  */
 final class ChronicleContender implements Contender {
   static {
-    // It would tell its makers that it runs.
+    // Stops the library from sending usage statistics to its vendor.
     System.setProperty("chronicle.analytics.disable", "true");
   }
 
@@ -46,7 +46,7 @@ final class ChronicleContender implements Contender {
     return true;
   }
 
-  /** One by one: it has no batches. */
+  /** Writes the entries one by one, because Chronicle Map has no batches. */
   @Override
   public void batch(List<Object> keys, List<Object> values) {
     for (int i = 0; i < keys.size(); i++) {
@@ -59,7 +59,7 @@ final class ChronicleContender implements Contender {
     map.forEach((key, value) -> sink.entry(key, 0, key.length, value, 0, value.length));
   }
 
-  /** There is no such call: the operating system writes the mapped file when it likes. */
+  /** Returns false, because Chronicle Map leaves flushing to the operating system. */
   @Override
   public boolean sync() {
     return false;

@@ -4,34 +4,36 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One store that takes part in the comparison, opened in a directory at one durability.
+ * An open store in the engine benchmark, with a fixed directory and durability.
  *
- * <p>Keys and values are handed over in the form in which the store's own API takes them, made by
- * {@link #key} and {@link #value} outside of what is timed, so that nobody is charged for another
- * one's types. What is read is always copied to the heap and shown to a sink, so that nobody wins
- * by not touching the bytes. All but {@link #close} may be called by many threads at once.
+ * <p>Keys and values are passed in the types of the store's native API. {@link #key} and {@link
+ * #value} convert them outside the timed section, so that no store pays for a conversion. Every
+ * value read is copied to the heap and passed to a sink, so that no store gains by leaving the
+ * bytes untouched. All methods except {@link #close} are thread-safe.
  */
 public interface Contender extends AutoCloseable {
-  /** Is shown one value that was read, on the heap. */
+  /** Receives a value that was read. */
   @FunctionalInterface
   interface ValueSink {
-    /** Looks at {@code length} bytes of {@code array}, which may belong to the store's record. */
+    /**
+     * Accepts {@code length} bytes of {@code array}. The array may hold the store's whole record.
+     */
     void value(byte[] array, int offset, int length);
   }
 
-  /** Is shown the entries of a scan, on the heap. */
+  /** Receives the entries of a scan. */
   @FunctionalInterface
   interface EntrySink {
-    /** Looks at one entry. */
+    /** Accepts one entry. */
     void entry(byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length);
   }
 
-  /** Returns a key in the form in which the store's API takes it; the array now belongs to it. */
+  /** Converts a key to the store's native type, taking ownership of the array. */
   default Object key(byte[] key) {
     return key;
   }
 
-  /** Returns a value in the form in which the store's API takes it; the array belongs to it. */
+  /** Converts a value to the store's native type, taking ownership of the array. */
   default Object value(byte[] value) {
     return value;
   }
@@ -39,25 +41,22 @@ public interface Contender extends AutoCloseable {
   /** Writes one value with the durability that the store was opened with. */
   void put(Object key, Object value) throws IOException;
 
-  /** Reads one value; returns whether there was one. */
+  /** Passes the key's value to the sink, and returns whether the key exists. */
   boolean get(Object key, ValueSink sink);
 
-  /**
-   * Writes all values together, atomically where the store can, with the durability that it was
-   * opened with.
-   */
+  /** Writes all entries with the store's durability, atomically if the store supports it. */
   void batch(List<Object> keys, List<Object> values) throws IOException;
 
-  /** Visits every entry, in the order of keys where the store is ordered. */
+  /** Visits every entry, in key order if the store is ordered. */
   void scan(boolean reverse, EntrySink sink);
 
-  /** Makes everything durable that was written; returns whether there is such a call. */
+  /** Makes all earlier writes durable. Returns false if the store does not support this. */
   boolean sync() throws IOException;
 
-  /** Lets compaction, or what the store has in its place, finish what is left to do. */
+  /** Runs compaction, or the store's equivalent, to completion. */
   void settle() throws IOException;
 
-  /** Returns the bytes of memory per key that the index takes, or NaN if the store cannot tell. */
+  /** Returns the index's memory use in bytes per key, or NaN if the store does not report it. */
   default double indexBytesPerKey() {
     return Double.NaN;
   }

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * A kind of store that can take part, with what must be known to compare it fairly.
+ * Describes a store that the engine benchmark can run.
  *
- * @param name how it is asked for: {@code --contenders}
- * @param role what it is in the comparison
- * @param ordered whether it scans in the order of keys
- * @param durabilities how each durability is given; one that cannot be given is left out, and is
- *     shown as "—", never as a weaker one
- * @param settings its settings that differ from its defaults, and why
- * @param opener how it is opened
+ * @param name the name used with {@code --contenders}
+ * @param role the store's role in the comparison
+ * @param ordered whether scans return entries in key order
+ * @param durabilities how the store provides each durability. An unsupported durability is absent
+ *     and is shown as "—"; a weaker one is never substituted.
+ * @param settings a description of the non-default settings
+ * @param opener opens the store
  */
 public record ContenderKind(
     String name,
@@ -23,32 +23,32 @@ public record ContenderKind(
     Map<Durability, String> durabilities,
     String settings,
     Opener opener) {
-  /** Keeps a copy of the durabilities. */
+  /** Copies the durabilities. */
   public ContenderKind {
     durabilities = Map.copyOf(durabilities);
   }
 
-  /** What a contender is in the comparison. */
+  /** The role of a contender in the comparison. */
   public enum Role {
-    /** One of our engines through the storage contract. */
+    /** A Quoin engine, accessed through the storage SPI. */
     ENGINE,
-    /** A library that one of our engines stands on, through its own API. */
+    /** The library underneath a Quoin engine, accessed through its native API. */
     RAW,
-    /** Another store. */
+    /** A third-party store. */
     PEER,
-    /** What the machine itself can do. */
+    /** A baseline that measures the machine itself. */
     FLOOR
   }
 
   /**
-   * What a store may need to know before it is opened.
+   * The parameters for opening a store.
    *
-   * @param directory where its files go; exists
-   * @param durability what a write must have survived when it returns
-   * @param entries how many entries will be written
-   * @param keyBytes the length of all keys
-   * @param valueBytes the length of all values
-   * @param heapBytes the heap of the process
+   * @param directory an existing directory for the store's files
+   * @param durability the durability of a write when it returns
+   * @param entries the number of entries that will be written
+   * @param keyBytes the size of every key
+   * @param valueBytes the size of every value
+   * @param heapBytes the maximum heap size of the process
    */
   public record Setup(
       Path directory,
@@ -57,7 +57,7 @@ public record ContenderKind(
       int keyBytes,
       int valueBytes,
       long heapBytes) {
-    /** Returns the bytes of all keys and values. */
+    /** Returns the total size of all keys and values. */
     public long dataBytes() {
       return entries * (keyBytes + valueBytes);
     }
@@ -66,11 +66,11 @@ public record ContenderKind(
   /** Opens a store. */
   @FunctionalInterface
   public interface Opener {
-    /** Opens or makes the store in a directory. */
+    /** Opens the store, creating it if necessary. */
     Contender open(Setup setup) throws IOException;
   }
 
-  /** Returns whether it can give this durability. */
+  /** Returns whether the store supports the durability. */
   public boolean supports(Durability durability) {
     return durabilities.containsKey(durability);
   }

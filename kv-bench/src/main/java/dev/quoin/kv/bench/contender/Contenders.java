@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.ServiceLoader;
 
 /**
- * Everybody who can take part: our engines as ServiceLoader finds them, the libraries below two of
- * them, and the peers.
+ * The registry of contenders: the Quoin engines found by {@link ServiceLoader}, raw RocksDB and
+ * LMDB, and third-party stores.
  */
 public final class Contenders {
   private static final Map<String, Integer> ENGINE_ORDER = Map.of("mmap", 0, "rocks", 1, "lmdb", 2);
 
   private Contenders() {}
 
-  /** Returns all kinds by name, in the order in which they are shown. */
+  /** Returns all contenders by name, in display order. */
   public static Map<String, ContenderKind> all() {
     Map<String, ContenderKind> kinds = new LinkedHashMap<>();
     List<StorageEngineFactory> factories = new ArrayList<>();
@@ -40,8 +40,8 @@ public final class Contenders {
                   BUFFERED, "Durability.BUFFERED",
                   SYNC, "Durability.SYNC, group commit"),
               factory.name().equals("lmdb")
-                  ? "crash-safety=process-end unless SYNC, as lmdb-raw; through the contract"
-                  : "its defaults, through the contract",
+                  ? "storage SPI; crash-safety=process-end unless SYNC, to match lmdb-raw"
+                  : "storage SPI; default settings",
               setup -> new EngineContender(factory, setup, settings(factory, setup))));
     }
     for (ContenderKind kind : others()) {
@@ -51,8 +51,9 @@ public final class Contenders {
   }
 
   /**
-   * LMDB decides when it is opened whether commits are synced. Without SYNC it is opened so that
-   * BUFFERED means no more than it promises, as with everybody else.
+   * Returns the settings for an engine. LMDB decides at open time whether commits are synced, so
+   * syncing is turned off below SYNC. Otherwise it would do more work for BUFFERED than the other
+   * stores.
    */
   private static Map<String, String> settings(
       StorageEngineFactory factory, ContenderKind.Setup setup) {
@@ -72,11 +73,13 @@ public final class Contenders {
             Role.RAW,
             true,
             Map.of(
-                NONE, "as BUFFERED: without its log RocksDB keeps only what was flushed",
+                NONE,
+                    "same as BUFFERED (without the write-ahead log, RocksDB keeps only flushed"
+                        + " data)",
                 BUFFERED, "write-ahead log, sync=false",
                 SYNC, "write-ahead log, sync=true, group commit"),
-            "as engine rocks: a column family; 256 MiB of block cache and 256 MiB of memtables, each 64"
-                + " MiB; bloom filter of 10 bits; blocks of 4 KiB; LZ4; log of at most 256 MiB;"
+            "same as the rocks engine: one column family; 256 MiB block cache; 4 memtables of 64"
+                + " MiB; 10-bit Bloom filter; 4 KiB blocks; LZ4; write-ahead log up to 256 MiB;"
                 + " native objects reused",
             RocksContender::new),
         new ContenderKind(
@@ -84,9 +87,9 @@ public final class Contenders {
             Role.RAW,
             true,
             Map.of(
-                NONE, "NOSYNC (as BUFFERED: it has nothing weaker without WRITEMAP)",
-                BUFFERED, "NOSYNC, a transaction per write",
-                SYNC, "a transaction per write, synced; no group commit"),
+                NONE, "same as BUFFERED (NOSYNC is the weakest mode without WRITEMAP)",
+                BUFFERED, "NOSYNC, one transaction per write",
+                SYNC, "one synced transaction per write; no group commit"),
             "NOTLS; pooled read transactions with reset() and renew(); values copied to"
                 + " the heap; map size fixed in advance",
             LmdbContender::new),
@@ -95,44 +98,44 @@ public final class Contenders {
             Role.PEER,
             true,
             Map.of(
-                NONE, "commits in the background, each second",
+                NONE, "background commit once per second",
                 BUFFERED, "commit() per write",
                 SYNC, "commit() and sync() per write"),
-            "cache 256 MiB or a quarter of the heap; no compression; retention time 1 s unless"
-                + " SYNC; settle is compactFile, twice",
+            "cache of a quarter of the heap, up to 256 MiB; no compression; retention time 1 s"
+                + " unless SYNC; settle calls compactFile twice",
             MvStoreContender::new),
         new ContenderKind(
             "xodus",
             Role.PEER,
             true,
             Map.of(
-                NONE, "as BUFFERED: a commit always reaches the operating system",
+                NONE, "same as BUFFERED (every commit is written to the operating system)",
                 BUFFERED, "commit per write, durableWrite=false",
                 SYNC, "commit per write, durableWrite=true"),
-            "Environment without entities; log cache 256 MiB or a quarter of the heap; exclusive"
-                + " write transactions; its collector runs all the time and without delay; settle wakes"
-                + " it and waits until the log keeps its size",
+            "Environment API; log cache of a quarter of the heap, up to 256 MiB; exclusive write"
+                + " transactions; continuous garbage collection without deletion delay; settle"
+                + " triggers collection and waits until the log size is stable",
             XodusContender::new),
         new ContenderKind(
             "mapdb",
             Role.PEER,
             true,
             Map.of(
-                NONE, "no transactions: a killed process leaves a file that it refuses to open",
+                NONE, "no transactions (the file cannot be reopened after a crash)",
                 BUFFERED, "transactionEnable, commit() per write, fileSyncDisable",
                 SYNC, "transactionEnable, commit() per write"),
-            "BTreeMap in a mapped file; keys delta-packed; values beyond 128 bytes outside of nodes;"
-                + " settle is compact()",
+            "BTreeMap in a memory-mapped file; delta-packed keys; values over 128 bytes stored"
+                + " outside the tree nodes; settle calls compact()",
             MapDbContender::new),
         new ContenderKind(
             "chronicle",
             Role.PEER,
             false,
             Map.of(
-                NONE, "as BUFFERED: writes go to a shared mapping",
-                BUFFERED, "writes go to a shared mapping"),
-            "unordered; size fixed in advance to the number of entries; checksums on; no batches; no"
-                + " sync, so SYNC is not given",
+                NONE, "same as BUFFERED",
+                BUFFERED, "writes go to a shared memory mapping"),
+            "unordered; sized in advance for the number of entries; checksums on; no batches; SYNC"
+                + " is not supported",
             ChronicleContender::new));
   }
 }

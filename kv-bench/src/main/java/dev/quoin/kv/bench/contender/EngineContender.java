@@ -17,7 +17,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.List;
 import java.util.Map;
 
-/** Any of our engines, through the storage contract. */
+/** A Quoin engine, accessed through the storage SPI. */
 final class EngineContender implements Contender {
   private final StorageEngine engine;
   private final Table table;
@@ -128,7 +128,7 @@ final class EngineContender implements Contender {
 
   @Override
   public void close() {
-    // Batches of threads that have ended are native memory until the process ends, which is soon.
+    // The thread-local batches keep their native memory until this short-lived process exits.
     engine.close();
   }
 }

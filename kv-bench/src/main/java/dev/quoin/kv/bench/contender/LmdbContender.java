@@ -16,8 +16,8 @@ import org.lmdbjava.EnvFlags;
 import org.lmdbjava.Txn;
 
 /**
- * LMDB through lmdbjava: read transactions are pooled and renewed, values are copied to the heap
- * inside their transaction, one write is one transaction.
+ * LMDB, accessed through lmdbjava. Read transactions are pooled and renewed, values are copied to
+ * the heap inside the transaction, and each write is one transaction.
  */
 final class LmdbContender implements Contender {
   private final Env<ByteBuffer> env;
@@ -113,7 +113,7 @@ final class LmdbContender implements Contender {
     return true;
   }
 
-  /** LMDB has nothing that runs later: pages are reused as soon as no reader needs them. */
+  /** Does nothing, because LMDB has no compaction: it reuses pages once no reader needs them. */
   @Override
   public void settle() {}
 

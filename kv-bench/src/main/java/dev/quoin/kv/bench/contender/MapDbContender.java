@@ -10,9 +10,8 @@ import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 
 /**
- * MapDB's BTreeMap. Without transactions a killed process leaves a file that MapDB itself refuses,
- * which is NONE; with transactions each write commits, with the sync of the file (SYNC) or without
- * (BUFFERED).
+ * MapDB's BTreeMap. NONE disables transactions, so MapDB refuses to open the file after a crash.
+ * BUFFERED commits each write, and SYNC also syncs the file.
  */
 final class MapDbContender implements Contender {
   private static final int INLINE_BYTES = 128;

@@ -12,14 +12,17 @@ import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
 /**
- * H2's MVStore. A write is in the process's memory until it is committed: in the background once a
- * second (NONE), or by a commit of its own (BUFFERED), followed by a sync (SYNC).
+ * H2's MVStore, which keeps writes in memory until a commit. NONE commits in the background once
+ * per second, BUFFERED commits each write, and SYNC also syncs each commit.
  *
- * <p>A read registers the version that it uses, as H2's own transactions do: nothing else keeps
- * compaction from removing a chunk under it ("Chunk … not found").
+ * <p>Reads register the version that they use, as H2's transactions do. Otherwise compaction could
+ * remove a chunk during the read ("Chunk … not found").
  */
 final class MvStoreContender implements Contender {
-  /** It may move chunks to and fro for as long as it is let: at most 60 µs for each entry. */
+  /**
+   * The time limit for compaction, per entry. Without a limit, MVStore may move chunks back and
+   * forth indefinitely.
+   */
   private static final long SETTLE_NANOS_PER_ENTRY = 60_000;
 
   private static final int RETENTION_MILLIS = 1_000;
@@ -41,7 +44,7 @@ final class MvStoreContender implements Contender {
     }
     store = builder.open();
     if (durability != Durability.SYNC) {
-      // The default of 45 s protects those whose disks write late, which only SYNC promises.
+      // The default of 45 s guards against late disk writes, a guarantee that only SYNC makes.
       store.setRetentionTime(RETENTION_MILLIS);
     }
     map =
@@ -52,7 +55,7 @@ final class MvStoreContender implements Contender {
                 .valueType(ByteStrings.INSTANCE));
   }
 
-  /** Half of the heap beyond what the run itself needs, at most what RocksDB is given. */
+  /** Returns a quarter of the heap, but at least 16 MiB and at most the size of RocksDB's cache. */
   private static long cacheBytes(ContenderKind.Setup setup) {
     return Math.max(16L << 20, Math.min(RocksContender.CACHE_BYTES, setup.heapBytes() / 4));
   }
@@ -120,7 +123,7 @@ final class MvStoreContender implements Contender {
     return true;
   }
 
-  /** Twice: chunks that the first pass has emptied are given back by the second. */
+  /** Compacts twice, because the second pass frees the chunks that the first one emptied. */
   @Override
   public void settle() {
     int retention = store.getRetentionTime();
@@ -128,7 +131,7 @@ final class MvStoreContender implements Contender {
     store.compactFile(settleMillis);
     store.commit();
     store.compactFile(settleMillis);
-    // Compacting leaves it at none.
+    // compactFile() resets the retention time to zero.
     store.setRetentionTime(retention);
   }
 
@@ -137,7 +140,7 @@ final class MvStoreContender implements Contender {
     store.close();
   }
 
-  /** Byte strings compared unsigned, which MVStore's own type does not do. */
+  /** A data type that compares byte arrays as unsigned, unlike MVStore's built-in type. */
   static final class ByteStrings extends BasicDataType<byte[]> {
     static final ByteStrings INSTANCE = new ByteStrings();
 

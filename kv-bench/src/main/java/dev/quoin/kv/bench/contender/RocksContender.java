@@ -28,7 +28,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
-/** RocksDB through its own Java API, with the settings that our engine gives it. */
+/** RocksDB, accessed through its Java API with the same settings as Quoin's rocks engine. */
 final class RocksContender implements Contender {
   static final long CACHE_BYTES = 256L << 20;
   static final long WRITE_BUFFER_BYTES = 256L << 20;
@@ -191,7 +191,7 @@ final class RocksContender implements Contender {
   public void close() throws IOException {
     List<AutoCloseable> reversed = new ArrayList<>(owned);
     Collections.reverse(reversed);
-    // The database goes after everything that was made from it, and before its options.
+    // Close the column family handles first, then the database, then its options and the rest.
     reversed.sort((a, b) -> Integer.compare(rank(a), rank(b)));
     try {
       for (AutoCloseable resource : reversed) {

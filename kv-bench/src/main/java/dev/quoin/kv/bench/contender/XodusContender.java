@@ -15,11 +15,13 @@ import jetbrains.exodus.env.Transaction;
 import jetbrains.exodus.log.Log;
 
 /**
- * Xodus' environment, the layer without entities. A commit appends to its log and hands it to the
- * operating system (BUFFERED), and syncs it where durable writes are asked for (SYNC).
+ * Xodus, accessed through its low-level Environment API. A commit writes the log to the operating
+ * system (BUFFERED), and also syncs it if durable writes are enabled (SYNC).
  */
 final class XodusContender implements Contender {
-  /** How long its log has kept its size when it counts as settled; little for few entries. */
+  /**
+   * How long the log size must be stable to count as settled. Small stores use the shorter period.
+   */
   private static final long LONG_QUIET_NANOS = 2_000_000_000L;
 
   private static final long SHORT_QUIET_NANOS = 200_000_000L;
@@ -60,7 +62,7 @@ final class XodusContender implements Contender {
     return new ArrayByteIterable(value);
   }
 
-  /** One writer at a time: optimistic transactions of many would be run again and again. */
+  /** Uses an exclusive transaction, because concurrent optimistic ones would keep retrying. */
   @Override
   public void put(Object key, Object value) {
     Transaction txn = env.beginExclusiveTransaction();
@@ -86,7 +88,7 @@ final class XodusContender implements Contender {
   private static void commit(Transaction txn) {
     if (!txn.commit()) {
       txn.abort();
-      throw new IllegalStateException("an exclusive transaction was not committed");
+      throw new IllegalStateException("an exclusive transaction failed to commit");
     }
   }
 
@@ -133,8 +135,8 @@ final class XodusContender implements Contender {
   }
 
   /**
-   * Wakes the collector of its log, which works in the background and does not say when it is done:
-   * waits until the log has kept its size for a while.
+   * Triggers Xodus's background garbage collector and waits until the log size is stable, because
+   * the collector does not signal completion.
    */
   @Override
   public void settle() {

@@ -1,9 +1,9 @@
 /**
- * Those who are compared, each behind the one small interface {@link
- * dev.quoin.kv.bench.contender.Contender}, with settings that are stated in {@link
- * dev.quoin.kv.bench.contender.Contenders}.
+ * The stores that {@code kv bench engines} compares. Each implements {@link
+ * dev.quoin.kv.bench.contender.Contender}, and {@link dev.quoin.kv.bench.contender.Contenders}
+ * describes their settings.
  *
- * <p>May depend on the storage contract and on the peers' libraries; knows no workload.
+ * <p>May depend on the storage SPI and the stores' libraries, but not on the workloads.
  */
 @NullMarked
 package dev.quoin.kv.bench.contender;

@@ -5,51 +5,51 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of one connection under one load: the next goes out when the last answer of the one
- * before is there. Answers may come on another thread than the one that sends.
+ * Drives a closed loop on one connection: sends a batch of requests, and sends the next batch once
+ * all responses have arrived. Responses may arrive on a different thread from the sender's.
  */
 public final class Batches {
-  /** How a connection sends. */
+  /** Sends requests on a connection. */
   public interface Sender {
-    /** Sends so many requests; each must be told to {@link #ended} once. */
+    /** Sends the given number of requests. Each must be reported to {@link #ended} exactly once. */
     void send(int requests);
   }
 
   private final Load load;
   private final Sender sender;
-  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private final AtomicInteger inFlight = new AtomicInteger();
   private volatile long sentNanos;
   private volatile boolean broken;
   private volatile boolean began;
 
-  /** Makes those of a connection that sends in its own way; nothing is sent yet. */
+  /** Creates the loop without sending anything. Call {@link #next} to start it. */
   public Batches(Load load, Sender sender) {
     this.load = load;
     this.sender = sender;
   }
 
-  /** Returns what completes when the last answer of the last batch is there. */
-  public CompletableFuture<Void> over() {
-    return over;
+  /** Returns a future that completes when the last response of the last batch has arrived. */
+  public CompletableFuture<Void> finished() {
+    return finished;
   }
 
-  /** Returns the load they are of. */
+  /** Returns the load that this loop runs. */
   public Load load() {
     return load;
   }
 
-  /** Returns how many requests have no answer yet. */
+  /** Returns the number of requests that await a response. */
   public int inFlight() {
     return inFlight.get();
   }
 
-  /** Sends the next batch, if there is one; called once, to begin. */
+  /** Sends the next batch, if there is one. The connection calls this once to start the loop. */
   public void next() {
     int requests = broken || (began && load.isSingle()) ? 0 : load.take();
     began = true;
     if (requests == 0) {
-      over.complete(null);
+      finished.complete(null);
       return;
     }
     inFlight.set(requests);
@@ -57,7 +57,7 @@ public final class Batches {
     sender.send(requests);
   }
 
-  /** Is told the end of one request, with why it failed or null. */
+  /** Records the completion of one request, with its error message, or null on success. */
   public void ended(@Nullable String problem) {
     load.ended(sentNanos, problem);
     if (inFlight.decrementAndGet() == 0) {
@@ -65,17 +65,17 @@ public final class Batches {
     }
   }
 
-  /** Is told that the connection is gone: no further batch is sent. */
+  /** Marks the connection as lost, so that no further batch is sent. */
   public void broken() {
     broken = true;
   }
 
-  /** Ends all that are under way, for a connection that will not answer them any more. */
+  /** Fails all in-flight requests and ends the loop. Call it when no more responses can arrive. */
   public void fail(String problem) {
     broken = true;
     for (int left = inFlight.get(); left > 0; left--) {
       ended(problem);
     }
-    over.complete(null);
+    finished.complete(null);
   }
 }

@@ -1,23 +1,23 @@
 package dev.quoin.kv.bench.load;
 
-/** Makes the requests of an open loop. */
+/** Sends the requests of an open loop. */
 public interface Caller {
   /**
-   * Makes one request and tells its end once, on any thread. Does not block.
+   * Sends one request without blocking, and invokes the callback exactly once, on any thread.
    *
-   * @param key the number of a key of the payload
+   * @param key the index of a key in the payload
    */
-  void call(int key, Ending ending);
+  void call(int key, Callback callback);
 
-  /** Is told how one request ended. */
-  interface Ending {
-    /** It was carried out. */
+  /** Receives the outcome of one request. */
+  interface Callback {
+    /** Called when the request succeeded. */
     void accepted();
 
-    /** It was turned away because there are too many. */
+    /** Called when the server rejected the request as overloaded. */
     void refused();
 
-    /** It failed in any other way. */
+    /** Called when the request failed for any other reason. */
     void failed(String problem);
   }
 }

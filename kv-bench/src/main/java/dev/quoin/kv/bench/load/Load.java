@@ -8,12 +8,12 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed loop on some connections: each sends {@code pipeline} requests at once, waits for all
- * the answers, and sends the next. Goes by random keys until it is stopped, or by every key once.
- * Thread-safe.
+ * The shared state of a closed-loop load. Each connection sends {@code pipeline} requests at once,
+ * waits for all responses, and repeats. The load either uses random keys until it is stopped, or
+ * visits every key once. Thread-safe.
  */
 public final class Load {
-  private static final long LONGEST_NANOS = 60_000_000_000L;
+  private static final long MAX_LATENCY_NANOS = 60_000_000_000L;
 
   private final Payload payload;
   private final Operation operation;
@@ -23,7 +23,7 @@ public final class Load {
   private final AtomicLong taken = new AtomicLong();
   private final AtomicLong ordinal = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
-  private volatile long errorsAtCut;
+  private volatile long errorsAtLastDrain;
   private final AtomicReference<@Nullable String> firstProblem = new AtomicReference<>();
   private volatile ConcurrentHistogram latencies = histogram();
   private volatile boolean stopped;
@@ -36,7 +36,7 @@ public final class Load {
     this.single = single;
   }
 
-  /** Returns a load that goes on until it is stopped. */
+  /** Returns a load that runs until it is stopped. */
   static Load endless(Payload payload, Operation operation, int pipeline) {
     return new Load(payload, operation, pipeline, false, false);
   }
@@ -46,13 +46,13 @@ public final class Load {
     return new Load(payload, Operation.SET, pipeline, true, false);
   }
 
-  /** Returns a load of one request by each connection. */
+  /** Returns a load in which each connection sends one request. */
   static Load single(Payload payload, Operation operation) {
     return new Load(payload, operation, 1, false, true);
   }
 
   private static ConcurrentHistogram histogram() {
-    return new ConcurrentHistogram(LONGEST_NANOS, 3);
+    return new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
   }
 
   /** Returns the keys and values. */
@@ -60,12 +60,12 @@ public final class Load {
     return payload;
   }
 
-  /** Returns what is asked. */
+  /** Returns the operation that every request performs. */
   public Operation operation() {
     return operation;
   }
 
-  /** Returns whether each connection sends one batch only. */
+  /** Returns whether each connection sends only one batch. */
   boolean isSingle() {
     return single;
   }
@@ -74,7 +74,7 @@ public final class Load {
     stopped = true;
   }
 
-  /** Returns how many requests a connection is to send now: 0 if this load is over. */
+  /** Returns the size of a connection's next batch, or 0 if the load has finished. */
   int take() {
     if (stopped) {
       return 0;
@@ -86,7 +86,7 @@ public final class Load {
     return (int) Math.max(0, Math.min(pipeline, payload.keyCount() - before));
   }
 
-  /** Returns the key of the next request. */
+  /** Returns the index of the key for the next request. */
   public int nextKey() {
     return once
         ? (int) (ordinal.getAndIncrement() % payload.keyCount())
@@ -94,35 +94,35 @@ public final class Load {
   }
 
   /**
-   * Is told the end of one request.
+   * Records the completion of one request.
    *
-   * @param sentNanos when its batch was sent
-   * @param problem why it failed, or null
+   * @param sentNanos when the request's batch was sent
+   * @param problem the error message, or null on success
    */
   void ended(long sentNanos, @Nullable String problem) {
     if (problem == null) {
       long nanos = System.nanoTime() - sentNanos;
-      latencies.recordValue(Math.max(0, Math.min(nanos, LONGEST_NANOS)));
+      latencies.recordValue(Math.max(0, Math.min(nanos, MAX_LATENCY_NANOS)));
     } else {
       errors.incrementAndGet();
       firstProblem.compareAndSet(null, problem);
     }
   }
 
-  /** Returns the latencies since the last time this was asked. */
-  Histogram cut() {
+  /** Returns the latencies recorded since the previous call, and starts a new histogram. */
+  Histogram drainLatencies() {
     Histogram before = latencies;
     latencies = histogram();
-    errorsAtCut = errors();
+    errorsAtLastDrain = errors();
     return before;
   }
 
-  /** Returns whether there was an answer since the last time the latencies were asked for. */
-  boolean isAnswered() {
-    return latencies.getTotalCount() > 0 || errors() > errorsAtCut;
+  /** Returns whether any request has completed since the last call to {@link #drainLatencies}. */
+  boolean hasCompletions() {
+    return latencies.getTotalCount() > 0 || errors() > errorsAtLastDrain;
   }
 
-  /** Returns how many requests have failed, those of the warm-up included. */
+  /** Returns the number of failed requests, including those during warm-up. */
   long errors() {
     return errors.get();
   }

@@ -12,14 +12,15 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that are made when they are due: an open loop, of which the answers decide nothing, by
- * random keys. Latencies are from when a request was due, so that what waits to be made counts as
- * well. At most {@code limit} are under way; one that is due beyond that is dropped, and told. What
- * is due before {@code fromNanos} is warm-up and not counted. Made by one thread; its answers may
- * come on any.
+ * An open-loop load, which sends requests for random keys on schedule, regardless of earlier
+ * responses. Latency is measured from the scheduled time, so it includes any delay in sending.
+ *
+ * <p>A request that is due while {@code limit} requests are in flight is counted as dropped.
+ * Requests due before {@code fromNanos} are warm-up and are not counted. One thread sends the
+ * requests; responses may arrive on any thread.
  */
 public final class OpenLoad implements Pacer.Target {
-  private static final long LONGEST_NANOS = 60_000_000_000L;
+  private static final long MAX_LATENCY_NANOS = 60_000_000_000L;
   private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
   private final Caller caller;
@@ -34,18 +35,18 @@ public final class OpenLoad implements Pacer.Target {
   private final AtomicLong failed = new AtomicLong();
   private final AtomicReference<@Nullable String> firstProblem = new AtomicReference<>();
 
-  // Of the thread that makes the requests.
-  private final Histogram lateness = new Histogram(LONGEST_NANOS, 3);
+  // Accessed only by the sending thread.
+  private final Histogram lateness = new Histogram(MAX_LATENCY_NANOS, 3);
   private long dropped;
   private long missed;
 
   /**
-   * Makes a load.
+   * Creates a load.
    *
-   * @param keys of how many keys one is chosen for each request
-   * @param limit how many requests may be under way
-   * @param fromNanos from when on requests count
-   * @param seed says which keys
+   * @param keys the number of keys to choose from
+   * @param limit the maximum number of requests in flight
+   * @param fromNanos the end of the warm-up
+   * @param seed the seed for choosing keys
    */
   public OpenLoad(Caller caller, int keys, Clock clock, int limit, long fromNanos, long seed) {
     this.caller = caller;
@@ -57,7 +58,7 @@ public final class OpenLoad implements Pacer.Target {
   }
 
   private static ConcurrentHistogram histogram() {
-    return new ConcurrentHistogram(LONGEST_NANOS, 3);
+    return new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
   }
 
   @Override
@@ -69,9 +70,9 @@ public final class OpenLoad implements Pacer.Target {
     }
     inFlight.incrementAndGet();
     if (counted) {
-      lateness.recordValue(within(nowNanos - dueNanos));
+      lateness.recordValue(clamp(nowNanos - dueNanos));
     }
-    caller.call(random.nextInt(keys), new Made(dueNanos, counted));
+    caller.call(random.nextInt(keys), new PendingRequest(dueNanos, counted));
   }
 
   @Override
@@ -79,67 +80,67 @@ public final class OpenLoad implements Pacer.Target {
     missed += dueNanos - fromNanos >= 0 ? 1 : 0;
   }
 
-  private static long within(long nanos) {
-    return Math.max(0, Math.min(nanos, LONGEST_NANOS));
+  private static long clamp(long nanos) {
+    return Math.max(0, Math.min(nanos, MAX_LATENCY_NANOS));
   }
 
-  /** Returns how many requests have no answer yet. */
+  /** Returns the number of requests that await a response. */
   public int inFlight() {
     return inFlight.get();
   }
 
-  /** Returns the latencies of what was carried out. */
+  /** Returns the latencies of successful requests. */
   public Histogram accepted() {
     return accepted;
   }
 
-  /** Returns the latencies of what was turned away as OVERLOADED. */
+  /** Returns the latencies of requests rejected with {@code OVERLOADED}. */
   public Histogram refused() {
     return refused;
   }
 
-  /** Returns how late requests were made, all that were. */
+  /** Returns the delay between the scheduled and the actual send time of each request sent. */
   public Histogram lateness() {
     return lateness;
   }
 
-  /** Returns how many requests failed in any other way. */
+  /** Returns the number of requests that failed with an error other than {@code OVERLOADED}. */
   public long failed() {
     return failed.get();
   }
 
-  /** Returns the first failure that was no refusal, or null. */
+  /** Returns the first error other than {@code OVERLOADED}, or null. */
   public @Nullable String firstProblem() {
     return firstProblem.get();
   }
 
-  /** Returns how many were not made because too many were under way. */
+  /** Returns the number of requests not sent because too many were in flight. */
   public long dropped() {
     return dropped;
   }
 
-  /** Returns how many were not made because this process was not fast enough. */
+  /** Returns the number of requests not sent because the load generator fell behind schedule. */
   public long missed() {
     return missed;
   }
 
-  /** Waits until every request has its answer, for at most half a minute. */
-  public void awaitAnswers() throws IOException, InterruptedException {
+  /** Waits up to 30 seconds for all in-flight requests to complete. */
+  public void awaitResponses() throws IOException, InterruptedException {
     long began = clock.nanos();
     while (inFlight() > 0) {
       if (clock.nanos() - began > TIMEOUT_NANOS) {
-        throw new IOException(inFlight() + " requests were never answered");
+        throw new IOException(inFlight() + " requests got no response within 30 s");
       }
       TimeUnit.MILLISECONDS.sleep(5);
     }
   }
 
-  /** One request under way. */
-  private final class Made implements Caller.Ending {
+  /** The callback of one in-flight request. */
+  private final class PendingRequest implements Caller.Callback {
     private final long dueNanos;
     private final boolean counted;
 
-    Made(long dueNanos, boolean counted) {
+    PendingRequest(long dueNanos, boolean counted) {
       this.dueNanos = dueNanos;
       this.counted = counted;
     }
@@ -165,7 +166,7 @@ public final class OpenLoad implements Pacer.Target {
 
     private void record(ConcurrentHistogram latencies) {
       if (counted) {
-        latencies.recordValue(within(clock.nanos() - dueNanos));
+        latencies.recordValue(clamp(clock.nanos() - dueNanos));
       }
       inFlight.decrementAndGet();
     }

@@ -2,18 +2,18 @@ package dev.quoin.kv.bench.load;
 
 import java.util.Locale;
 
-/** What is asked again and again. */
+/** The operation that a load repeats. */
 public enum Operation {
-  /** One value is read. */
+  /** Reads one value. */
   GET,
-  /** One value is written. */
+  /** Writes one value. */
   SET,
-  /** Many small values in one atomic write: little to send and much to do. */
+  /** Writes many small values atomically. Cheap to send, but expensive for the server. */
   BATCH,
-  /** The payload back and forth, of the floors. */
+  /** Sends a value to a baseline echo server, which sends it back. */
   ECHO;
 
-  /** Returns its name as people write it. */
+  /** Returns the lower-case name used on the command line and in reports. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

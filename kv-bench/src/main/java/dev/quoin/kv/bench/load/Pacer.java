@@ -4,49 +4,50 @@ import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Has requests made when they are due, whatever became of those before. If it falls behind it makes
- * up for it at once; one that it could not make within {@link #LATEST_NANOS} is missed, and told.
+ * Triggers requests at their scheduled times, regardless of earlier responses. After a delay it
+ * sends overdue requests immediately, but by default skips those that are more than {@link
+ * #MAX_DELAY_NANOS} late.
  */
 public final class Pacer {
-  /** How late a request may be made. */
-  public static final long LATEST_NANOS = 100_000_000;
+  /** The maximum delay with which a request is still sent. */
+  public static final long MAX_DELAY_NANOS = 100_000_000;
 
-  /** Who makes the requests. */
+  /** Receives the scheduled requests. */
   public interface Target {
-    /** Makes one that was due then; does not block. */
+    /** Sends the request that was scheduled for {@code dueNanos}, without blocking. */
     void due(long dueNanos, long nowNanos);
 
-    /** Is told of one that is not made, as it would be far too late. */
+    /** Called for a request that is skipped because it is too late. */
     void missed(long dueNanos);
   }
 
-  /** How the time until the next request passes. */
+  /** Waits between requests. Tests substitute a fake. */
   interface Pause {
-    /** Returns after about so long. */
+    /** Blocks for approximately the given time. */
     void nanos(long nanos);
   }
 
   private final Clock clock;
   private final Pause pause;
-  private final long latestNanos;
+  private final long maxDelayNanos;
 
-  Pacer(Clock clock, Pause pause, long latestNanos) {
-    this.latestNanos = latestNanos;
+  Pacer(Clock clock, Pause pause, long maxDelayNanos) {
+    this.maxDelayNanos = maxDelayNanos;
     this.clock = clock;
     this.pause = pause;
   }
 
-  /** Returns one in real time. */
+  /** Returns a real-time pacer that skips requests more than {@link #MAX_DELAY_NANOS} late. */
   public static Pacer of(Clock clock) {
-    return new Pacer(clock, LockSupport::parkNanos, LATEST_NANOS);
+    return new Pacer(clock, LockSupport::parkNanos, MAX_DELAY_NANOS);
   }
 
-  /** Returns a real-time pacer that makes every request, however late. */
+  /** Returns a real-time pacer that sends every request, however late. */
   public static Pacer neverSkipping(Clock clock) {
     return new Pacer(clock, LockSupport::parkNanos, Long.MAX_VALUE);
   }
 
-  /** Goes through all arrivals before {@code endNanos}. Blocks until then. */
+  /** Triggers every arrival before {@code endNanos}, and blocks until the last one. */
   public void run(Arrivals arrivals, long startNanos, long endNanos, Target target) {
     long due = startNanos + arrivals.next();
     while (due - endNanos < 0) {
@@ -54,7 +55,7 @@ public final class Pacer {
       if (due - now > 0) {
         pause.nanos(due - now);
       } else {
-        if (now - due > latestNanos) {
+        if (now - due > maxDelayNanos) {
           target.missed(due);
         } else {
           target.due(due, now);

@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Keys and values, made in advance in the forms the wires need. Values are random letters and
- * digits, so that every wire, JSON included, carries them as they are.
+ * Keys and values, generated in advance as both arrays and {@link Bytes}. Values are random letters
+ * and digits, so no protocol has to escape them.
  */
 public final class Payload {
-  /** How many writes a batch has. */
+  /** The number of writes in a batch. */
   public static final int BATCH_WRITES = 64;
 
-  /** How long their values are, so that a batch is cheap to send. */
+  /** The value size in a batch, which is small so that batches are cheap to send. */
   public static final int BATCH_VALUE_BYTES = 16;
 
   private static final int VALUES = 64;
@@ -29,7 +29,7 @@ public final class Payload {
   private final Batch[] batches = new Batch[BATCHES];
   private final int valueLength;
 
-  /** Makes so many keys, and values of one length; the same for the same seed. */
+  /** Generates the keys and fixed-size values. The result is determined by the arguments. */
   public Payload(int keyCount, int valueLength, long seed) {
     this.valueLength = valueLength;
     keys = new byte[keyCount][];
@@ -51,7 +51,7 @@ public final class Payload {
     }
   }
 
-  /** Under keys of its own, so that every value under the others has the one length. */
+  /** Builds a batch. It uses separate keys, so that the regular keys keep values of one size. */
   private static Batch batch(int number, Random random) {
     Batch.Builder batch = Batch.builder();
     byte[] value = new byte[BATCH_VALUE_BYTES];
@@ -63,25 +63,27 @@ public final class Payload {
     return batch.build();
   }
 
-  /** Returns how many keys there are. */
+  /** Returns the number of keys. */
   public int keyCount() {
     return keys.length;
   }
 
-  /** Returns how long each value is. */
+  /** Returns the size of each value in bytes. */
   public int valueLength() {
     return valueLength;
   }
 
-  /** Fails unless a value that was read is as long as those that were written; -1 for none. */
+  /** Throws unless a value that was read has the expected length. Pass -1 for a missing value. */
   public void check(int length) {
     if (length != valueLength) {
       throw new IllegalStateException(
-          length < 0 ? "a key has no value" : "a value has %s bytes".formatted(length));
+          length < 0
+              ? "a key that was written has no value"
+              : "value size: %s bytes (expected: %s)".formatted(length, valueLength));
     }
   }
 
-  /** Returns a key; not a copy. */
+  /** Returns a key as a shared array, which the caller must not modify. */
   public byte[] key(int index) {
     return keys[index];
   }
@@ -91,7 +93,7 @@ public final class Payload {
     return keyBytes[index];
   }
 
-  /** Returns the value for a key; not a copy. */
+  /** Returns the value for a key as a shared array, which the caller must not modify. */
   public byte[] value(int index) {
     return values[index % VALUES];
   }
@@ -101,7 +103,7 @@ public final class Payload {
     return valueBytes[index % VALUES];
   }
 
-  /** Returns one of some batches. */
+  /** Returns one of the pregenerated batches. */
   public Batch batch(int index) {
     return batches[index % BATCHES];
   }

@@ -12,18 +12,18 @@ import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Runs closed loops on connections of their own, which it opens and closes. */
+/** Runs closed-loop loads, opening and closing the connections for each run. */
 public final class Runner {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   private static final long TIMEOUT_SECONDS = 60;
-  private static final int CONNECTS_AT_ONCE = 128;
+  private static final int MAX_CONCURRENT_CONNECTS = 128;
   private static final int FILLING_CONNECTIONS = 2;
   private static final int FILLING_PIPELINE = 32;
 
   private final Payload payload;
 
-  /** Makes one whose requests have keys and values of a payload. */
+  /** Creates a runner whose requests use the keys and values of a payload. */
   public Runner(Payload payload) {
     this.payload = payload;
   }
@@ -33,28 +33,32 @@ public final class Runner {
     return payload;
   }
 
-  /** Opens connections; closes those it has if one of them cannot be had. */
-  public static List<Lane> open(Subject subject, int count)
+  /** Opens {@code count} connections. If one fails, closes those already open and throws. */
+  public static List<LoadConnection> open(LoadTarget target, int count)
       throws IOException, InterruptedException {
-    List<Lane> lanes = new ArrayList<>();
+    List<LoadConnection> connections = new ArrayList<>();
     try {
-      while (lanes.size() < count) {
-        List<CompletableFuture<? extends Lane>> some = new ArrayList<>();
-        while (some.size() < CONNECTS_AT_ONCE && lanes.size() + some.size() < count) {
-          some.add(subject.connect());
+      while (connections.size() < count) {
+        List<CompletableFuture<? extends LoadConnection>> pending = new ArrayList<>();
+        while (pending.size() < MAX_CONCURRENT_CONNECTS
+            && connections.size() + pending.size() < count) {
+          pending.add(target.connect());
         }
-        for (CompletableFuture<? extends Lane> each : some) {
-          lanes.add(await(each, "connecting to " + subject));
+        for (CompletableFuture<? extends LoadConnection> each : pending) {
+          connections.add(await(each, "connecting to " + target));
         }
       }
-      return lanes;
+      return connections;
     } catch (IOException | InterruptedException | RuntimeException e) {
-      lanes.forEach(Lane::close);
+      connections.forEach(LoadConnection::close);
       throw e;
     }
   }
 
-  /** Waits for something, for a time. */
+  /**
+   * Waits up to a minute for a future. On failure, {@code what} names the activity in the
+   * exception's message.
+   */
   public static <T> T await(CompletableFuture<T> future, String what)
       throws IOException, InterruptedException {
     try {
@@ -62,126 +66,130 @@ public final class Runner {
     } catch (ExecutionException e) {
       throw new IOException(what + ": " + e.getCause(), e);
     } catch (TimeoutException e) {
-      throw new IOException(what + ": no end after " + TIMEOUT_SECONDS + " s", e);
+      throw new IOException(what + ": timed out after " + TIMEOUT_SECONDS + " s", e);
     }
   }
 
-  private static CompletableFuture<Void> begin(List<Lane> lanes, Load load) {
+  private static CompletableFuture<Void> begin(List<LoadConnection> connections, Load load) {
     List<CompletableFuture<Void>> ends = new ArrayList<>();
-    lanes.forEach(lane -> ends.add(lane.run(load)));
+    connections.forEach(connection -> ends.add(connection.run(load)));
     return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
   }
 
   /** Writes every key once. */
-  public void fill(Subject subject) throws IOException, InterruptedException {
+  public void fill(LoadTarget target) throws IOException, InterruptedException {
     Load load = Load.filling(payload, FILLING_PIPELINE);
-    List<Lane> lanes = open(subject, FILLING_CONNECTIONS);
+    List<LoadConnection> connections = open(target, FILLING_CONNECTIONS);
     try {
-      await(begin(lanes, load), "writing the keys to " + subject);
+      await(begin(connections, load), "writing the keys to " + target);
     } finally {
-      lanes.forEach(Lane::close);
+      connections.forEach(LoadConnection::close);
     }
     if (load.errors() > 0) {
-      throw new IOException("writing the keys to " + subject + ": " + load.firstProblem());
+      throw new IOException("cannot write the keys to " + target + ": " + load.firstProblem());
     }
   }
 
-  /** Has every one of some connections make one call. */
-  public void once(List<Lane> lanes, Operation operation) throws IOException, InterruptedException {
+  /** Sends one request on each connection and waits for the responses. */
+  public void once(List<LoadConnection> connections, Operation operation)
+      throws IOException, InterruptedException {
     Load load = Load.single(payload, operation);
-    await(begin(lanes, load), "one call on each connection");
+    await(begin(connections, load), "sending the first request on each connection");
     if (load.errors() > 0) {
-      throw new IOException("one call on each connection: " + load.firstProblem());
+      throw new IOException("the first request on a connection failed: " + load.firstProblem());
     }
   }
 
   /**
-   * Runs one closed loop: warm-up, measurement, end.
+   * Warms up, measures and stops one closed-loop load.
    *
-   * @param pipeline how many requests each connection sends before it waits
+   * @param pipeline the number of requests that each connection sends before it waits for responses
    */
-  public Figures run(
-      Subject subject,
+  public LoadMetrics run(
+      LoadTarget target,
       Operation operation,
       int connections,
       int pipeline,
       double warmupSeconds,
       double seconds)
       throws InterruptedException {
-    try (Running running = start(subject, operation, connections, pipeline)) {
+    try (Running running = start(target, operation, connections, pipeline)) {
       running.runFor(warmupSeconds);
-      double serverCpu = subject.cpuNanos();
+      double serverCpu = target.cpuNanos();
       double clientCpu = SYSTEM.getProcessCpuTime();
-      var unused = running.cut();
+      var unused = running.drainLatencies();
       long start = System.nanoTime();
       running.runFor(seconds);
-      Histogram latencies = running.cut();
+      Histogram latencies = running.drainLatencies();
       double took = (System.nanoTime() - start) / 1e9;
       clientCpu = SYSTEM.getProcessCpuTime() - clientCpu;
-      serverCpu = subject.cpuNanos() - serverCpu;
+      serverCpu = target.cpuNanos() - serverCpu;
       running.stop();
-      return Figures.of(
+      return LoadMetrics.of(
           latencies, took, serverCpu, clientCpu, running.errors(), running.firstProblem());
     } catch (IOException e) {
-      return Figures.failed(String.valueOf(e.getMessage()));
+      return LoadMetrics.failed(String.valueOf(e.getMessage()));
     }
   }
 
-  /** Starts a closed loop that goes on until it is stopped. */
-  public Running start(Subject subject, Operation operation, int connections, int pipeline)
+  /** Starts a closed-loop load that runs until it is stopped. */
+  public Running start(LoadTarget target, Operation operation, int count, int pipeline)
       throws IOException, InterruptedException {
     Load load = Load.endless(payload, operation, pipeline);
-    List<Lane> lanes = open(subject, connections);
-    return new Running(load, lanes, begin(lanes, load));
+    List<LoadConnection> connections = open(target, count);
+    return new Running(load, connections, begin(connections, load));
   }
 
-  /** A closed loop that goes on. */
+  /** A handle to a running closed-loop load. */
   public static final class Running implements AutoCloseable {
     private final Load load;
-    private final List<Lane> lanes;
+    private final List<LoadConnection> connections;
     private final CompletableFuture<Void> end;
 
-    private Running(Load load, List<Lane> lanes, CompletableFuture<Void> end) {
+    private Running(Load load, List<LoadConnection> connections, CompletableFuture<Void> end) {
       this.load = load;
-      this.lanes = lanes;
+      this.connections = connections;
       this.end = end;
     }
 
-    /** Returns the latencies since the last time this was asked. */
-    public Histogram cut() {
-      return load.cut();
+    /** Returns the latencies recorded since the previous call. */
+    public Histogram drainLatencies() {
+      return load.drainLatencies();
     }
 
-    /** Returns how many requests have failed so far. */
+    /** Returns the number of failed requests so far. */
     public long errors() {
       return load.errors();
     }
 
-    /** Returns why the first of them has, or null. */
+    /** Returns the first error, or null. */
     public @Nullable String firstProblem() {
       return load.firstProblem();
     }
 
-    /** Waits for this time, and longer if a slow connection has not answered since the last cut. */
+    /**
+     * Sleeps for the given time, then waits up to a minute more until at least one request has
+     * completed since the last call to {@link #drainLatencies}.
+     */
     public void runFor(double seconds) throws InterruptedException {
       sleep(seconds);
       long start = System.nanoTime();
-      while (!load.isAnswered()
+      while (!load.hasCompletions()
           && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
         sleep(0.005);
       }
     }
 
-    /** Sends nothing more, and waits for what is under way. */
+    /** Stops sending and waits for the in-flight requests. */
     public void stop() throws IOException, InterruptedException {
       load.stop();
-      await(end, "the end of the load");
+      await(end, "waiting for in-flight requests");
     }
 
     @Override
     public void close() {
       load.stop();
-      lanes.forEach(Lane::close);
+      connections.forEach(LoadConnection::close);
     }
   }
 

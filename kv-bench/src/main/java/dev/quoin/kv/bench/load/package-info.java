@@ -1,9 +1,10 @@
 /**
- * Loads for whoever answers: closed loops, of which the next request waits for an answer, and open
- * ones, whose requests are made when they are due.
+ * Load generators. A closed loop waits for a response before it sends the next request, and an open
+ * loop sends requests on a schedule.
  *
- * <p>Start at {@code Runner} and {@code OpenLoad}. Knows neither wires nor servers: who is asked
- * comes in as {@code Lane}s or as a {@code Caller}. May depend on the API and the clock of the SPI.
+ * <p>Start at {@code Runner} and {@code OpenLoad}. The package is independent of protocols and
+ * servers, which plug in as a {@code LoadConnection} or a {@code Caller}. May depend on the API and
+ * the SPI's clock.
  */
 @NullMarked
 package dev.quoin.kv.bench.load;

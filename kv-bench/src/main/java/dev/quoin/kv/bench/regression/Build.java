@@ -24,7 +24,8 @@ record Build(String name, String classPath) {
   }
 
   /**
-   * Returns the jars of a directory, followed by this build's libraries and none of its modules.
+   * Returns a build whose class path has the jars in a directory, followed by the current build's
+   * third-party libraries.
    */
   static Build released(Path directory) throws IOException {
     List<String> path = new ArrayList<>();
@@ -36,8 +37,8 @@ record Build(String name, String classPath) {
           .forEach(path::add);
     }
 
-    checkWhole(directory, path);
-    // First, so that a release with benchmarks of its own runs the same probe.
+    checkComplete(directory, path);
+    // The probe goes first, so that it overrides any probe that the release contains.
     path.add(0, probe());
     Arrays.stream(current().classPath().split(File.pathSeparator))
         .filter(Build::isLibrary)
@@ -45,7 +46,7 @@ record Build(String name, String classPath) {
     return new Build("released", String.join(File.pathSeparator, path));
   }
 
-  private static void checkWhole(Path directory, List<String> jars) throws IOException {
+  private static void checkComplete(Path directory, List<String> jars) throws IOException {
     Set<String> missing = new TreeSet<>(NEEDED);
     for (String jar : jars) {
       try (ZipFile zip = new ZipFile(jar)) {
@@ -56,7 +57,7 @@ record Build(String name, String classPath) {
     }
     if (!missing.isEmpty()) {
       throw new IOException(
-          "%s has no jars for %s (expected: the whole lib directory of a release)"
+          "%s has no jars for %s; pass the complete lib directory of a release"
               .formatted(directory, String.join(", ", missing)));
     }
   }
@@ -70,7 +71,7 @@ record Build(String name, String classPath) {
       return Path.of(Probe.class.getProtectionDomain().getCodeSource().getLocation().toURI())
           .toString();
     } catch (URISyntaxException e) {
-      throw new IOException("cannot locate the jar of the benchmarks", e);
+      throw new IOException("cannot locate the kv-bench jar", e);
     }
   }
 }

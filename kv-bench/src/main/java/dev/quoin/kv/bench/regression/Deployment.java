@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The processes of one build: its nodes, if any, and the {@link Probe} that makes the calls. */
+/** The processes of one build: its nodes, if any, and the {@link Probe} that generates the load. */
 final class Deployment implements AutoCloseable {
-  /** Where the store is. */
+  /** Where the store runs: in the probe's process, on one node, or on a cluster. */
   enum Kind {
     EMBEDDED(0),
     NODE(1),
@@ -43,10 +43,10 @@ final class Deployment implements AutoCloseable {
     this.directory = Files.createDirectory(parent.resolve(build.name()));
   }
 
-  /** Starts the processes, and returns when all keys are written. */
+  /** Starts the processes and waits until all keys are written. */
   void start(Kind kind) throws IOException {
     if (kind == Kind.EMBEDDED) {
-      answer(launch("embedded", directory.resolve("store").toString()), 0);
+      readReply(launch("embedded", directory.resolve("store").toString()), 0);
       return;
     }
     int port = FreePorts.next(2 * kind.nodes);
@@ -56,9 +56,9 @@ final class Deployment implements AutoCloseable {
       endpoints.add("127.0.0.1:" + (port + node));
     }
     for (Process node : processes) {
-      answer(node, 0);
+      readReply(node, 0);
     }
-    answer(launch("client", endpoints.toString()), 0);
+    readReply(launch("client", endpoints.toString()), 0);
   }
 
   private Path config(Kind kind, int node, int port) throws IOException {
@@ -91,18 +91,20 @@ final class Deployment implements AutoCloseable {
     return directory.resolve(process + ".log");
   }
 
-  /** Runs a load and returns its calls per second. */
+  /** Runs a load and returns its rate in calls per second. */
   double measure(Probe.Load load, double seconds) throws IOException {
     Process probe = processes.get(processes.size() - 1);
     probe
         .outputWriter(StandardCharsets.UTF_8)
         .append(load + " " + (long) (seconds * 1e9) + "\n")
         .flush();
-    return Double.parseDouble(answer(probe, seconds));
+    return Double.parseDouble(readReply(probe, seconds));
   }
 
-  /** Reads the next answer; a process that is far too late with it is ended. */
-  private String answer(Process process, double seconds) throws IOException {
+  /**
+   * Reads the next reply from a process, and kills the process if the reply is two minutes overdue.
+   */
+  private String readReply(Process process, double seconds) throws IOException {
     Scheduler.Cancellable watchdog =
         Platform.system()
             .scheduler()
@@ -112,15 +114,15 @@ final class Deployment implements AutoCloseable {
     try {
       BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith(Probe.ANSWER)) {
-          return line.substring(Probe.ANSWER.length());
+        if (line.startsWith(Probe.REPLY_PREFIX)) {
+          return line.substring(Probe.REPLY_PREFIX.length());
         }
       }
     } finally {
       watchdog.cancel();
     }
     throw new IOException(
-        "a process of the %s build ended or did not answer: %s"
+        "a process of the %s build exited or timed out: %s"
             .formatted(build.name(), ChildProcess.tail(log(processes.indexOf(process)))));
   }
 

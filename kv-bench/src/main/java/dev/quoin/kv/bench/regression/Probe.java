@@ -33,17 +33,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The program that runs on the jars of either build, so it may use only the JDK and the API of the
- * first release. It is a node, or answers each line {@code LOAD NANOS} with calls per second. It
- * ends when its input ends.
+ * first release. It runs either a node or a load generator. The load generator reads lines of the
+ * form {@code LOAD NANOS} and replies to each with calls per second. The program exits when its
+ * standard input is closed.
  */
 final class Probe {
-  static final String ANSWER = "probe: ";
+  static final String REPLY_PREFIX = "probe: ";
   static final int KEYS = 2_000;
   static final int VALUE_BYTES = 256;
   static final int SCANNED = 50;
   static final int CLIENTS = 64;
 
-  /** What is measured. */
+  /** The operations that the probe measures. */
   enum Load {
     PUT,
     GET,
@@ -63,11 +64,14 @@ final class Probe {
     Arrays.setAll(keys, i -> Bytes.utf8(String.format(Locale.ROOT, "key:%012d", i)));
   }
 
-  /** Takes {@code node CONFIG}, {@code embedded DIRECTORY} or {@code client ENDPOINTS}. */
+  /**
+   * Runs with the arguments {@code node CONFIG}, {@code embedded DIRECTORY} or {@code client
+   * ENDPOINTS}.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     if (arguments[0].equals("node")) {
       try (Node node = Node.start(NodeConfig.read(Path.of(arguments[1]), Map.of()))) {
-        System.out.println(ANSWER + node.name());
+        System.out.println(REPLY_PREFIX + node.name());
         System.in.transferTo(OutputStream.nullOutputStream());
       }
     } else {
@@ -92,7 +96,7 @@ final class Probe {
           .toList()
           .forEach(CompletableFuture::join);
     }
-    System.out.println(ANSWER + "ready");
+    System.out.println(REPLY_PREFIX + "ready");
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -100,12 +104,12 @@ final class Probe {
       Load load = Load.valueOf(words[0]);
       long began = System.nanoTime();
       long end = began + Long.parseLong(words[1]);
-      long calls = embedded ? callInTurn(load, end) : callAtOnce(load, end);
-      System.out.println(ANSWER + calls * 1e9 / (System.nanoTime() - began));
+      long calls = embedded ? callSequentially(load, end) : callConcurrently(load, end);
+      System.out.println(REPLY_PREFIX + calls * 1e9 / (System.nanoTime() - began));
     }
   }
 
-  private long callInTurn(Load load, long end) {
+  private long callSequentially(Load load, long end) {
     long calls = 0;
     do {
       switch (load) {
@@ -118,7 +122,7 @@ final class Probe {
     return calls;
   }
 
-  private long callAtOnce(Load load, long end) throws InterruptedException {
+  private long callConcurrently(Load load, long end) throws InterruptedException {
     AsyncKeyspace async = keyspace.async();
     Semaphore idle = new Semaphore(CLIENTS);
     AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
@@ -134,7 +138,7 @@ final class Probe {
           };
       var unused =
           call.whenComplete(
-              (answer, failure) -> {
+              (response, failure) -> {
                 failed.compareAndSet(null, failure);
                 idle.release();
               });
@@ -157,7 +161,8 @@ final class Probe {
 
   private void check(Optional<Entry> found) {
     if (found.isEmpty() || !found.get().value().equals(value)) {
-      throw new IllegalStateException("read " + found + " (expected: the value that was written)");
+      throw new IllegalStateException(
+          "a read returned " + found + " instead of the value that was written");
     }
   }
 }

@@ -4,14 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The rates of both builds at one load, in pairs that were measured right after each other. */
+/** The throughput of both builds under one load, as pairs of back-to-back measurements. */
 final class Rates {
-  /** Student's t for a two-sided interval of 95 %, from one degree of freedom on. */
+  /**
+   * Student's t values for a two-sided 95 % confidence interval, starting at one degree of freedom.
+   */
   private static final double[] STUDENT = {
     12.71, 4.30, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26, 2.23
   };
 
-  private static final int LEAST_LOST = 5;
+  private static final int MIN_SLOWER_PAIRS = 5;
 
   private record Pair(double released, double current) {
     double ratio() {
@@ -37,11 +39,14 @@ final class Rates {
     return geometricMean(Pair::ratio);
   }
 
-  private double geometricMean(ToDoubleFunction<Pair> figure) {
-    return Math.exp(pairs.stream().mapToDouble(figure).map(Math::log).average().orElseThrow());
+  private double geometricMean(ToDoubleFunction<Pair> metric) {
+    return Math.exp(pairs.stream().mapToDouble(metric).map(Math::log).average().orElseThrow());
   }
 
-  /** Returns the factor by which the true ratio may differ either way. Needs two pairs. */
+  /**
+   * Returns the factor by which the true ratio may differ from {@link #ratio} in either direction,
+   * at 95 % confidence. Requires at least two pairs.
+   */
   double noise() {
     double mean = ratio();
     double squares =
@@ -53,12 +58,14 @@ final class Rates {
   }
 
   /**
-   * Returns whether the current build loses more than this share: even at the interval's best, or
-   * in all but one of many pairs, as a single stall makes the interval very wide.
+   * Returns whether the current build is slower by more than the fraction {@code tolerance}. This
+   * holds if the whole confidence interval shows such a loss, or if at least five pairs and all but
+   * one do. The second test is needed because a single stall makes the interval very wide.
    */
   boolean isSlower(double tolerance) {
     long lost = pairs.stream().filter(pair -> pair.ratio() < 1 - tolerance).count();
-    return ratio() * noise() < 1 - tolerance || lost >= Math.max(LEAST_LOST, pairs.size() - 1);
+    return ratio() * noise() < 1 - tolerance
+        || lost >= Math.max(MIN_SLOWER_PAIRS, pairs.size() - 1);
   }
 
   boolean isFaster() {

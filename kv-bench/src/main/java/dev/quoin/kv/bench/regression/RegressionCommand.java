@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.quoin.kv.bench.BenchCommand;
 import dev.quoin.kv.bench.ChildProcess;
-import dev.quoin.kv.bench.Scratch;
+import dev.quoin.kv.bench.ScratchDirectory;
 import dev.quoin.kv.bench.report.Machine;
 import dev.quoin.kv.bench.report.Numbers;
 import dev.quoin.kv.bench.report.Report;
@@ -24,22 +24,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code kv bench regression}: names the loads at which this build is slower than a released one.
+ * {@code kv bench regression}: finds the loads under which this build is slower than a released
+ * build.
  */
 @Command(
     name = "regression",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Runs this build and a released one in turns: embedded, on one node and on a cluster.",
-      "Exits with 1 if a load lost more than the noise of the run, twice in a row."
+      "Compares the throughput of this build with a released build: embedded, on one node and on a"
+          + " cluster.",
+      "Exits with code 1 if, in two consecutive runs, a load is slower by more than the measurement"
+          + " noise (95%% confidence) plus --tolerance."
     })
-final class RegressionCommand extends BenchCommand {
+public final class RegressionCommand extends BenchCommand {
   private static final int SLOWER = 1;
-  private static final List<String> HEAD =
+  private static final List<String> HEADINGS =
       List.of("deployment", "load", "verdict", "released/s", "current/s", "ratio", "from", "to");
 
-  /** The first compiler is done within a moment; the second needs minutes on a small machine. */
+  /** Enables only the C1 compiler, because C2 needs minutes to warm up on a small machine. */
   static final List<String> QUICK_FLAGS =
       List.of(
           "-Xms192m",
@@ -52,82 +55,91 @@ final class RegressionCommand extends BenchCommand {
       names = "--released",
       paramLabel = "DIR",
       required = true,
-      description = "The jars of the released build, such as lib of its distribution.")
+      description =
+          "Directory with the jars of the released build, such as the lib directory of its"
+              + " distribution.")
   Path released = Path.of("");
 
   @Option(
       names = "--quick",
-      description = "About a minute, without the optimizing compiler: finds large losses only.")
+      description =
+          "Run for about a minute, without the optimizing compiler. Detects only large"
+              + " regressions.")
   boolean quick;
 
   @Option(
       names = "--deployments",
       split = ",",
-      description = "embedded, node, cluster or all (default: all).")
+      description = "Deployments to compare: embedded, node, cluster or all (default: all).")
   List<String> deployments = List.of("all");
 
   @Option(
       names = "--forks",
-      description = "How often the processes are started (default: 5; quick: 1).")
+      description =
+          "Number of times to repeat the comparison in new processes (default: 5; quick: 1).")
   @Nullable Integer forks;
 
   @Option(
       names = "--tolerance",
       paramLabel = "PERCENT",
-      description = "The loss that is accepted beyond the noise (default: 0).")
+      description = "Slowdown to accept beyond the measurement noise, in percent (default: 0).")
   int tolerance;
 
   @Option(
       names = "--data",
-      description = "Where stores are made and removed (default: a new directory here).")
+      description = "Directory for temporary data (default: the current directory).")
   @Nullable Path data;
 
-  private final List<List<String>> table = new ArrayList<>(List.of(HEAD));
+  private final List<List<String>> table = new ArrayList<>(List.of(HEADINGS));
   private final List<String> slower = new ArrayList<>();
 
   @Override
   public Integer call() throws InterruptedException {
     check(Files.isDirectory(released), "--released: %s (expected: a directory of jars)", released);
     List<String> chosen =
-        some(
+        select(
             "--deployments",
             deployments,
             Arrays.stream(Deployment.Kind.values()).map(RegressionCommand::text).toList());
-    Turns turns =
+    Schedule schedule =
         quick
-            ? new Turns(QUICK_FLAGS, requireNonNullElse(forks, 1), 8, 0.1, 0.25)
-            : new Turns(ChildProcess.flags("512m"), requireNonNullElse(forks, 5), 4, 0.5, 3);
-    within("--forks", turns.forks(), 1, 100);
-    within("--tolerance", tolerance, 0, 99);
-    int code = measure(out -> run(chosen, turns, out));
+            ? new Schedule(QUICK_FLAGS, requireNonNullElse(forks, 1), 8, 0.1, 0.25)
+            : new Schedule(ChildProcess.flags("512m"), requireNonNullElse(forks, 5), 4, 0.5, 3);
+    checkRange("--forks", schedule.forks(), 1, 100);
+    checkRange("--tolerance", tolerance, 0, 99);
+    int code = measure(out -> run(chosen, schedule, out));
     return code == OK && !slower.isEmpty() ? SLOWER : code;
   }
 
-  private boolean run(List<String> chosen, Turns turns, PrintWriter out) throws IOException {
+  private boolean run(List<String> chosen, Schedule schedule, PrintWriter out) throws IOException {
     Build old = Build.released(released);
-    try (Scratch scratch = Scratch.in(data)) {
+    try (ScratchDirectory scratch = ScratchDirectory.in(data)) {
       for (String name : chosen) {
-        compare(old, Deployment.Kind.valueOf(name.toUpperCase(Locale.ROOT)), turns, scratch.path());
+        compare(
+            old, Deployment.Kind.valueOf(name.toUpperCase(Locale.ROOT)), schedule, scratch.path());
       }
-      out.print(new Report(header(turns, scratch.path())).title("loads").table(table, 3, false));
+      out.print(new Report(header(schedule, scratch.path())).title("loads").table(table, 3, false));
     }
     out.println(
         slower.isEmpty()
-            ? "no load is slower beyond noise" + (tolerance > 0 ? " and tolerance" : "")
+            ? "no load is slower by more than the noise plus the tolerance of " + tolerance + " %"
             : "slower: " + String.join(", ", slower));
     out.flush();
     return true;
   }
 
-  /** Among nine loads one often looks slower by chance, so a loss has to show twice. */
-  private void compare(Build old, Deployment.Kind kind, Turns turns, Path directory)
+  /**
+   * Compares the builds in one deployment. A slowdown counts only if a second run confirms it,
+   * because one of nine loads often looks slower by chance.
+   */
+  private void compare(Build old, Deployment.Kind kind, Schedule schedule, Path directory)
       throws IOException {
     IntConsumer onFork =
-        fork -> progress("%s: fork %s of %s".formatted(text(kind), fork, turns.forks()));
-    Map<Probe.Load, Rates> found = turns.run(old, kind, directory, onFork);
+        fork -> progress("%s: fork %s of %s".formatted(text(kind), fork, schedule.forks()));
+    Map<Probe.Load, Rates> found = schedule.run(old, kind, directory, onFork);
     if (found.values().stream().anyMatch(this::isSlower)) {
-      progress(text(kind) + ": measuring again to confirm a loss");
-      Map<Probe.Load, Rates> again = turns.run(old, kind, directory, onFork);
+      progress(text(kind) + ": measuring again to confirm a slowdown");
+      Map<Probe.Load, Rates> again = schedule.run(old, kind, directory, onFork);
       found.replaceAll((load, first) -> isSlower(first) ? requireNonNull(again.get(load)) : first);
     }
     found.forEach(
@@ -159,9 +171,9 @@ final class RegressionCommand extends BenchCommand {
     return rates.isFaster() ? "faster" : "within noise";
   }
 
-  private Map<String, String> header(Turns turns, Path directory) throws IOException {
+  private Map<String, String> header(Schedule schedule, Path directory) throws IOException {
     Map<String, String> header = Machine.describe(directory);
-    header.put("flags", String.join(" ", turns.flags()));
+    header.put("flags", String.join(" ", schedule.flags()));
     header.put("released", released.toString());
     header.put(
         "data",
@@ -169,15 +181,17 @@ final class RegressionCommand extends BenchCommand {
             .formatted(Probe.KEYS, Probe.VALUE_BYTES, Probe.SCANNED));
     header.put(
         "calls",
-        "embedded one thread, else " + Probe.CLIENTS + " at once; each build's default durability");
+        "one thread if embedded, otherwise "
+            + Probe.CLIENTS
+            + " concurrent calls; each build's default durability");
     header.put(
         "runs",
-        "%s fork(s) of %s turns of %s s; from and to: 95 %% confidence over the %s; tolerance %s %%"
+        "%s fork(s) with %s runs of %s s per load; from and to bound the 95 %% confidence interval of the ratio across %s; tolerance %s %%"
             .formatted(
-                turns.forks(),
-                turns.turns(),
-                turns.seconds(),
-                turns.forks() == 1 ? "turns of one start" : "forks",
+                schedule.forks(),
+                schedule.runs(),
+                schedule.seconds(),
+                schedule.forks() == 1 ? "runs" : "forks",
                 tolerance));
     return header;
   }

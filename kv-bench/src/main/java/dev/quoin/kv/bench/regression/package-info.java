@@ -1,4 +1,7 @@
-/** {@code kv bench regression}: this build and a released one take turns at the same loads. */
+/**
+ * {@code kv bench regression}, which compares the throughput of this build with that of a released
+ * build.
+ */
 @NullMarked
 package dev.quoin.kv.bench.regression;
 

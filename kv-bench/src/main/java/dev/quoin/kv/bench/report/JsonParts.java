@@ -1,17 +1,17 @@
 package dev.quoin.kv.bench.report;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the JSON of every comparison has in common. */
+/** JSON fragments shared by all benchmark reports. */
 public final class JsonParts {
   private JsonParts() {}
 
-  /** Writes texts as an object of that name. */
+  /** Writes a map of strings as an object field. */
   public static void texts(JsonGenerator json, String name, Map<String, String> values)
       throws IOException {
     json.writeObjectFieldStart(name);
@@ -21,40 +21,40 @@ public final class JsonParts {
     json.writeEndObject();
   }
 
-  /** Writes what was judged as an array {@code bars}. */
-  public static void bars(JsonGenerator json, List<Verdict.Bar> bars) throws IOException {
-    json.writeArrayFieldStart("bars");
-    for (Verdict.Bar bar : bars) {
+  /** Writes the array field {@code ratios}. */
+  public static void ratios(JsonGenerator json, List<Ratio> ratios) throws IOException {
+    json.writeArrayFieldStart("ratios");
+    for (Ratio ratio : ratios) {
       json.writeStartObject();
-      json.writeStringField("verdict", bar.verdict());
-      json.writeStringField("what", bar.what());
-      json.writeStringField("found", bar.found());
+      json.writeStringField("name", ratio.name());
+      number(json, "value", ratio.value());
+      json.writeStringField("detail", ratio.detail());
       json.writeEndObject();
     }
     json.writeEndArray();
   }
 
-  /** Writes the figures of a load as fields. */
-  public static void figures(JsonGenerator json, Figures figures) throws IOException {
-    number(json, "opsPerSecond", figures.rate());
-    number(json, "p50Micros", figures.p50());
-    number(json, "p95Micros", figures.p95());
-    number(json, "p99Micros", figures.p99());
-    number(json, "maxMicros", figures.max());
-    number(json, "serverCpuMicrosPerOp", figures.serverMicros());
-    number(json, "clientCpuMicrosPerOp", figures.clientMicros());
-    json.writeNumberField("errors", figures.errors());
-    problem(json, figures.problem());
+  /** Writes the metrics of a load run as fields of the current object. */
+  public static void metrics(JsonGenerator json, LoadMetrics metrics) throws IOException {
+    number(json, "opsPerSecond", metrics.rate());
+    number(json, "p50Micros", metrics.p50());
+    number(json, "p95Micros", metrics.p95());
+    number(json, "p99Micros", metrics.p99());
+    number(json, "maxMicros", metrics.max());
+    number(json, "serverCpuMicrosPerOp", metrics.serverMicros());
+    number(json, "clientCpuMicrosPerOp", metrics.clientMicros());
+    json.writeNumberField("errors", metrics.errors());
+    problem(json, metrics.problem());
   }
 
-  /** Writes why something failed, if it did. */
+  /** Writes the field {@code problem} unless the value is null. */
   public static void problem(JsonGenerator json, @Nullable String problem) throws IOException {
     if (problem != null) {
       json.writeStringField("problem", problem);
     }
   }
 
-  /** JSON has no NaN: what was not measured is left out. */
+  /** Writes a number field unless the value is NaN, which JSON cannot represent. */
   public static void number(JsonGenerator json, String name, double value) throws IOException {
     if (!Double.isNaN(value)) {
       json.writeNumberField(name, value);

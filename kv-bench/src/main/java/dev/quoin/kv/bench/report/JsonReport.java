@@ -8,18 +8,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** The report as one JSON object: header, settings, every measurement, medians, bars. */
+/**
+ * Writes the engine benchmark's report as a JSON object with the header, settings, measurements,
+ * medians and ratios.
+ */
 public final class JsonReport {
   private JsonReport() {}
 
-  /** Writes the report; the writer stays open. */
+  /** Writes the report without closing the writer. */
   public static void write(
       Writer target,
       Map<String, String> header,
       Map<String, String> settings,
       Collection<Measurement> measurements,
       Medians medians,
-      List<Verdict.Bar> bars)
+      List<Ratio> ratios)
       throws IOException {
     try (JsonGenerator json = MeasurementJson.FACTORY.createGenerator(target)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
@@ -29,7 +32,7 @@ public final class JsonReport {
       JsonParts.texts(json, "settings", settings);
       rows(json, "measurements", measurements);
       rows(json, "medians", medians.rows());
-      JsonParts.bars(json, bars);
+      JsonParts.ratios(json, ratios);
       json.writeEndObject();
     }
   }

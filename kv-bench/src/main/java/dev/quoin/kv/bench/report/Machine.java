@@ -10,11 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** What the figures were measured on. */
+/** Describes the machine that a benchmark runs on. */
 public final class Machine {
   private Machine() {}
 
-  /** Returns the machine, by name, with the file system that holds {@code data}. */
+  /**
+   * Returns a mutable report header that describes the hardware, operating system, JVM and the file
+   * system that holds {@code data}.
+   */
   public static Map<String, String> describe(Path data) throws IOException {
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.quoin.kv.bench.workload.Figure;
 import dev.quoin.kv.bench.workload.Measurement;
+import dev.quoin.kv.bench.workload.Metric;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -13,13 +13,15 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 
-/** One measurement as one JSON object: how processes hand them on, and how they stand in files. */
+/**
+ * Converts a measurement to and from JSON. Child processes and report files use the same format.
+ */
 public final class MeasurementJson {
   static final JsonFactory FACTORY = new JsonFactory();
 
   private MeasurementJson() {}
 
-  /** Returns the object on one line. */
+  /** Returns the measurement as one line of JSON. */
   public static String line(Measurement measurement) {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = FACTORY.createGenerator(text)) {
@@ -41,18 +43,18 @@ public final class MeasurementJson {
     if (measurement.problem() != null) {
       json.writeStringField("problem", measurement.problem());
     }
-    for (Map.Entry<Figure, Double> figure : measurement.figures().entrySet()) {
-      if (!figure.getValue().isNaN()) {
-        json.writeNumberField(figure.getKey().key(), figure.getValue());
+    for (Map.Entry<Metric, Double> metric : measurement.metrics().entrySet()) {
+      if (!metric.getValue().isNaN()) {
+        json.writeNumberField(metric.getKey().key(), metric.getValue());
       }
     }
     json.writeEndObject();
   }
 
-  /** Returns the measurement that {@link #line} wrote. */
+  /** Parses a line written by {@link #line}. */
   public static Measurement parse(String line) throws IOException {
     Map<String, String> texts = new HashMap<>();
-    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
     try (JsonParser json = FACTORY.createParser(line)) {
       json.nextToken();
       while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -61,7 +63,7 @@ public final class MeasurementJson {
         if (value == JsonToken.VALUE_STRING || isIdentity(name)) {
           texts.put(name, json.getText());
         } else {
-          figures.put(Figure.of(name), json.getDoubleValue());
+          metrics.put(Metric.of(name), json.getDoubleValue());
         }
       }
     }
@@ -72,7 +74,7 @@ public final class MeasurementJson {
         Durability.valueOf(text(texts, "durability")),
         Integer.parseInt(text(texts, "threads")),
         Integer.parseInt(text(texts, "repeat")),
-        figures,
+        metrics,
         texts.get("problem"));
   }
 
@@ -83,7 +85,7 @@ public final class MeasurementJson {
   private static String text(Map<String, String> texts, String name) throws IOException {
     String value = texts.get(name);
     if (value == null) {
-      throw new IOException("measurement without " + name);
+      throw new IOException("the measurement has no field " + name);
     }
     return value;
   }

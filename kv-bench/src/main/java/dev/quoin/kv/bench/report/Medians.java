@@ -1,7 +1,8 @@
 package dev.quoin.kv.bench.report;
 
-import dev.quoin.kv.bench.workload.Figure;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.workload.Measurement;
+import dev.quoin.kv.bench.workload.Metric;
 import dev.quoin.kv.spi.storage.Durability;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,13 +12,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The rounds of a run made one: the median of every figure. Finds rows by who and what. */
+/**
+ * The median of every metric across rounds, indexed by contender, workload, value size and
+ * durability.
+ */
 public final class Medians {
   private record Key(String contender, String workload, int valueBytes, Durability durability) {}
 
   private final Map<Key, Measurement> rows = new LinkedHashMap<>();
 
-  /** Makes medians of measurements of any number of rounds. */
+  /** Computes the medians of the measurements from any number of rounds. */
   public Medians(Collection<Measurement> measurements) {
     Map<Key, List<Measurement>> groups = new LinkedHashMap<>();
     for (Measurement each : measurements) {
@@ -31,23 +35,15 @@ public final class Medians {
   }
 
   private static Measurement median(List<Measurement> group) {
-    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-    for (Figure figure : Figure.values()) {
-      double[] values =
-          group.stream()
-              .mapToDouble(each -> each.get(figure))
-              .filter(value -> !Double.isNaN(value))
-              .sorted()
-              .toArray();
-      if (values.length > 0) {
-        int middle = values.length / 2;
-        figures.put(
-            figure,
-            values.length % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2);
+    Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
+    for (Metric metric : Metric.values()) {
+      double median = LoadMetrics.median(group, each -> each.get(metric));
+      if (!Double.isNaN(median)) {
+        metrics.put(metric, median);
       }
     }
     Measurement first = group.get(0);
-    // A round that failed is told, also when others went well.
+    // Report a failed round even if the other rounds succeeded.
     String problem =
         group.stream()
             .map(Measurement::problem)
@@ -61,11 +57,11 @@ public final class Medians {
         first.durability(),
         first.threads(),
         0,
-        figures,
+        metrics,
         problem);
   }
 
-  /** Returns all rows, in the order in which they first came. */
+  /** Returns all rows in the order in which they were first measured. */
   public Collection<Measurement> rows() {
     return rows.values();
   }
@@ -76,10 +72,10 @@ public final class Medians {
     return rows.get(new Key(contender, workload, valueBytes, durability));
   }
 
-  /** Returns one figure of a row, or NaN. */
+  /** Returns one metric of a row, or NaN if it was not measured. */
   public double get(
-      String contender, String workload, int valueBytes, Durability durability, Figure figure) {
+      String contender, String workload, int valueBytes, Durability durability, Metric metric) {
     Measurement row = row(contender, workload, valueBytes, durability);
-    return row == null ? Double.NaN : row.get(figure);
+    return row == null ? Double.NaN : row.get(metric);
   }
 }

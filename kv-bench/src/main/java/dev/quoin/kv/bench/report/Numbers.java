@@ -2,13 +2,13 @@ package dev.quoin.kv.bench.report;
 
 import java.util.Locale;
 
-/** Figures as people read them. */
+/** Formats numbers for reports. NaN is shown as a dash. */
 public final class Numbers {
   static final String NONE = "—";
 
   private Numbers() {}
 
-  /** Returns a count with K or M: three digits that matter. */
+  /** Formats a count with three significant digits and the suffix K or M. */
   public static String count(double value) {
     if (Double.isNaN(value)) {
       return NONE;
@@ -19,7 +19,7 @@ public final class Numbers {
     return value >= 1_000 ? digits(value / 1e3) + "K" : digits(value);
   }
 
-  /** Returns about three digits. */
+  /** Formats a number with about three significant digits. */
   public static String digits(double value) {
     if (Double.isNaN(value)) {
       return NONE;
@@ -29,17 +29,17 @@ public final class Numbers {
     return String.format(Locale.ROOT, "%." + decimals + "f", value);
   }
 
-  /** Returns a number of bytes in MiB, or in bytes if there are few. */
+  /** Formats a number of bytes in MiB. */
   static String mebibytes(double bytes) {
     return Double.isNaN(bytes) ? NONE : digits(bytes / (1 << 20));
   }
 
-  /** Returns a share in percent. */
+  /** Formats a fraction as a percentage, without the percent sign. */
   static String percent(double share) {
     return Double.isNaN(share) ? NONE : digits(share * 100);
   }
 
-  /** Returns a ratio. */
+  /** Formats a ratio, such as {@code 1.25x}. */
   public static String ratio(double value) {
     return Double.isNaN(value) ? NONE : digits(value) + "x";
   }

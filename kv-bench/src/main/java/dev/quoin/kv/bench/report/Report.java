@@ -1,38 +1,56 @@
 package dev.quoin.kv.bench.report;
 
+import dev.quoin.kv.bench.load.LoadMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** The text of any comparison: facts, tables, what went wrong, and the bars. */
+/** Builds the text report of a benchmark from a header, tables, errors and ratios. */
 public final class Report {
   private final StringBuilder text = new StringBuilder();
 
-  /** Begins with facts about the run. */
+  /** Starts a report with one line per header entry. */
   public Report(Map<String, String> header) {
     header.forEach((name, value) -> text.append(String.format("%-14s %s%n", name + ":", value)));
   }
 
-  /** Adds a title. */
+  /** Appends the throughput, latencies, CPU times and error count of a run to the label cells. */
+  public static List<String> row(LoadMetrics metrics, String... labels) {
+    List<String> row = new ArrayList<>(List.of(labels));
+    row.add(Numbers.count(metrics.rate()));
+    DoubleStream.of(
+            metrics.p50(),
+            metrics.p95(),
+            metrics.p99(),
+            metrics.max(),
+            metrics.serverMicros(),
+            metrics.clientMicros())
+        .forEach(micros -> row.add(Numbers.digits(micros)));
+    row.add(Long.toString(metrics.errors()));
+    return row;
+  }
+
+  /** Adds a section title. */
   public Report title(String title) {
     text.append(String.format("%n== %s ==%n", title));
     return this;
   }
 
   /**
-   * Adds rows in columns as wide as they need, with a blank line where the first cell changes if
-   * there are groups. Columns of figures that nobody has are left out.
+   * Adds a table with aligned columns. Numeric columns without any value are omitted, except the
+   * first one.
    *
-   * @param rows the head, then the others
-   * @param words how many columns are words, to be aligned on the left
-   * @param grouped whether rows with the same first cell are a group
+   * @param rows the column headings, followed by the data rows
+   * @param textColumns the number of leading text columns, which are left-aligned
+   * @param grouped whether to insert a blank line wherever the first cell changes
    */
-  public Report table(List<List<String>> rows, int words, boolean grouped) {
+  public Report table(List<List<String>> rows, int textColumns, boolean grouped) {
     List<List<String>> body = rows.subList(1, rows.size());
     int[] shown =
         IntStream.range(0, rows.get(0).size())
-            .filter(i -> i <= words || body.stream().anyMatch(row -> !isEmpty(cell(row, i))))
+            .filter(i -> i <= textColumns || body.stream().anyMatch(row -> !isEmpty(cell(row, i))))
             .toArray();
     int[] widths = new int[rows.get(0).size()];
     for (List<String> row : rows) {
@@ -50,14 +68,14 @@ public final class Report {
       for (int i : shown) {
         String cell = cell(row, i);
         String blank = " ".repeat(widths[i] - cell.length());
-        line.append(i < words ? cell + blank : blank + cell).append("  ");
+        line.append(i < textColumns ? cell + blank : blank + cell).append("  ");
       }
       text.append(line.toString().stripTrailing()).append(System.lineSeparator());
     }
     return this;
   }
 
-  /** A row may end before the others do. */
+  /** Returns a cell, or an empty string if the row is shorter. */
   private static String cell(List<String> row, int at) {
     return at < row.size() ? row.get(at) : "";
   }
@@ -66,7 +84,7 @@ public final class Report {
     return cell.isEmpty() || cell.equals(Numbers.NONE);
   }
 
-  /** Adds a line for each problem, if there are any. */
+  /** Adds a section with one line per problem, unless there are none. */
   public Report problems(List<String> problems) {
     if (!problems.isEmpty()) {
       title("not measured");
@@ -75,14 +93,15 @@ public final class Report {
     return this;
   }
 
-  /** Adds what was judged, if anything was. */
-  public Report bars(List<Verdict.Bar> bars) {
-    if (!bars.isEmpty()) {
-      title("bars");
+  /** Adds a table of ratios, unless there are none. */
+  public Report ratios(List<Ratio> ratios) {
+    if (!ratios.isEmpty()) {
+      title("ratios");
       List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("", "bar", "found"));
-      bars.forEach(bar -> rows.add(List.of(bar.verdict(), bar.what(), bar.found())));
-      table(rows, 3, false);
+      rows.add(List.of("comparison", "ratio", "values"));
+      ratios.forEach(
+          ratio -> rows.add(List.of(ratio.name(), Numbers.ratio(ratio.value()), ratio.detail())));
+      table(rows, 1, false);
     }
     return this;
   }

@@ -1,7 +1,7 @@
 package dev.quoin.kv.bench.report;
 
-import dev.quoin.kv.bench.workload.Figure;
 import dev.quoin.kv.bench.workload.Measurement;
+import dev.quoin.kv.bench.workload.Metric;
 import dev.quoin.kv.bench.workload.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Rates as horizontal bars, a panel for each workload, as a picture that needs nothing else: it
- * brings its own colours for light and dark pages, and every bar carries its figure as text.
+ * Renders throughput as a self-contained SVG bar chart with one panel per workload. The chart has
+ * colors for light and dark pages, and labels every bar with its value.
  */
 public final class SvgChart {
   private static final List<String> PANELS =
@@ -32,7 +32,7 @@ public final class SvgChart {
   private static final int FIGURE_WIDTH = 52;
   private static final int BAR = 16;
   private static final int STEP = 21;
-  private static final int HEAD = 30;
+  private static final int PANEL_HEADER = 30;
   private static final int GAP = 18;
   private static final int TITLE = 46;
 
@@ -60,32 +60,32 @@ public final class SvgChart {
   private SvgChart() {}
 
   /**
-   * Returns the picture.
+   * Returns the SVG document.
    *
-   * @param subtitle the conditions, in one line
-   * @param ours the contenders to be seen first
-   * @param size the values whose rows are shown
+   * @param subtitle a one-line description of the conditions
+   * @param highlighted the contenders to highlight
+   * @param size the value size whose results are shown
    */
   public static String render(
-      String title, String subtitle, Medians medians, Set<String> ours, int size) {
+      String title, String subtitle, Medians medians, Set<String> highlighted, int size) {
     List<List<Measurement>> panels = new ArrayList<>();
-    int most = 0;
+    int maxRows = 0;
     for (String workload : PANELS) {
       List<Measurement> rows = new ArrayList<>();
       for (Measurement row : medians.rows()) {
         if (row.workload().equals(workload)
             && row.valueBytes() == size
-            && row.get(Figure.RATE) > 0) {
+            && row.get(Metric.RATE) > 0) {
           rows.add(row);
         }
       }
       if (!rows.isEmpty()) {
-        rows.sort((a, b) -> Double.compare(b.get(Figure.RATE), a.get(Figure.RATE)));
+        rows.sort((a, b) -> Double.compare(b.get(Metric.RATE), a.get(Metric.RATE)));
         panels.add(rows);
-        most = Math.max(most, rows.size());
+        maxRows = Math.max(maxRows, rows.size());
       }
     }
-    int panelHeight = HEAD + most * STEP + GAP;
+    int panelHeight = PANEL_HEADER + maxRows * STEP + GAP;
     int lines = (panels.size() + COLUMNS - 1) / COLUMNS;
     int width = COLUMNS * (PANEL_WIDTH + GAP) + GAP;
     int height = TITLE + GAP + lines * panelHeight;
@@ -106,28 +106,28 @@ public final class SvgChart {
     for (int i = 0; i < panels.size(); i++) {
       int x = GAP + i % COLUMNS * (PANEL_WIDTH + GAP);
       int y = TITLE + GAP + i / COLUMNS * panelHeight;
-      panel(svg, x, y, panels.get(i), ours);
+      panel(svg, x, y, panels.get(i), highlighted);
     }
     return svg.append("</svg>").append(System.lineSeparator()).toString();
   }
 
   private static void panel(
-      StringBuilder svg, int x, int y, List<Measurement> rows, Set<String> ours) {
+      StringBuilder svg, int x, int y, List<Measurement> rows, Set<String> highlighted) {
     Measurement first = rows.get(0);
     String threads = first.threads() == 1 ? "1 thread" : first.threads() + " threads";
     text(svg, "panel", x, y + 14, first.workload() + " · " + threads + " · ops/s");
-    double longest = first.get(Figure.RATE);
+    double longest = first.get(Metric.RATE);
     int room = PANEL_WIDTH - NAME_WIDTH - FIGURE_WIDTH;
     for (int i = 0; i < rows.size(); i++) {
       Measurement row = rows.get(i);
-      int top = y + HEAD + i * STEP - 6;
-      double length = Math.max(1, row.get(Figure.RATE) / longest * room);
+      int top = y + PANEL_HEADER + i * STEP - 6;
+      double length = Math.max(1, row.get(Metric.RATE) / longest * room);
       text(svg, "name", x + NAME_WIDTH - 8, top + 12, row.contender());
       svg.append(
           String.format(
               Locale.ROOT,
               "<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\" rx=\"2\"/>%n",
-              ours.contains(row.contender()) ? "ours" : "other",
+              highlighted.contains(row.contender()) ? "ours" : "other",
               x + NAME_WIDTH,
               top,
               length,
@@ -137,7 +137,7 @@ public final class SvgChart {
           "sub",
           x + NAME_WIDTH + (int) length + 6,
           top + 12,
-          Numbers.count(row.get(Figure.RATE)));
+          Numbers.count(row.get(Metric.RATE)));
     }
   }
 

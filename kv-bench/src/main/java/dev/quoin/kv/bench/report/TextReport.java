@@ -1,17 +1,17 @@
 package dev.quoin.kv.bench.report;
 
-import dev.quoin.kv.bench.workload.Figure;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Measurement;
+import dev.quoin.kv.bench.workload.Metric;
 import dev.quoin.kv.bench.workload.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** The report on engines as text: a table for each size of values. */
+/** Renders the engine benchmark's report as text, with one table per value size. */
 public final class TextReport {
-  private static final List<String> HEAD =
+  private static final List<String> HEADINGS =
       List.of(
           "workload",
           "contender",
@@ -33,26 +33,26 @@ public final class TextReport {
           "disk/live",
           "idx B/key");
 
-  /** How many columns there are where there is little room. */
+  /** The number of columns in the narrow format, {@code -w simple}. */
   private static final int NARROW = 9;
 
   private TextReport() {}
 
-  /** Returns the whole report. */
+  /** Renders the report, with all columns if {@code wide} is true. */
   public static String render(
-      Map<String, String> header, Medians medians, List<Verdict.Bar> bars, boolean wide) {
+      Map<String, String> header, Medians medians, List<Ratio> ratios, boolean wide) {
     Report report = new Report(header);
     TreeSet<Integer> sizes = new TreeSet<>();
     medians.rows().forEach(row -> sizes.add(-row.valueBytes()));
     for (int size : sizes) {
-      List<List<String>> rows = new ArrayList<>(List.of(HEAD));
+      List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));
       rows.addAll(rows(medians, -size));
       if (!wide) {
         rows.replaceAll(row -> row.subList(0, NARROW));
       }
       report.title("values of " + -size + " bytes").table(rows, 2, true);
     }
-    return report.problems(problems(medians)).bars(bars).toString();
+    return report.problems(problems(medians)).ratios(ratios).toString();
   }
 
   private static List<List<String>> rows(Medians medians, int size) {
@@ -74,24 +74,24 @@ public final class TextReport {
     cells.add(row.workload() + " " + row.durability());
     cells.add(row.contender());
     cells.add(Integer.toString(row.threads()));
-    cells.add(Numbers.count(row.get(Figure.RATE)));
-    for (Figure latency : List.of(Figure.P50, Figure.P95, Figure.P99, Figure.P999, Figure.MAX)) {
+    cells.add(Numbers.count(row.get(Metric.RATE)));
+    for (Metric latency : List.of(Metric.P50, Metric.P95, Metric.P99, Metric.P999, Metric.MAX)) {
       cells.add(Numbers.digits(row.get(latency)));
     }
-    cells.add(Numbers.count(row.get(Figure.ALLOCATED)));
-    cells.add(Numbers.count(row.get(Figure.BEYOND_VALUE)));
-    cells.add(Numbers.percent(row.get(Figure.GC_SHARE)));
-    cells.add(Numbers.digits(row.get(Figure.CPU)));
+    cells.add(Numbers.count(row.get(Metric.ALLOCATED)));
+    cells.add(Numbers.count(row.get(Metric.BEYOND_VALUE)));
+    cells.add(Numbers.percent(row.get(Metric.GC_SHARE)));
+    cells.add(Numbers.digits(row.get(Metric.CPU)));
     cells.add(Numbers.ratio(floorRatio(medians, row)));
-    cells.add(Numbers.digits(row.get(Figure.FLUSH)));
-    cells.add(Numbers.digits(row.get(Figure.SECONDS)));
-    cells.add(Numbers.mebibytes(row.get(Figure.DISK)));
-    cells.add(Numbers.digits(row.get(Figure.AMPLIFICATION)));
-    cells.add(Numbers.digits(row.get(Figure.INDEX)));
+    cells.add(Numbers.digits(row.get(Metric.FLUSH)));
+    cells.add(Numbers.digits(row.get(Metric.SECONDS)));
+    cells.add(Numbers.mebibytes(row.get(Metric.DISK)));
+    cells.add(Numbers.digits(row.get(Metric.AMPLIFICATION)));
+    cells.add(Numbers.digits(row.get(Metric.INDEX)));
     return cells;
   }
 
-  /** Returns the rate of a row by the rate of the floor under it, or NaN. */
+  /** Returns a row's throughput divided by that of its baseline, or NaN if it has no baseline. */
   static double floorRatio(Medians medians, Measurement row) {
     String floor = Rows.FLOOR_OF.get(row.workload());
     if (floor == null) {
@@ -101,7 +101,7 @@ public final class TextReport {
       if (candidate.contender().equals(Floors.NAME)
           && candidate.workload().equals(floor)
           && candidate.valueBytes() == row.valueBytes()) {
-        return row.get(Figure.RATE) / candidate.get(Figure.RATE);
+        return row.get(Metric.RATE) / candidate.get(Metric.RATE);
       }
     }
     return Double.NaN;

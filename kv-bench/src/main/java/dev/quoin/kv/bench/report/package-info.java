@@ -1,8 +1,8 @@
 /**
- * What becomes of measurements: medians, the table, JSON, the chart, and the bars that our engines
- * must reach. Start at {@link dev.quoin.kv.bench.report.TextReport}.
+ * Turns measurements into medians, ratios, tables, JSON and charts. Start at {@link
+ * dev.quoin.kv.bench.report.TextReport}.
  *
- * <p>May depend on what is measured; starts no process and opens no store.
+ * <p>May depend on the measurement types. Starts no processes and opens no stores.
  */
 @NullMarked
 package dev.quoin.kv.bench.report;

@@ -22,29 +22,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that transfer money between accounts, and one that reads all of them again and again:
- * however much is under way, the sum is always the same.
+ * The bank workload. Clients transfer money between accounts while an auditor repeatedly reads all
+ * accounts and checks that the total never changes.
  */
 final class Bank {
   static final int ACCOUNTS = 1_000;
 
-  private static final long EACH = 100;
+  private static final long INITIAL_BALANCE = 100;
   private static final long PAUSE_MILLIS = 100;
 
-  private final Disturbances disturbances;
+  private final FaultLog faultLog;
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicLong transfers = new AtomicLong();
   private final AtomicLong audits = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
-  private final AtomicReference<@Nullable String> wrong = new AtomicReference<>();
+  private final AtomicReference<@Nullable String> violation = new AtomicReference<>();
   private final LongAccumulator slowestAttemptNanos = new LongAccumulator(Math::max, 0);
-  private volatile boolean ending;
+  private volatile boolean stopping;
 
-  /** Opens the accounts, in which nothing happens yet. */
-  Bank(Kv kv, Disturbances disturbances) {
-    this.disturbances = disturbances;
+  /** Creates the accounts without starting any transfers. */
+  Bank(Kv kv, FaultLog faultLog) {
+    this.faultLog = faultLog;
     for (int i = 0; i < ACCOUNTS; i++) {
-      kv.keyspace(Kv.DEFAULT_KEYSPACE).put(account(i), utf8(Long.toString(EACH)));
+      kv.keyspace(Kv.DEFAULT_KEYSPACE).put(account(i), utf8(Long.toString(INITIAL_BALANCE)));
     }
   }
 
@@ -52,12 +52,12 @@ final class Bank {
     return utf8("account-" + number);
   }
 
-  /** Has so many clients begin, who share some connections. */
+  /** Starts the auditor and {@code clients} transfer threads, which share the given connections. */
   void begin(int clients, List<KvClient> connections, SplittableRandom random) {
     for (int i = 0; i < clients; i++) {
       Kv kv = connections.get(i % connections.size());
-      SplittableRandom its = random.split();
-      start("transfer", 0, onAttempt -> transfer(kv, its, onAttempt));
+      SplittableRandom threadRandom = random.split();
+      start("transfer", 0, onAttempt -> transfer(kv, threadRandom, onAttempt));
     }
     start("audit", PAUSE_MILLIS, onAttempt -> audit(connections.get(0)));
   }
@@ -66,13 +66,13 @@ final class Bank {
     Thread thread =
         new Thread(
             () -> {
-              while (!ending) {
+              while (!stopping) {
                 call(name, call);
                 sleep(pauseMillis);
               }
             },
             name);
-    thread.setUncaughtExceptionHandler((its, failure) -> found(failure.toString()));
+    thread.setUncaughtExceptionHandler((unused, failure) -> recordViolation(failure.toString()));
     thread.start();
     threads.add(thread);
   }
@@ -81,12 +81,13 @@ final class Bank {
     try {
       TimeUnit.MILLISECONDS.sleep(millis);
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts it", e);
+      throw new IllegalStateException("unexpected interrupt", e);
     }
   }
 
   /**
-   * Times a call, and each of its attempts: one that is run again after a conflict is not stuck.
+   * Times a call and each of its attempts. Attempts are timed separately because a call that
+   * retries after conflicts is slow but not stuck.
    */
   private void call(String name, Consumer<Runnable> call) {
     long began = System.nanoTime();
@@ -104,10 +105,10 @@ final class Bank {
         throw e;
       }
       failures.incrementAndGet();
-      end = name + " that failed as " + e.code();
+      end = name + " that failed with " + e.code();
     }
     lap.run();
-    disturbances.answered(end, System.nanoTime() - began);
+    faultLog.recordCall(end, System.nanoTime() - began);
   }
 
   private void transfer(Kv kv, SplittableRandom random, Runnable onAttempt) {
@@ -127,15 +128,19 @@ final class Bank {
     transfers.incrementAndGet();
   }
 
-  /** What reads beforehand and checks afterwards would never be fast enough among so many. */
+  /**
+   * Reads all accounts in a single request. An optimistic transaction would always conflict with a
+   * transfer.
+   */
   private void audit(Kv kv) {
     TransactionRequest.Builder all = TransactionRequest.builder();
     for (int i = 0; i < ACCOUNTS; i++) {
       all.then(Operation.get(Kv.DEFAULT_KEYSPACE, account(i)));
     }
     long sum = kv.transact(all.build()).entries().stream().mapToLong(Bank::balance).sum();
-    if (sum != ACCOUNTS * EACH) {
-      found("all accounts have %s (expected: %s)".formatted(sum, ACCOUNTS * EACH));
+    if (sum != ACCOUNTS * INITIAL_BALANCE) {
+      recordViolation(
+          "the accounts add up to %s instead of %s".formatted(sum, ACCOUNTS * INITIAL_BALANCE));
     }
     audits.incrementAndGet();
   }
@@ -144,19 +149,19 @@ final class Bank {
     return Long.parseLong(account.orElseThrow().value().toUtf8());
   }
 
-  private void found(String what) {
-    wrong.compareAndSet(null, what);
-    ending = true;
+  private void recordViolation(String what) {
+    violation.compareAndSet(null, what);
+    stopping = true;
   }
 
-  /** Returns what is wrong so far, or null. */
-  @Nullable String wrong() {
-    return wrong.get();
+  /** Returns the first violation found, or null. */
+  @Nullable String violation() {
+    return violation.get();
   }
 
-  /** Returns when all clients have ended. */
+  /** Stops all clients and waits for them. */
   void end() throws InterruptedException {
-    ending = true;
+    stopping = true;
     for (Thread thread : threads) {
       thread.join();
     }
@@ -164,7 +169,7 @@ final class Bank {
 
   @Override
   public String toString() {
-    return "%s transfers, all accounts read %s times, %s calls failed, slowest attempt %s ms"
+    return "%s transfers, %s audits, %s failed calls, slowest attempt %s ms"
         .formatted(transfers, audits, failures, slowestAttemptNanos.get() / 1_000_000);
   }
 }

@@ -15,25 +15,28 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Simulates one seed after the other on some threads, and keeps what it finds in a directory,
- * together with how far it has come: started again there, it goes on.
+ * Simulates a range of seeds on several threads. Saves violations and progress in a directory, so
+ * that an interrupted campaign resumes where it stopped.
  */
 final class Campaign {
-  private static final long TOLD_SECONDS = 5;
+  private static final long PROGRESS_SECONDS = 5;
 
-  /** Nodes that are tortured complain; kept, as loggers are forgotten otherwise. */
+  /**
+   * The nodes' logger, which is turned off because faults make it noisy. The strong reference keeps
+   * the level from being lost to garbage collection.
+   */
   private static final Logger NODES = Logger.getLogger("dev.quoin");
 
   private final Simulation simulation;
   private final long first;
   private final long end;
   private final Path directory;
-  private final Path bookmark;
+  private final Path progressFile;
 
-  /** Those behind {@link #next} that are done already. */
+  /** The finished seeds above {@link #next}. */
   private final TreeSet<Long> ahead = new TreeSet<>();
 
-  /** All before this one are done. */
+  /** The lowest seed that has not finished. */
   private long next;
 
   private long taken;
@@ -46,19 +49,20 @@ final class Campaign {
     this.first = first;
     this.end = first + seeds;
     this.directory = directory;
-    this.bookmark = directory.resolve("from-seed-" + first);
+    this.progressFile = directory.resolve("from-seed-" + first);
   }
 
-  /** Runs to the end and reports; returns whether nothing was found. */
+  /** Runs all seeds, prints a summary, and returns whether there were no violations. */
   boolean run(int threads, PrintWriter out, Consumer<String> progress)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
     NODES.setLevel(Level.OFF);
-    next = Files.exists(bookmark) ? Long.parseLong(Files.readString(bookmark).strip()) : first;
+    next =
+        Files.exists(progressFile) ? Long.parseLong(Files.readString(progressFile).strip()) : first;
     taken = next;
     long begun = next;
     if (begun > first) {
-      progress.accept("goes on from seed " + begun + ", as " + bookmark + " says");
+      progress.accept("resuming from seed " + begun + ", saved in " + progressFile);
     }
     long beganNanos = System.nanoTime();
     List<Thread> workers = new ArrayList<>();
@@ -70,13 +74,13 @@ final class Campaign {
     }
     for (Thread worker : workers) {
       while (worker.isAlive()) {
-        worker.join(TimeUnit.SECONDS.toMillis(TOLD_SECONDS));
+        worker.join(TimeUnit.SECONDS.toMillis(PROGRESS_SECONDS));
         save();
-        progress.accept(told(begun, beganNanos));
+        progress.accept(summary(begun, beganNanos));
       }
     }
-    out.println(told(begun, beganNanos));
-    out.println(violations == 0 ? "no violation" : violations + " violations, in " + directory);
+    out.println(summary(begun, beganNanos));
+    out.println(violations == 0 ? "no violation" : violations + " violations; see " + directory);
     out.flush();
     return violations == 0;
   }
@@ -96,9 +100,9 @@ final class Campaign {
     return taken < end ? taken++ : end;
   }
 
-  private synchronized void done(long seed, int itsCalls, int itsFaults) {
-    calls += itsCalls;
-    faults += itsFaults;
+  private synchronized void done(long seed, int seedCalls, int seedFaults) {
+    calls += seedCalls;
+    faults += seedFaults;
     ahead.add(seed);
     while (ahead.remove(next)) {
       next++;
@@ -113,7 +117,7 @@ final class Campaign {
       progress.accept("error: cannot write " + report + ": " + e);
     }
     progress.accept(
-        "seed %s: a violation, told in %s; again by: kv torture --simulated --seed %s --seeds 1"
+        "seed %s: found a violation; see %s; to replay it, run: kv torture --simulated --seed %s --seeds 1"
             .formatted(seed, report, seed));
     synchronized (this) {
       violations++;
@@ -122,15 +126,15 @@ final class Campaign {
   }
 
   private synchronized void save() throws IOException {
-    Files.writeString(bookmark, next + "\n");
+    Files.writeString(progressFile, next + "\n");
   }
 
-  private synchronized String told(long begun, long beganNanos) {
+  private synchronized String summary(long begun, long beganNanos) {
     long seeds = next - begun + ahead.size();
     double minutes = (System.nanoTime() - beganNanos) / 60e9;
     return String.format(
         Locale.ROOT,
-        "%d of %d seeds, %.0f a minute; %d calls, %d faults, %d violations",
+        "%d of %d seeds, %.0f per minute; %d calls, %d faults, %d violations",
         next - first + ahead.size(),
         end - first,
         seeds / minutes,

@@ -25,7 +25,7 @@ final class FastWriter {
   private final String name;
   private final Keyspace keyspace;
 
-  /** The numbers of the keys whose writes were both acknowledged. */
+  /** The indexes of the keys for which both writes were acknowledged. */
   private final List<Integer> settled = new ArrayList<>();
 
   private int next;
@@ -52,14 +52,17 @@ final class FastWriter {
     }
   }
 
-  /** Returns the keys that lack their last acknowledged state. Call it after the last write. */
+  /**
+   * Returns a violation for each key that is not in its last acknowledged state. Call it after the
+   * last write.
+   */
   List<String> violations(Map<Bytes, Bytes> found) {
     List<String> violations = new ArrayList<>();
     for (int number : settled) {
       Bytes value = found.get(key(number));
       if (!Objects.equals(value, isDeleted(number) ? null : SECOND)) {
         violations.add(
-            "%s was %s, but is %s"
+            "%s was %s, but is now %s"
                 .formatted(
                     key(number),
                     isDeleted(number) ? "deleted" : "overwritten",

@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network namespace for each node, joined by a bridge in the namespace of this process, which
- * must be a private one. No namespace has a route to anything else, and all of them end with this
- * process.
+ * One network namespace per node, joined by a bridge in the namespace of this process, which must
+ * be a private one. No namespace has a route to the outside, and all of them are removed when this
+ * process exits.
  *
  * <p>Every host has an address in two subnets. Nodes and most clients use the first. Clients that
- * use the second have another source address, so that a partition can put them on the other side.
+ * use the second have a different source address, so that a partition can put them on the other
+ * side.
  */
 final class Namespaces implements AutoCloseable {
   /** The source address of clients that use the first subnet. */
@@ -20,7 +21,10 @@ final class Namespaces implements AutoCloseable {
   /** The source address of clients that use the second subnet. */
   static final String OTHER_CLIENTS = inSecondSubnet(CLIENTS);
 
-  /** Keeps the namespace of node {@code i + 1} alive until its input is closed. */
+  /**
+   * The process at index {@code i} keeps the namespace of node {@code i + 1} alive until its input
+   * is closed.
+   */
   private final List<Process> holders = new ArrayList<>();
 
   static String address(int node) {
@@ -66,7 +70,8 @@ final class Namespaces implements AutoCloseable {
     run(host, "ip link set lo up");
     run(
         host,
-        "nft add table ip faults ; add chain ip faults arriving { type filter hook input priority 0 ; }");
+        "nft add table ip faults ; add chain ip faults arriving { type filter hook input priority 0"
+            + " ; }");
   }
 
   /** Returns the prefix that runs a command in the namespace of a node. */
@@ -74,7 +79,7 @@ final class Namespaces implements AutoCloseable {
     return List.of("nsenter", "--net=/proc/" + holders.get(node - 1).pid() + "/ns/net");
   }
 
-  /** Drops the packets that arrive at a node from an address. The sender notices nothing. */
+  /** Silently drops the packets that arrive at a node from an address. */
   void drop(String from, int node) throws IOException, InterruptedException {
     run(on(node), "nft add rule ip faults arriving ip saddr %s drop".formatted(from));
   }
@@ -97,11 +102,11 @@ final class Namespaces implements AutoCloseable {
     List<String> command = new ArrayList<>(host);
     command.addAll(List.of(line.split(" ", -1)));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
-      throw new IOException("'%s' failed: %s".formatted(line, said.strip()));
+      throw new IOException("'%s' failed: %s".formatted(line, output.strip()));
     }
-    return said;
+    return output;
   }
 
   @Override

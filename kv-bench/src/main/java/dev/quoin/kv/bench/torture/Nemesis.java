@@ -1,6 +1,6 @@
 package dev.quoin.kv.bench.torture;
 
-import dev.quoin.kv.bench.cluster.LocalCluster;
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.io.IOException;
 import java.util.List;
@@ -8,66 +8,66 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Does harm to one node of a cluster at a time, and undoes it. */
+/** Injects faults into one cluster node at a time, and then heals them. */
 final class Nemesis implements AutoCloseable {
   private static final int KILLED = 0;
-  private static final int STILL = 4;
-  private static final int LONGEST_MILLIS = 5_000;
-  private static final int LONGEST_DELAY_MILLIS = 100;
+  private static final int PAUSED = 4;
+  private static final int MAX_FAULT_MILLIS = 5_000;
+  private static final int MAX_DELAY_MILLIS = 100;
 
-  /** How long a node may take to notice that its disk is full. */
-  private static final int FULL_MILLIS = 8_000;
+  /** How long a node may take to detect a full disk. */
+  private static final int DETECT_FULL_MILLIS = 8_000;
 
-  /** How long one that noticed may take to end: two seconds for its calls, and the closing. */
-  private static final int ENDING_MILLIS = 4_000;
+  /**
+   * How long a node may take to exit after it detects a full disk: two seconds to finish its calls,
+   * plus the time to close.
+   */
+  private static final int EXIT_MILLIS = 4_000;
 
   private final LocalCluster cluster;
   private final List<String> nodes;
   private final String last;
-  private final Links links;
+  private final PeerProxies links;
   private final @Nullable SmallDisk disk;
   private final SplittableRandom random;
-  private final Disturbances disturbances;
+  private final FaultLog faultLog;
 
   /**
-   * Makes what has done nothing yet.
+   * Creates a nemesis without injecting any fault.
    *
-   * @param disk that of the last node, if it may be filled
+   * @param disk the last node's disk, or null to disable disk-full faults
    */
   Nemesis(
-      LocalCluster cluster,
-      @Nullable SmallDisk disk,
-      SplittableRandom random,
-      Disturbances disturbances) {
+      LocalCluster cluster, @Nullable SmallDisk disk, SplittableRandom random, FaultLog faultLog) {
     this.cluster = cluster;
     this.nodes = cluster.nodes();
     this.last = nodes.get(nodes.size() - 1);
-    this.links = new Links(nodes);
+    this.links = new PeerProxies(nodes);
     this.disk = disk;
     this.random = random;
-    this.disturbances = disturbances;
+    this.faultLog = faultLog;
   }
 
-  /** Waits until all nodes are well. */
-  interface Rest {
+  /** Waits until the cluster has recovered. */
+  interface RecoveryWait {
     void await() throws IOException, InterruptedException;
   }
 
   /**
-   * Starts one node after the other anew, so that the others reach it through {@link Links}, and
-   * that the last one has its data where the disk can be filled.
+   * Restarts each node so that its peers reach it through {@link PeerProxies}. Also moves the last
+   * node's data directory to the small disk, if there is one.
    */
-  void prepare(Rest rest) throws IOException, InterruptedException {
+  void prepare(RecoveryWait recovery) throws IOException, InterruptedException {
     for (String node : nodes) {
       prepare(node);
-      rest.await();
+      recovery.await();
     }
   }
 
   private void prepare(String node) throws IOException {
     cluster.stop(node);
     String endpoint = cluster.peerEndpoint(node);
-    Endpoint reached = links.before(node, Endpoint.parse(endpoint));
+    Endpoint reached = links.startProxy(node, Endpoint.parse(endpoint));
     for (String each : nodes) {
       cluster.reconfigure(each, text -> text.replace("\"" + endpoint + "\"", quoted(reached)));
     }
@@ -84,9 +84,11 @@ final class Nemesis implements AutoCloseable {
     return "\"" + endpoint + "\"";
   }
 
-  /** Does what can be done to any node; {@link #prepare} is for the others. */
-  void nextOfProcess() throws IOException, InterruptedException {
-    next(random.nextBoolean() ? KILLED : STILL);
+  /**
+   * Kills or pauses a random node. Unlike {@link #next()}, this does not require {@link #prepare}.
+   */
+  void nextProcessFault() throws IOException, InterruptedException {
+    next(random.nextBoolean() ? KILLED : PAUSED);
   }
 
   void next() throws IOException, InterruptedException {
@@ -96,62 +98,62 @@ final class Nemesis implements AutoCloseable {
   private void next(int kind) throws IOException, InterruptedException {
     TimeUnit.MILLISECONDS.sleep(random.nextInt(500, 3_000));
     String victim = nodes.get(random.nextInt(nodes.size()));
-    int lasts = random.nextInt(100, LONGEST_MILLIS);
+    int durationMillis = random.nextInt(100, MAX_FAULT_MILLIS);
     switch (kind) {
       case KILLED, 1, 2, 3 -> {
-        disturbances.add("kill -9", victim);
+        faultLog.add("kill -9", victim);
         cluster.kill(victim);
-        TimeUnit.MILLISECONDS.sleep(lasts / 2);
+        TimeUnit.MILLISECONDS.sleep(durationMillis / 2);
         cluster.restart(victim);
       }
-      case STILL -> {
-        disturbances.add("held still", victim + ", " + lasts + " ms");
+      case PAUSED -> {
+        faultLog.add("paused", victim + ", " + durationMillis + " ms");
         cluster.pause(victim, true);
-        TimeUnit.MILLISECONDS.sleep(lasts);
+        TimeUnit.MILLISECONDS.sleep(durationMillis);
         cluster.pause(victim, false);
       }
       case 5 -> {
-        links.silence(victim);
-        links.deafen(victim);
-        cut("cut off", victim, lasts);
+        links.blockOutgoing(victim);
+        links.blockIncoming(victim);
+        cut("isolated", victim, durationMillis);
       }
       case 6 -> {
-        links.silence(victim);
-        cut("not heard", victim, lasts);
+        links.blockOutgoing(victim);
+        cut("outgoing traffic blocked", victim, durationMillis);
       }
       case 7 -> {
-        links.deafen(victim);
-        cut("hears nothing", victim, lasts);
+        links.blockIncoming(victim);
+        cut("incoming traffic blocked", victim, durationMillis);
       }
       case 8 -> {
-        int millis = random.nextInt(1, LONGEST_DELAY_MILLIS);
+        int millis = random.nextInt(1, MAX_DELAY_MILLIS);
         links.delay(victim, millis);
-        cut("slow links", victim + ", " + millis + " ms", lasts);
+        cut("slow links", victim + ", " + millis + " ms", durationMillis);
       }
       default -> fillDisk();
     }
   }
 
   private void cut(String kind, String victim, int millis) throws InterruptedException {
-    disturbances.add(kind, victim + ", " + millis + " ms");
+    faultLog.add(kind, victim + ", " + millis + " ms");
     TimeUnit.MILLISECONDS.sleep(millis);
-    links.mend();
+    links.heal();
   }
 
   private void fillDisk() throws IOException, InterruptedException {
     if (disk == null) {
       return;
     }
-    disturbances.add("disk full", last);
+    faultLog.add("disk full", last);
     disk.fill();
-    boolean ended = ends(last, FULL_MILLIS);
+    boolean ended = exitsWithin(last, DETECT_FULL_MILLIS);
     disk.free();
-    if (ended || ends(last, ENDING_MILLIS)) {
+    if (ended || exitsWithin(last, EXIT_MILLIS)) {
       cluster.restart(last);
     }
   }
 
-  private boolean ends(String node, int millis) throws InterruptedException {
+  private boolean exitsWithin(String node, int millis) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (cluster.isRunning(node) && System.nanoTime() < end) {
       TimeUnit.MILLISECONDS.sleep(50);

@@ -8,8 +8,8 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.ScanIterator;
-import dev.quoin.kv.bench.cluster.LocalCluster;
-import dev.quoin.kv.bench.cluster.Recovery;
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
+import dev.quoin.kv.bench.cluster.local.Recovery;
 import dev.quoin.kv.bench.workload.Directories;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
@@ -51,10 +51,10 @@ final class PacketLoss {
   private static final int PORT = 7400;
   private static final int PAUSE_MILLIS = 10;
 
-  /** How long replicas of the eventual pool may take to agree. */
+  /** How long the replicas of the eventual pool may take to converge. */
   private static final Duration CONVERGENCE = Duration.ofSeconds(30);
 
-  /** An eventual keyspace for {@link FastWriter}s. */
+  /** The eventual keyspace that {@link FastWriter}s use. */
   private static final String FAST = "fast";
 
   private enum Fault {
@@ -67,7 +67,10 @@ final class PacketLoss {
   private final Namespaces network = new Namespaces();
   private final List<Process> nodes = new ArrayList<>();
 
-  /** Clients at even positions stay with the majority; the others stay with the victim. */
+  /**
+   * During a partition, clients at even indexes stay with the majority and the others stay with the
+   * victim.
+   */
   private final List<KvClient> clients = new ArrayList<>();
 
   private final List<FastWriter> writers = new ArrayList<>();
@@ -84,7 +87,7 @@ final class PacketLoss {
     this.progress = progress;
   }
 
-  /** Applies each fault for a quarter of the time, and returns whether there was no violation. */
+  /** Applies each fault for a quarter of the time, and returns whether there were no violations. */
   boolean run(String engine, String heap, Path directory, Duration time, PrintWriter out)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
@@ -192,9 +195,10 @@ final class PacketLoss {
       load.shutdown();
     }
     if (!load.awaitTermination(1, TimeUnit.MINUTES)) {
-      throw new IOException("a call outlived its deadline by a minute");
+      throw new IOException("a call was still running a minute after the load stopped");
     }
-    // TCP doubles its pause between retransmissions, so late packets take at most this long.
+    // Wait for late packets. TCP doubles its retransmission interval, so they arrive within the
+    // length of a fault.
     TimeUnit.NANOSECONDS.sleep(length.toNanos());
     checkFastWrites();
   }
@@ -203,7 +207,10 @@ final class PacketLoss {
     return load.scheduleWithFixedDelay(task, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** A repeated task that throws stops silently, and the run would pass without its load. */
+  /**
+   * Throws if a repeated task has failed. The executor would otherwise stop the task silently, and
+   * the run would pass without its load.
+   */
   private static void checkRunning(Future<?> task) throws IOException, InterruptedException {
     if (task.isDone()) {
       try {
@@ -214,7 +221,7 @@ final class PacketLoss {
     }
   }
 
-  /** Measures how long a client that can reach a majority waits for a Raft pool. */
+  /** Measures the latency of one write to a Raft pool by a client that can reach a majority. */
   private void probe(Keyspace keyspace, Bytes key) {
     long began = System.nanoTime();
     try {
@@ -230,7 +237,7 @@ final class PacketLoss {
     int victim = someLeader();
     String name = fault.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " (n" + victim + ")";
     progress.accept(name + " for " + length.toSeconds() + " s");
-    Round round = new Round(++rounds, clients, random.split(), new Disturbances());
+    Round round = new Round(++rounds, clients, random.split(), new FaultLog());
     longestStallNanos.set(0);
     long end = System.nanoTime() + length.toNanos();
     while (System.nanoTime() < end) {
@@ -244,7 +251,8 @@ final class PacketLoss {
     round.end();
     violations.addAll(round.violations());
     out.printf(
-        "%s: %s checked calls; %s fast writes, %s failed; writes with a majority: slowest %s ms, %s failed%n",
+        "%s: %s checked calls; %s fast writes, %s failed; writes on the majority side: slowest %s"
+            + " ms, %s failed%n",
         name,
         round.calls(),
         writers.stream().mapToLong(writer -> writer.writes.getAndSet(0)).sum(),
@@ -307,7 +315,7 @@ final class PacketLoss {
     }
   }
 
-  /** Reaches every node at its address in the second subnet. */
+  /** A transport that connects to every node at its address in the second subnet. */
   private record SecondSubnet(ClientTransport transport) implements ClientTransport {
     @Override
     public String name() {

@@ -18,17 +18,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Keys that all clients use for a while, and what they were told of them. */
+/** One round of random operations on a fresh set of keys, and the history of their results. */
 final class Round {
   private static final int KEYS = 48;
 
-  /** A keyspace in a pool of mode eventual, in which all writes are strong. */
+  /** The name of an eventual pool and of its keyspace, in which all writes are strong. */
   static final String EVENTUAL = "loose";
 
-  /** How many of the clients write there as well. */
+  /** The number of clients that also use the eventual keyspace. */
   private static final int STRONG = 4;
 
-  /** How many of the clients make transactions as well. */
+  /** The number of clients that also run transactions. */
   private static final int TRANSACTING = 4;
 
   private final History history = new History();
@@ -41,18 +41,18 @@ final class Round {
   private final Kv kv;
   private final String lists;
 
-  Round(int number, List<KvClient> all, SplittableRandom random, Disturbances disturbances) {
+  Round(int number, List<KvClient> all, SplittableRandom random, FaultLog faultLog) {
     this.kv = all.get(0);
     this.lists = "round-" + number + "-list-";
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       keys.add(Bytes.utf8("round-" + number + "-" + i));
     }
-    RandomCalls.Surroundings around =
+    RandomCalls.Surroundings environment =
         new RandomCalls.Surroundings(
             Platform.system().scheduler(),
             System::nanoTime,
-            operation -> take(operation, disturbances),
+            operation -> take(operation, faultLog),
             defects::add);
     for (int i = 0; i < all.size(); i++) {
       clients.add(
@@ -61,20 +61,21 @@ final class Round {
               all.get(i).keyspace(Kv.DEFAULT_KEYSPACE).async(),
               keys,
               random.split(),
-              around));
+              environment));
     }
-    RandomCalls.Surroundings ofEventual =
+    RandomCalls.Surroundings eventualEnvironment =
         new RandomCalls.Surroundings(
-            around.scheduler(), around.ticks(), eventual::add, around.defects());
+            environment.scheduler(), environment.ticks(), eventual::add, environment.defects());
     for (int i = 0; i < STRONG; i++) {
       AsyncKeyspace keyspace = all.get(i).keyspace(EVENTUAL).async();
-      clients.add(new RandomCalls("s" + i, keyspace, keys, random.split(), ofEventual).strongly());
+      clients.add(
+          new RandomCalls("s" + i, keyspace, keys, random.split(), eventualEnvironment).strongly());
     }
     RandomTransactions.Surroundings ofTransactions =
         new RandomTransactions.Surroundings(
             System::nanoTime,
             time -> LockSupport.parkNanos(time.toNanos()),
-            done -> take(done, disturbances));
+            done -> take(done, faultLog));
     for (int i = 0; i < TRANSACTING; i++) {
       transacting.add(
           new RandomTransactions("t" + i, all.get(i), lists, random.split(), ofTransactions));
@@ -85,26 +86,26 @@ final class Round {
 
   private void start(RandomTransactions client) {
     Thread thread = new Thread(client, "transactions");
-    thread.setUncaughtExceptionHandler((its, failure) -> defects.add(failure));
+    thread.setUncaughtExceptionHandler((unused, failure) -> defects.add(failure));
     thread.start();
     threads.add(thread);
   }
 
-  private void take(TransactionHistory.Done done, Disturbances disturbances) {
+  private void take(TransactionHistory.Done done, FaultLog faultLog) {
     transactions.add(done);
     if (done.fate() == Operation.Fate.DONE) {
-      disturbances.answered("transaction", done.endedNanos() - done.beganNanos());
+      faultLog.recordCall("transaction", done.endedNanos() - done.beganNanos());
     }
   }
 
-  private void take(Operation operation, Disturbances disturbances) {
+  private void take(Operation operation, FaultLog faultLog) {
     history.add(operation);
     if (operation.endedNanos() != Operation.NEVER) {
-      disturbances.answered(operation);
+      faultLog.recordCall(operation);
     }
   }
 
-  /** Returns when all clients have ended. */
+  /** Stops all clients and waits for them. */
   void end() throws InterruptedException {
     clients.forEach(RandomCalls::end);
     transacting.forEach(RandomTransactions::end);
@@ -125,10 +126,10 @@ final class Round {
         + transacting.stream().mapToLong(RandomTransactions::failures).sum();
   }
 
-  /** Returns what cannot be true of what the clients were told. */
+  /** Checks the histories and returns the consistency violations. */
   List<String> violations() {
     if (!defects.isEmpty()) {
-      throw new AssertionError("a call ended with " + defects.peek(), defects.peek());
+      throw new AssertionError("a call failed unexpectedly: " + defects.peek(), defects.peek());
     }
     List<String> violations = new ArrayList<>();
     history.violations().forEach(violation -> violations.add(violation.toString()));

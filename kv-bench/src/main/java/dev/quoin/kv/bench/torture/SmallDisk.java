@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** A file system of its own, with the data of one node, that can be filled to the last byte. */
+/** A small, dedicated file system that holds one node's data and can be filled completely. */
 final class SmallDisk {
-  /** What one node needs to work for a while, and what can still be filled soon. */
-  private static final long LEAST_BYTES = 512L << 20;
+  /**
+   * The size limits: large enough for a node to run for a while, and small enough to fill quickly.
+   */
+  private static final long MIN_BYTES = 512L << 20;
 
   private static final long MAX_BYTES = 8L << 30;
 
@@ -19,9 +21,10 @@ final class SmallDisk {
   private final Path filler;
 
   /**
-   * Takes a directory that is there.
+   * Uses an existing directory.
    *
-   * @throws IOException if it is not on a small file system
+   * @throws IOException if the directory is not empty, or the size of its file system is out of
+   *     range
    */
   SmallDisk(Path directory) throws IOException {
     try (Stream<Path> content = Files.list(directory)) {
@@ -33,19 +36,19 @@ final class SmallDisk {
     this.filler = this.directory.resolve("filler");
     FileStore store = Files.getFileStore(directory);
     long bytes = store.getTotalSpace();
-    if (bytes < LEAST_BYTES || bytes > MAX_BYTES) {
+    if (bytes < MIN_BYTES || bytes > MAX_BYTES) {
       throw new IOException(
           "--small-disk: the file system of %s has %s MiB (expected: %s to %s)"
-              .formatted(directory, bytes >> 20, LEAST_BYTES >> 20, MAX_BYTES >> 20));
+              .formatted(directory, bytes >> 20, MIN_BYTES >> 20, MAX_BYTES >> 20));
     }
   }
 
-  /** Returns where the node has its data. */
+  /** Returns the node's data directory. */
   Path data() {
     return directory.resolve("data");
   }
 
-  /** Leaves no room for anybody. */
+  /** Fills all free space. */
   void fill() throws IOException {
     try (OutputStream out = Files.newOutputStream(filler)) {
       for (int size = 1 << 20; size > 0; size >>= 4) {
@@ -60,7 +63,7 @@ final class SmallDisk {
         out.write(piece);
       }
     } catch (IOException full) {
-      // That is what was wanted.
+      // Expected: the disk is full.
     }
   }
 
@@ -68,7 +71,7 @@ final class SmallDisk {
     Files.deleteIfExists(filler);
   }
 
-  /** Leaves the directory as it was. */
+  /** Removes the filler file and the node's data. */
   void clear() throws IOException {
     free();
     Directories.remove(data());

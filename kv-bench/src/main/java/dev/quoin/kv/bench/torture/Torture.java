@@ -1,8 +1,8 @@
 package dev.quoin.kv.bench.torture;
 
 import dev.quoin.kv.Kv;
-import dev.quoin.kv.bench.cluster.LocalCluster;
-import dev.quoin.kv.bench.cluster.Recovery;
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
+import dev.quoin.kv.bench.cluster.local.Recovery;
 import dev.quoin.kv.bench.workload.Directories;
 import dev.quoin.kv.client.ClusterAdmin;
 import dev.quoin.kv.client.KvClient;
@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes of which one at a time suffers {@link Nemesis}, while clients make calls of which
- * every answer is checked: a round of keys after the other, so that a long run takes no more memory
- * than a short one. In the first round nothing is done to them but to start them anew.
+ * Runs three node processes while a {@link Nemesis} injects faults, and checks every result that
+ * the clients receive. Each round uses new keys, so that memory use does not grow with the length
+ * of the run. The first round only restarts the nodes.
  */
 final class Torture {
   private static final int NODES = 3;
@@ -40,14 +40,14 @@ final class Torture {
   private final @Nullable SmallDisk disk;
   private final SplittableRandom random;
   private final Consumer<String> progress;
-  private final Disturbances disturbances = new Disturbances();
+  private final FaultLog faultLog = new FaultLog();
   private long calls;
   private long failures;
 
   /**
-   * Makes one that has not begun.
+   * Creates a run without starting it.
    *
-   * @param disk where one node has its data and suffers from a full disk, or null
+   * @param disk the disk that holds one node's data and is filled from time to time, or null
    */
   Torture(
       String engine,
@@ -62,66 +62,71 @@ final class Torture {
     this.disk = disk;
     this.random = new SplittableRandom(seed);
     this.progress = progress;
-    progress.accept("seed " + seed + " says what is done, though not when it takes effect");
+    progress.accept(
+        "seed " + seed + " (determines the faults and operations, but not their timing)");
   }
 
-  /** What clients do while nodes suffer; returns what is wrong. */
-  private interface Doing {
-    List<String> run(List<KvClient> clients, Nemesis harm) throws IOException, InterruptedException;
+  /** Runs the clients and the faults, and returns the violations found. */
+  private interface Workload {
+    List<String> run(List<KvClient> clients, Nemesis nemesis)
+        throws IOException, InterruptedException;
   }
 
-  /** Runs for so long and reports; returns whether all answers can be true. */
+  /**
+   * Runs random operations for the given time, prints a report, and returns whether there were no
+   * violations.
+   */
   boolean run(Duration time, PrintWriter out) throws IOException, InterruptedException {
     long end = System.nanoTime() + time.toNanos();
     List<String> violations =
         run(
             List.of(),
-            (clients, harm) -> {
+            (clients, nemesis) -> {
               ClusterAdmin admin = clients.get(0).admin();
               admin.createPool(Round.EVENTUAL, PoolMode.EVENTUAL, 0, "");
               admin.createKeyspace(Round.EVENTUAL, Round.EVENTUAL, RouteRule.whole());
               List<String> found = List.of();
               for (int round = 1; System.nanoTime() < end && found.isEmpty(); round++) {
-                found = round(round, harm, clients);
+                found = round(round, nemesis, clients);
               }
               return found;
             });
-    out.printf("%s calls of %s clients; %s%n", calls, CLIENTS, disturbances.counts());
+    out.printf("%s calls from %s clients; faults: %s%n", calls, CLIENTS, faultLog.counts());
     out.printf(
         Locale.ROOT,
-        "%.4f %% succeeded, within the calls' own deadline of 10 s%n",
+        "%.4f %% of the calls succeeded within their deadline of 10 s%n",
         100.0 * (calls - failures) / Math.max(1, calls));
     return report(violations, out);
   }
 
   /**
-   * Has clients transfer money for so long while nodes are killed and held still, and reports;
-   * returns whether the sum was right at all times.
+   * Runs the bank workload for the given time while nodes are killed and paused, prints a report,
+   * and returns whether the total was always correct.
    */
   boolean runBank(Duration time, PrintWriter out) throws IOException, InterruptedException {
     List<String> violations =
         run(
             List.of("cluster.shards=" + BANK_SHARDS),
-            (clients, harm) -> {
-              Bank bank = new Bank(clients.get(0), disturbances);
+            (clients, nemesis) -> {
+              Bank bank = new Bank(clients.get(0), faultLog);
               bank.begin(BANK_CLIENTS, clients, random);
               long end = System.nanoTime() + time.toNanos();
-              while (System.nanoTime() < end && bank.wrong() == null) {
-                harm.nextOfProcess();
+              while (System.nanoTime() < end && bank.violation() == null) {
+                nemesis.nextProcessFault();
                 Recovery.await(clients.get(0).admin());
                 progress.accept(
-                    "%s; slowest %s ms; %s"
-                        .formatted(bank, disturbances.slowestMillis(), disturbances.counts()));
+                    "%s; slowest call %s ms; faults: %s"
+                        .formatted(bank, faultLog.slowestMillis(), faultLog.counts()));
               }
               bank.end();
               out.printf("%s clients: %s%n", BANK_CLIENTS, bank);
-              String wrong = bank.wrong();
-              return wrong == null ? List.of() : List.of(wrong);
+              String violation = bank.violation();
+              return violation == null ? List.of() : List.of(violation);
             });
     return report(violations, out);
   }
 
-  private List<String> run(List<String> settings, Doing doing)
+  private List<String> run(List<String> settings, Workload workload)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
     Path data = Files.createTempDirectory(directory, "nodes-").toAbsolutePath();
@@ -129,12 +134,12 @@ final class Torture {
     try (LocalCluster cluster = LocalCluster.start(NODES, engine, heap, settings, data)) {
       String[] endpoints = cluster.endpoints().toArray(String[]::new);
       List<KvClient> clients = new ArrayList<>();
-      try (Nemesis harm = new Nemesis(cluster, disk, random.split(), disturbances)) {
+      try (Nemesis nemesis = new Nemesis(cluster, disk, random.split(), faultLog)) {
         for (int i = 0; i < CLIENTS; i++) {
           clients.add(
               KvClient.builder().transport(NettyTransport.client()).endpoints(endpoints).build());
         }
-        violations = doing.run(clients, harm);
+        violations = workload.run(clients, nemesis);
       } finally {
         clients.forEach(Kv::close);
       }
@@ -148,16 +153,16 @@ final class Torture {
     return violations;
   }
 
-  private List<String> round(int number, Nemesis harm, List<KvClient> clients)
+  private List<String> round(int number, Nemesis nemesis, List<KvClient> clients)
       throws IOException, InterruptedException {
-    Round round = new Round(number, clients, random.split(), disturbances);
+    Round round = new Round(number, clients, random.split(), faultLog);
     long end = System.nanoTime() + ROUND.toNanos();
     if (number == 1) {
-      harm.prepare(() -> Recovery.await(clients.get(0).admin()));
+      nemesis.prepare(() -> Recovery.await(clients.get(0).admin()));
       TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
     }
     while (System.nanoTime() < end) {
-      harm.next();
+      nemesis.next();
       Recovery.await(clients.get(0).admin());
     }
     round.end();
@@ -165,20 +170,19 @@ final class Torture {
     failures += round.failures();
     List<String> violations = round.violations();
     progress.accept(
-        "round %s: %s calls, %s failed; slowest %s ms; %s"
-            .formatted(
-                number, calls, failures, disturbances.slowestMillis(), disturbances.counts()));
+        "round %s: %s calls, %s failed; slowest call %s ms; faults: %s"
+            .formatted(number, calls, failures, faultLog.slowestMillis(), faultLog.counts()));
     return violations;
   }
 
   private boolean report(List<String> violations, PrintWriter out) throws IOException {
-    disturbances.report(out);
+    faultLog.report(out);
     if (violations.isEmpty()) {
       out.println("no violation");
     } else {
       Path kept = directory.resolve("violations.txt");
       Files.writeString(kept, String.join("\n", violations));
-      out.printf("%s VIOLATIONS, told in %s%n", violations.size(), kept);
+      out.printf("%s VIOLATIONS; see %s%n", violations.size(), kept);
     }
     out.flush();
     return violations.isEmpty();

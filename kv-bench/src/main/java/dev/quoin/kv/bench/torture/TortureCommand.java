@@ -1,7 +1,8 @@
 package dev.quoin.kv.bench.torture;
 
 import dev.quoin.kv.bench.BenchCommand;
-import dev.quoin.kv.bench.cluster.LocalCluster;
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
+import dev.quoin.kv.cli.CommandContribution;
 import dev.quoin.kv.testkit.simulation.Simulation;
 import dev.quoin.kv.testkit.simulation.SimulationOptions;
 import java.io.BufferedReader;
@@ -16,95 +17,105 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv torture}: reads the options and hands over. */
+/** {@code kv torture}: parses the options and runs a fault injection test. */
 @Command(
     name = "torture",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Has a cluster suffer whatever can happen to it, and checks every answer.",
-      "Three processes on this machine, or simulated ones, of which a seed tells everything.",
-      "Exit code 5 if an answer cannot be true; what led to it is kept."
+      "Injects faults into a cluster and checks every result for consistency.",
+      "Runs three node processes on this machine, or simulated clusters that can be replayed from a"
+          + " seed.",
+      "Exits with code 5 if it finds a violation, and keeps the evidence in --data."
     })
-final class TortureCommand extends BenchCommand {
-  /** Set in the process that runs inside the private network namespace. */
+public final class TortureCommand extends BenchCommand implements CommandContribution {
+  /** The system property that marks the process running inside the private network namespace. */
   private static final String ISOLATED = "quoin.torture.isolated";
 
   private static final int VIOLATED = 5;
 
-  @Option(names = "--minutes", description = "How long processes suffer (default: 20).")
+  @Option(
+      names = "--minutes",
+      description = "Duration of a run with real processes, in minutes (default: 20).")
   double minutes = 20;
 
   @Option(
       names = "--bank",
       description = {
-        "Only transfer money between accounts by transactions, while processes are killed and held",
-        "still: the sum must be right at all times."
+        "Transfer money between accounts in transactions while nodes are killed and paused,",
+        "and check that the total never changes."
       })
   boolean bank;
 
   @Option(
       names = "--namespaces",
       description =
-          "Run nodes and clients in network namespaces, and silently drop packets between them. Needs Linux with unshare, nsenter, ip and nft, and the right to create user namespaces.")
+          "Run nodes and clients in network namespaces, and silently drop packets between them."
+              + " Needs Linux with unshare, nsenter, ip and nft, and the right to create user"
+              + " namespaces.")
   boolean namespaces;
 
-  @Option(names = "--simulated", description = "Simulate everything, a seed after the other.")
+  @Option(
+      names = "--simulated",
+      description = "Run a deterministic simulation for each seed instead of real processes.")
   boolean simulated;
 
-  @Option(names = "--seed", description = "The first seed (default: 1; of processes: random).")
+  @Option(
+      names = "--seed",
+      description =
+          "Random seed, or the first seed with --simulated (default: random; 1 with --simulated).")
   @Nullable Long seed;
 
-  @Option(names = "--seeds", description = "How many seeds are simulated (default: 100).")
+  @Option(names = "--seeds", description = "Number of seeds to simulate (default: 100).")
   long seeds = 100;
 
   @Option(
       names = "--seconds",
-      description =
-          "For how long harm is done to each simulated cluster, in its time (default: 5).")
+      description = "Simulated seconds of fault injection per seed (default: 5).")
   double seconds = 5;
 
   @Option(
       names = "--threads",
-      description = "How many seeds are simulated at once (default: one per processor).")
+      description = "Number of seeds to simulate in parallel (default: one per processor).")
   int threads = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--engine",
-      description = "Of the processes: mmap, rocks or lmdb (default: mmap).")
+      description = "Storage engine of the node processes: mmap, rocks or lmdb (default: mmap).")
   String engine = "mmap";
 
-  @Option(names = "--heap", description = "Heap of each process, as for -Xmx (default: 512m).")
+  @Option(names = "--heap", description = "Heap size of each process, as for -Xmx (default: 512m).")
   String heap = "512m";
 
   @Option(
       names = "--small-disk",
       description = {
-        "An empty directory on a file system of its own, of 512 MiB or a little more: one node has",
-        "its data there, and suffers from a full disk now and then."
+        "An empty directory on a dedicated file system of 512 MiB to 8 GiB.",
+        "One node keeps its data there, and the file system is filled from time to time."
       })
   @Nullable Path smallDisk;
 
   @Option(
       names = "--data",
       description = {
-        "Where findings are kept, and the data of processes meanwhile (default: kv-torture).",
-        "Simulated seeds go on there where they were stopped."
+        "Directory for violation reports and node data (default: kv-torture).",
+        "An interrupted simulation resumes from the progress saved there."
       })
   Path data = Path.of("kv-torture");
 
   @Override
   public Integer call() throws InterruptedException {
-    check(minutes > 0 && minutes <= 100_000, "--minutes: %s (expected: > 0)", minutes);
+    check(minutes > 0 && minutes <= 100_000, "--minutes: %s (expected: > 0, <= 100000)", minutes);
     check(seconds > 0 && seconds <= 3600, "--seconds: %s (expected: > 0, <= 3600)", seconds);
     check(seeds > 0, "--seeds: %s (expected: > 0)", seeds);
-    within("--threads", threads, 1, 1024);
+    checkRange("--threads", threads, 1, 1024);
     checkHeap(heap);
-    check(!bank || !simulated, "--bank: %s (expected: no --simulated)", bank);
-    check(
-        !namespaces || !(bank || simulated || smallDisk != null),
-        "--namespaces: %s (expected: none of --bank, --simulated and --small-disk)",
-        namespaces);
+    if (bank && simulated) {
+      throw usage("--bank cannot be combined with --simulated");
+    }
+    if (namespaces && (bank || simulated || smallDisk != null)) {
+      throw usage("--namespaces cannot be combined with --bank, --simulated or --small-disk");
+    }
     try {
       if (namespaces && !Boolean.getBoolean(ISOLATED)) {
         return rerunIsolated();
@@ -122,7 +133,8 @@ final class TortureCommand extends BenchCommand {
     List<String> probe = new ArrayList<>(command);
     probe.add("true");
     if (new ProcessBuilder(probe).inheritIO().start().waitFor() != 0) {
-      throw new IOException("this user may not create network namespaces; leave out --namespaces");
+      throw new IOException(
+          "this user is not allowed to create network namespaces; run without --namespaces");
     }
     List<String> java = new ArrayList<>(LocalCluster.java(heap));
     java.add(1, "-D" + ISOLATED + "=true");

@@ -1,6 +1,6 @@
 /**
- * {@code kv torture}: whole clusters, simulated or of real processes, to which everything happens
- * that can, and whose answers are checked.
+ * {@code kv torture}, which injects faults into simulated or real clusters and checks the results
+ * for consistency.
  */
 @NullMarked
 package dev.quoin.kv.bench.torture;

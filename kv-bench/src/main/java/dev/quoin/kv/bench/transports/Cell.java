@@ -1,28 +1,29 @@
 package dev.quoin.kv.bench.transports;
 
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.Operation;
 import java.util.List;
 
-/** What came out of one closed loop on one wire. */
-record Cell(Key key, Figures figures) {
+/** The result of one closed-loop run with one combination of parameters. */
+record Cell(Key key, LoadMetrics metrics) {
   /**
-   * What is run.
+   * The parameters of a run.
    *
-   * @param wire the protocol, or the name of a floor or contender
-   * @param engine the engine, or — where there is none
-   * @param model the execution model, or — where there is none
+   * @param protocol the protocol, or the name of an echo baseline or of Redis
+   * @param engine the storage engine, or "—" if not applicable
+   * @param model the execution model, or "—" if not applicable
    */
   record Key(
-      String wire,
+      String protocol,
       String engine,
       String model,
       Operation operation,
       int connections,
       int pipeline) {}
 
-  /** Returns the medians of cells of the same key, one for each round. */
+  /** Returns the medians of the rounds, which must all have the same key. */
   static Cell median(List<Cell> rounds) {
-    return new Cell(rounds.get(0).key, Figures.median(rounds.stream().map(Cell::figures).toList()));
+    return new Cell(
+        rounds.get(0).key, LoadMetrics.median(rounds.stream().map(Cell::metrics).toList()));
   }
 }

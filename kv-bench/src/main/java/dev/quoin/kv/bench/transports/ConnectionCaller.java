@@ -10,49 +10,52 @@ import dev.quoin.kv.spi.transport.AnswerListener;
 import dev.quoin.kv.spi.transport.Connection;
 import java.util.List;
 
-/** Makes requests on some connections in turn, without the client library. For one thread. */
+/**
+ * Sends requests round-robin over a set of connections, bypassing {@code KvClient}. Not
+ * thread-safe.
+ */
 final class ConnectionCaller implements Caller {
-  /** How long a call may take. */
+  /** The timeout of a call. */
   private static final long CALL_NANOS = 10_000_000_000L;
 
-  private final Asked asked;
+  private final Requests requests;
   private final List<Connection> connections;
   private final Clock clock;
   private int turn;
 
-  ConnectionCaller(Asked asked, List<Connection> connections, Clock clock) {
-    this.asked = asked;
+  ConnectionCaller(Requests requests, List<Connection> connections, Clock clock) {
+    this.requests = requests;
     this.connections = List.copyOf(connections);
     this.clock = clock;
   }
 
   @Override
-  public void call(int key, Ending ending) {
+  public void call(int key, Callback callback) {
     Connection connection = connections.get(turn);
     turn = (turn + 1) % connections.size();
     connection.call(
         RequestContext.until(clock.nanos() + CALL_NANOS),
-        asked.request(key),
-        new Answer(asked, ending));
+        requests.request(key),
+        new Reply(requests, callback));
   }
 
-  private record Answer(Asked asked, Ending ending) implements AnswerListener {
+  private record Reply(Requests requests, Callback callback) implements AnswerListener {
     @Override
     public void answered(Response response, boolean last) {
-      String problem = asked.problem(response);
+      String problem = requests.problem(response);
       if (problem == null) {
-        ending.accepted();
+        callback.accepted();
       } else {
-        ending.failed(problem);
+        callback.failed(problem);
       }
     }
 
     @Override
     public void failed(KvException failure) {
       if (failure.code() == ErrorCode.OVERLOADED) {
-        ending.refused();
+        callback.refused();
       } else {
-        ending.failed(failure.code() + ": " + failure.getMessage());
+        callback.failed(failure.code() + ": " + failure.getMessage());
       }
     }
   }

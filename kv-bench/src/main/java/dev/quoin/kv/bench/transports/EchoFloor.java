@@ -1,33 +1,36 @@
 package dev.quoin.kv.bench.transports;
 
-import dev.quoin.kv.bench.load.Lane;
-import dev.quoin.kv.bench.load.Subject;
+import dev.quoin.kv.bench.load.LoadConnection;
+import dev.quoin.kv.bench.load.LoadTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** A bare Netty echo in a process of its own: what a round trip over the loopback takes. */
-public final class EchoFloor implements Subject, AutoCloseable {
+/**
+ * A plain Netty echo server in a separate process, which gives the baseline for a loopback round
+ * trip.
+ */
+public final class EchoFloor implements LoadTarget, AutoCloseable {
   private final ServerProcess server;
-  private final Wire wire;
+  private final Connector connector;
 
   private EchoFloor(ServerProcess server) {
     this.server = server;
-    this.wire = new TextWire(new EchoFormat(), 1);
+    this.connector = new TextConnector(new EchoFormat(), 1);
   }
 
   /**
-   * Starts it and waits until it listens.
+   * Starts the server and waits until it accepts connections.
    *
-   * @param log where it says what goes wrong
+   * @param log the file that receives the server's standard error
    */
   public static EchoFloor start(String heap, Path log) throws IOException {
     return new EchoFloor(ServerProcess.start(heap, log, "netty-echo"));
   }
 
   @Override
-  public CompletableFuture<Lane> connect() {
-    return wire.connect(server.endpoint("main"));
+  public CompletableFuture<LoadConnection> connect() {
+    return connector.connect(server.endpoint("main"));
   }
 
   @Override
@@ -42,7 +45,7 @@ public final class EchoFloor implements Subject, AutoCloseable {
 
   @Override
   public void close() {
-    wire.close();
+    connector.close();
     server.close();
   }
 }

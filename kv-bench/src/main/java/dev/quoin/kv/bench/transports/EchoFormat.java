@@ -4,7 +4,7 @@ import dev.quoin.kv.bench.load.Operation;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** The value and nothing else, back and forth: what a socket and Netty cost. */
+/** Sends a bare value and reads it back, to measure the overhead of sockets and Netty. */
 final class EchoFormat implements Format {
   @Override
   public void write(ByteBuf out, Operation operation, byte[] key, byte[] value) {
@@ -12,11 +12,11 @@ final class EchoFormat implements Format {
   }
 
   @Override
-  public @Nullable Answer read(ByteBuf in, Operation operation, int valueLength) {
+  public @Nullable Reply read(ByteBuf in, Operation operation, int valueLength) {
     if (in.readableBytes() < valueLength) {
       return null;
     }
     in.skipBytes(valueLength);
-    return Answer.OK;
+    return Reply.OK;
   }
 }

@@ -4,20 +4,22 @@ import dev.quoin.kv.bench.load.Operation;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** A protocol whose answers come in the order of the requests, as bytes. Stateless. */
+/**
+ * Encodes requests and decodes responses for a protocol that responds in request order. Stateless.
+ */
 interface Format {
   /**
-   * The end of a request.
+   * The outcome of a request.
    *
-   * @param problem why it failed, or null
+   * @param problem the error message, or null on success
    */
-  record Answer(@Nullable String problem) {
-    static final Answer OK = new Answer(null);
+  record Reply(@Nullable String problem) {
+    static final Reply OK = new Reply(null);
   }
 
-  /** Appends a request. */
+  /** Appends a request to the buffer. */
   void write(ByteBuf out, Operation operation, byte[] key, byte[] value);
 
-  /** Takes one answer, or nothing if it is not whole yet. */
-  @Nullable Answer read(ByteBuf in, Operation operation, int valueLength);
+  /** Consumes one response, or returns null without consuming anything if it is incomplete. */
+  @Nullable Reply read(ByteBuf in, Operation operation, int valueLength);
 }

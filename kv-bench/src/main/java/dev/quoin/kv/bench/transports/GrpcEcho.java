@@ -3,8 +3,8 @@ package dev.quoin.kv.bench.transports;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.kv.bench.load.Batches;
-import dev.quoin.kv.bench.load.Lane;
 import dev.quoin.kv.bench.load.Load;
+import dev.quoin.kv.bench.load.LoadConnection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -32,10 +32,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A unary echo on bare grpc-java, both ends: what gRPC itself costs. Callbacks run on the event
- * loops, as in our transport; there is no cheaper way.
+ * A unary echo client and server on plain grpc-java, which measure the overhead of gRPC itself.
+ * Callbacks run directly on the event loops, which is the cheapest option and the one that Quoin's
+ * transport uses.
  */
-final class GrpcEcho implements Wire {
+final class GrpcEcho implements Connector {
   private static final String SERVICE = "bench.Echo";
   private static final MethodDescriptor<BytesValue, BytesValue> METHOD =
       MethodDescriptor.<BytesValue, BytesValue>newBuilder()
@@ -55,7 +56,7 @@ final class GrpcEcho implements Wire {
             Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
-  /** Returns a server that runs, on any free port. */
+  /** Starts an echo server on a free port. */
   static Server server() throws IOException {
     ServerServiceDefinition service =
         ServerServiceDefinition.builder(SERVICE)
@@ -75,7 +76,7 @@ final class GrpcEcho implements Wire {
   }
 
   @Override
-  public CompletableFuture<Lane> connect(Endpoint endpoint) {
+  public CompletableFuture<LoadConnection> connect(Endpoint endpoint) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
             .usePlaintext()
@@ -84,7 +85,7 @@ final class GrpcEcho implements Wire {
             .directExecutor()
             .disableRetry()
             .build();
-    return CompletableFuture.completedFuture(new EchoLane(channel));
+    return CompletableFuture.completedFuture(new EchoConnection(channel));
   }
 
   @Override
@@ -92,12 +93,12 @@ final class GrpcEcho implements Wire {
     var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private record EchoLane(ManagedChannel channel) implements Lane {
+  private record EchoConnection(ManagedChannel channel) implements LoadConnection {
     @Override
     public CompletableFuture<Void> run(Load load) {
       Calls calls = new Calls(channel, load);
       calls.batches.next();
-      return calls.batches.over();
+      return calls.batches.finished();
     }
 
     @Override
@@ -124,12 +125,12 @@ final class GrpcEcho implements Wire {
                 .setValue(UnsafeByteOperations.unsafeWrap(load.payload().value(load.nextKey())))
                 .build();
         ClientCalls.asyncUnaryCall(
-            channel.newCall(METHOD, CallOptions.DEFAULT), request, new Answer(this));
+            channel.newCall(METHOD, CallOptions.DEFAULT), request, new Reply(this));
       }
     }
   }
 
-  private record Answer(Calls calls) implements StreamObserver<BytesValue> {
+  private record Reply(Calls calls) implements StreamObserver<BytesValue> {
     @Override
     public void onNext(BytesValue value) {}
 

@@ -1,25 +1,30 @@
 package dev.quoin.kv.bench.transports;
 
-import dev.quoin.kv.bench.load.Figures;
-import dev.quoin.kv.bench.load.Lane;
+import dev.quoin.kv.bench.load.LoadConnection;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Runner;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A load alone, and the same load beside many connections that have made one call and now rest. */
+/** Measures a load with and without many idle connections, each of which has sent one request. */
 final class IdleRun {
   private static final int PIPELINE = 1;
 
   /**
-   * What came out.
+   * The result of a run.
    *
-   * @param alone the load before and after, the mean of both
-   * @param beside the load beside the idle connections
-   * @param bytesEach memory of the server for each of them, without what the kernel holds
+   * @param withoutIdle the mean throughput before and after the idle connections were open
+   * @param withIdle the throughput with the idle connections open
+   * @param bytesEach the server's memory per idle connection, excluding kernel buffers
    */
-  record Result(Contest contest, int connections, double alone, double beside, double bytesEach) {}
+  record Result(
+      ProtocolTarget target,
+      int connections,
+      double withoutIdle,
+      double withIdle,
+      double bytesEach) {}
 
   private final TransportPlan plan;
   private final Runner runner;
@@ -31,37 +36,43 @@ final class IdleRun {
     this.progress = progress;
   }
 
-  Result run(Contest contest) throws IOException, InterruptedException {
-    if (!(contest.server() instanceof ServerProcess server)) {
-      throw new IllegalArgumentException(contest.name() + " is not a server of ours");
+  Result run(ProtocolTarget target) throws IOException, InterruptedException {
+    if (!(target.server() instanceof ServerProcess server)) {
+      throw new IllegalArgumentException(
+          target.name() + " was not started by this benchmark, so its memory cannot be measured");
     }
-    Operation operation = contest.operations().get(0);
-    double before = rate(contest, operation);
-    long bytesBefore = server.ownBytes();
-    progress.accept("opening " + plan.idle() + " idle connections, " + contest.name());
-    List<Lane> idle = Runner.open(contest, plan.idle());
-    double beside;
+    Operation operation = target.operations().get(0);
+    double before = rate(target, operation);
+    long bytesBefore = server.memoryBytes();
+    progress.accept("opening " + plan.idle() + " idle " + target.name() + " connections");
+    List<LoadConnection> idle = Runner.open(target, plan.idle());
+    double withIdle;
     long bytes;
     try {
       runner.once(idle, operation);
-      bytes = server.ownBytes() - bytesBefore;
-      beside = rate(contest, operation);
+      bytes = server.memoryBytes() - bytesBefore;
+      withIdle = rate(target, operation);
     } finally {
-      idle.forEach(Lane::close);
+      idle.forEach(LoadConnection::close);
     }
-    double after = rate(contest, operation);
+    double after = rate(target, operation);
     return new Result(
-        contest, plan.idle(), (before + after) / 2, beside, (double) bytes / plan.idle());
+        target, plan.idle(), (before + after) / 2, withIdle, (double) bytes / plan.idle());
   }
 
-  private double rate(Contest contest, Operation operation)
+  private double rate(ProtocolTarget target, Operation operation)
       throws IOException, InterruptedException {
-    Figures figures =
+    LoadMetrics metrics =
         runner.run(
-            contest, operation, plan.loaded(), PIPELINE, plan.warmupSeconds(), plan.seconds());
-    if (figures.problem() != null) {
-      throw new IOException("beside idle connections: " + figures.problem());
+            target,
+            operation,
+            plan.referenceConnections(),
+            PIPELINE,
+            plan.warmupSeconds(),
+            plan.seconds());
+    if (metrics.problem() != null) {
+      throw new IOException("the idle connection benchmark failed: " + metrics.problem());
     }
-    return figures.rate();
+    return metrics.rate();
   }
 }

@@ -7,15 +7,15 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** JSON lines, for keys and values that need no escapes. */
+/** The JSON lines protocol, for keys and values that need no escaping. */
 final class JsonFormat implements Format {
   private static final byte[] GET = ascii("{\"Get\":{\"key\":\"");
   private static final byte[] SET = ascii("{\"Set\":{\"key\":\"");
   private static final byte[] VALUE = ascii("\",\"value\":\"");
   private static final byte[] END = ascii("\"}}\n");
 
-  /** The length of {@code {"Ok":""}}: what is around a value. */
-  private static final int AROUND_VALUE = 9;
+  /** The length of {@code {"Ok":""}}, the envelope around a value. */
+  private static final int ENVELOPE_BYTES = 9;
 
   @Override
   public void write(ByteBuf out, Operation operation, byte[] key, byte[] value) {
@@ -29,7 +29,7 @@ final class JsonFormat implements Format {
   }
 
   @Override
-  public @Nullable Answer read(ByteBuf in, Operation operation, int valueLength) {
+  public @Nullable Reply read(ByteBuf in, Operation operation, int valueLength) {
     int line = in.bytesBefore((byte) '\n');
     if (line < 0) {
       return null;
@@ -37,9 +37,9 @@ final class JsonFormat implements Format {
     int start = in.readerIndex();
     in.skipBytes(line + 1);
     boolean done = line > 2 && in.getByte(start + 2) == 'O';
-    if (done && (operation == Operation.SET || line == AROUND_VALUE + valueLength)) {
-      return Answer.OK;
+    if (done && (operation == Operation.SET || line == ENVELOPE_BYTES + valueLength)) {
+      return Reply.OK;
     }
-    return new Answer(in.toString(start, Math.min(line, 200), StandardCharsets.UTF_8));
+    return new Reply(in.toString(start, Math.min(line, 200), StandardCharsets.UTF_8));
   }
 }

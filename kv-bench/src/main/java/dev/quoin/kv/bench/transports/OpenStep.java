@@ -1,33 +1,32 @@
 package dev.quoin.kv.bench.transports;
 
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.OpenLoad;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came out of one open loop.
+ * The metrics of one open-loop run. Latencies are in microseconds from a request's scheduled time.
  *
- * @param wanted requests a second that were due
- * @param offered those that were made
- * @param accepted those that were carried out
- * @param refused those that were turned away as OVERLOADED
- * @param failed how many failed in any other way
- * @param dropped how many were not made because too many were under way
- * @param missed how many were not made because the load generator was not fast enough
- * @param p50 of what was accepted, in µs from when a request was due, as all latencies here
- * @param refusedP99 of what was refused
- * @param lateP99 how late requests were made
- * @param serverCores processor seconds of the server per second
- * @param clientCores the same of the load generator
- * @param heapBytes the most of the server's heap that was in use behind a collection
- * @param anonymousBytes what is resident and anonymous of the server's process at the end, the
- *     whole heap included
- * @param problem the first failure, or null
+ * @param scheduled requests scheduled per second
+ * @param offered requests sent per second
+ * @param accepted successful requests per second
+ * @param refused requests rejected with {@code OVERLOADED} per second
+ * @param failed the number of requests that failed with another error
+ * @param dropped the number of requests not sent because too many were in flight
+ * @param missed the number of requests not sent because the load generator fell behind
+ * @param p50 the median latency of successful requests
+ * @param refusedP99 the p99 latency of rejected requests
+ * @param lateP99 the p99 delay between the scheduled and the actual send time
+ * @param serverCores the server's CPU seconds per second
+ * @param clientCores the load generator's CPU seconds per second
+ * @param heapBytes the server's peak heap usage after a garbage collection
+ * @param anonymousBytes the server's resident anonymous memory at the end, including the whole heap
+ * @param problem the first error, or null
  */
 record OpenStep(
-    double wanted,
+    double scheduled,
     double offered,
     double accepted,
     double refused,
@@ -45,10 +44,10 @@ record OpenStep(
     double heapBytes,
     double anonymousBytes,
     @Nullable String problem) {
-  /** What the server took meanwhile. */
+  /** The server's resource usage during the run. */
   record Server(double cores, long heapBytes, long anonymousBytes) {}
 
-  /** Returns what a load has counted in so many seconds. */
+  /** Computes the metrics of a load that ran for {@code seconds}. */
   static OpenStep of(OpenLoad load, double seconds, Server server, double clientCores) {
     long made = load.lateness().getTotalCount();
     return new OpenStep(
@@ -78,26 +77,26 @@ record OpenStep(
         : latencies.getValueAtPercentile(percentile) / 1e3;
   }
 
-  /** Returns the medians of each figure over rounds. */
+  /** Combines rounds by taking the sum of each count and the median of every other metric. */
   static OpenStep median(List<OpenStep> rounds) {
     return new OpenStep(
-        Figures.median(rounds, OpenStep::wanted),
-        Figures.median(rounds, OpenStep::offered),
-        Figures.median(rounds, OpenStep::accepted),
-        Figures.median(rounds, OpenStep::refused),
+        LoadMetrics.median(rounds, OpenStep::scheduled),
+        LoadMetrics.median(rounds, OpenStep::offered),
+        LoadMetrics.median(rounds, OpenStep::accepted),
+        LoadMetrics.median(rounds, OpenStep::refused),
         rounds.stream().mapToLong(OpenStep::failed).sum(),
         rounds.stream().mapToLong(OpenStep::dropped).sum(),
         rounds.stream().mapToLong(OpenStep::missed).sum(),
-        Figures.median(rounds, OpenStep::p50),
-        Figures.median(rounds, OpenStep::p99),
-        Figures.median(rounds, OpenStep::max),
-        Figures.median(rounds, OpenStep::refusedP50),
-        Figures.median(rounds, OpenStep::refusedP99),
-        Figures.median(rounds, OpenStep::lateP99),
-        Figures.median(rounds, OpenStep::serverCores),
-        Figures.median(rounds, OpenStep::clientCores),
-        Figures.median(rounds, OpenStep::heapBytes),
-        Figures.median(rounds, OpenStep::anonymousBytes),
+        LoadMetrics.median(rounds, OpenStep::p50),
+        LoadMetrics.median(rounds, OpenStep::p99),
+        LoadMetrics.median(rounds, OpenStep::max),
+        LoadMetrics.median(rounds, OpenStep::refusedP50),
+        LoadMetrics.median(rounds, OpenStep::refusedP99),
+        LoadMetrics.median(rounds, OpenStep::lateP99),
+        LoadMetrics.median(rounds, OpenStep::serverCores),
+        LoadMetrics.median(rounds, OpenStep::clientCores),
+        LoadMetrics.median(rounds, OpenStep::heapBytes),
+        LoadMetrics.median(rounds, OpenStep::anonymousBytes),
         rounds.stream()
             .map(OpenStep::problem)
             .filter(text -> text != null)

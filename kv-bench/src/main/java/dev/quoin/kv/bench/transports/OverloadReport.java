@@ -1,7 +1,7 @@
 package dev.quoin.kv.bench.transports;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.report.JsonParts;
 import dev.quoin.kv.bench.report.Numbers;
 import java.io.IOException;
@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What came out of the overloaded servers, as rows of a table and as JSON. */
+/** Renders the results of the overload benchmark as table rows or JSON. */
 final class OverloadReport {
-  static final List<String> HEAD =
+  static final List<String> HEADINGS =
       List.of(
           "op",
-          "wire",
+          "protocol",
           "engine",
           "model",
           "load",
-          "wanted/s",
+          "scheduled/s",
           "offered/s",
           "accepted/s",
           "p50 µs",
@@ -37,16 +37,16 @@ final class OverloadReport {
           "heap MiB",
           "RSS MiB");
 
-  /** How many columns are words. */
-  static final int WORDS = 5;
+  /** The number of leading text columns, which are left-aligned. */
+  static final int TEXT_COLUMNS = 5;
 
   private static final double MEBIBYTE = 1 << 20;
 
   private OverloadReport() {}
 
-  /** Returns the rows of the table, its head first. */
+  /** Returns the table's rows, starting with the headings. */
   static List<List<String>> rows(Collection<OverloadRun.Result> results, double times) {
-    List<List<String>> rows = new ArrayList<>(List.of(HEAD));
+    List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));
     for (OverloadRun.Result each : results) {
       rows.add(closed(each));
       rows.add(open(each, percent(OverloadRun.UNLOADED), each.unloaded()));
@@ -60,37 +60,37 @@ final class OverloadReport {
     return Math.round(100 * share) + " %";
   }
 
-  private static List<String> row(OverloadRun.Result result, String load, List<String> figures) {
+  private static List<String> row(OverloadRun.Result result, String load, List<String> metrics) {
     List<String> row =
         new ArrayList<>(
             List.of(
                 result.operation().text(),
-                result.contest().name(),
-                result.contest().engine(),
-                result.contest().model(),
+                result.target().name(),
+                result.target().engine(),
+                result.target().model(),
                 load));
-    row.addAll(figures);
+    row.addAll(metrics);
     return row;
   }
 
   private static List<String> closed(OverloadRun.Result result) {
     Cell cell = result.capacity();
-    Figures figures = cell.figures();
+    LoadMetrics metrics = cell.metrics();
     return row(
         result,
         String.format(Locale.ROOT, "closed %dx%d", cell.key().connections(), cell.key().pipeline()),
         List.of(
             "",
             "",
-            Numbers.count(figures.rate()),
-            Numbers.digits(figures.p50()),
-            Numbers.digits(figures.p99()),
-            Numbers.digits(figures.max()),
+            Numbers.count(metrics.rate()),
+            Numbers.digits(metrics.p50()),
+            Numbers.digits(metrics.p99()),
+            Numbers.digits(metrics.max()),
             "",
             "",
             "",
             "",
-            Long.toString(figures.errors())));
+            Long.toString(metrics.errors())));
   }
 
   private static List<String> open(OverloadRun.Result result, String load, OpenStep step) {
@@ -98,7 +98,7 @@ final class OverloadReport {
         result,
         load,
         List.of(
-            Numbers.count(step.wanted()),
+            Numbers.count(step.scheduled()),
             Numbers.count(step.offered()),
             Numbers.count(step.accepted()),
             Numbers.digits(step.p50()),
@@ -116,21 +116,21 @@ final class OverloadReport {
             Numbers.digits(step.anonymousBytes() / MEBIBYTE)));
   }
 
-  /** Writes the results of every round as an array. */
+  /** Writes the results as an array field. */
   static void write(JsonGenerator json, String name, Collection<OverloadRun.Result> results)
       throws IOException {
     json.writeArrayFieldStart(name);
     for (OverloadRun.Result each : results) {
       json.writeStartObject();
-      json.writeStringField("wire", each.contest().name());
-      json.writeStringField("engine", each.contest().engine());
-      json.writeStringField("model", each.contest().model());
+      json.writeStringField("wire", each.target().name());
+      json.writeStringField("engine", each.target().engine());
+      json.writeStringField("model", each.target().model());
       json.writeStringField("operation", each.operation().text());
       json.writeNumberField("connections", each.capacity().key().connections());
       json.writeNumberField("pipeline", each.capacity().key().pipeline());
-      JsonParts.number(json, "closedOpsPerSecond", each.capacity().figures().rate());
-      JsonParts.number(json, "closedP99Micros", each.capacity().figures().p99());
-      json.writeNumberField("closedErrors", each.capacity().figures().errors());
+      JsonParts.number(json, "closedOpsPerSecond", each.capacity().metrics().rate());
+      JsonParts.number(json, "closedP99Micros", each.capacity().metrics().p99());
+      json.writeNumberField("closedErrors", each.capacity().metrics().errors());
       JsonParts.number(json, "offeredTimes", each.offeredRatio());
       JsonParts.number(json, "p99Times", each.p99Ratio());
       write(json, "unloaded", each.unloaded());
@@ -143,8 +143,8 @@ final class OverloadReport {
 
   private static void write(JsonGenerator json, String name, OpenStep step) throws IOException {
     json.writeObjectFieldStart(name);
-    for (Map.Entry<String, Double> figure : figures(step)) {
-      JsonParts.number(json, figure.getKey(), figure.getValue());
+    for (Map.Entry<String, Double> metric : metrics(step)) {
+      JsonParts.number(json, metric.getKey(), metric.getValue());
     }
     json.writeNumberField("failed", step.failed());
     json.writeNumberField("dropped", step.dropped());
@@ -153,9 +153,9 @@ final class OverloadReport {
     json.writeEndObject();
   }
 
-  private static List<Map.Entry<String, Double>> figures(OpenStep step) {
+  private static List<Map.Entry<String, Double>> metrics(OpenStep step) {
     return List.of(
-        Map.entry("wantedPerSecond", step.wanted()),
+        Map.entry("wantedPerSecond", step.scheduled()),
         Map.entry("offeredPerSecond", step.offered()),
         Map.entry("acceptedPerSecond", step.accepted()),
         Map.entry("refusedPerSecond", step.refused()),

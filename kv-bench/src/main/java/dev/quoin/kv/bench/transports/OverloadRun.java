@@ -2,7 +2,7 @@ package dev.quoin.kv.bench.transports;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.quoin.kv.bench.load.Arrivals;
-import dev.quoin.kv.bench.load.Figures;
+import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.OpenLoad;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Pacer;
@@ -16,51 +16,56 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server and one operation under overload: what it can do, by a closed loop; how long a request
- * takes when little is offered; what becomes of a multiple of what it can do; and whether it is
- * well again afterwards.
+ * Measures one server and operation under overload in four steps: capacity in a closed loop,
+ * latency under light load, behavior at a multiple of the capacity, and recovery afterwards.
  */
 final class OverloadRun {
-  /** The share of what a server can do at which it counts as unloaded. */
+  /** The light load, as a fraction of the server's capacity. */
   static final double UNLOADED = 0.15;
 
-  /** The share that is offered right afterwards, to see whether the server has recovered. */
+  /**
+   * The load right after the overload, as a fraction of the capacity. It shows whether the server
+   * has recovered.
+   */
   static final double AFTERWARDS = 0.5;
 
-  /** How many requests the load generator has under way at most. */
+  /** The maximum number of requests that the load generator keeps in flight. */
   static final int MAX_IN_FLIGHT = 65_536;
 
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
   /**
-   * What came out.
+   * The results of the four steps.
    *
-   * @param capacity the fastest of the closed loops
+   * @param capacity the closed-loop run with the highest throughput
    */
   record Result(
-      Contest contest,
+      ProtocolTarget target,
       Operation operation,
       Cell capacity,
       OpenStep unloaded,
       OpenStep overloaded,
       OpenStep afterwards) {
-    /** Returns what was overloaded. */
+    /** Returns a label with the operation, protocol, engine and execution model. */
     String name() {
-      return String.join(", ", operation.text(), contest.name(), contest.engine(), contest.model());
+      return String.join(", ", operation.text(), target.name(), target.engine(), target.model());
     }
 
-    /** How many times as long a request takes at the 99th percentile that is accepted. */
+    /**
+     * Returns the p99 latency of successful requests under overload, relative to that under light
+     * load.
+     */
     double p99Ratio() {
       return overloaded.p99() / unloaded.p99();
     }
 
-    /** How many times as much was offered as the server can do. */
+    /** Returns the rate sent during the overload, relative to the server's capacity. */
     double offeredRatio() {
-      return overloaded.offered() / capacity.figures().rate();
+      return overloaded.offered() / capacity.metrics().rate();
     }
 
-    /** Returns the first failure that was no refusal, or null. */
+    /** Returns the first error other than {@code OVERLOADED}, or null. */
     @Nullable String problem() {
       for (OpenStep step : List.of(unloaded, overloaded, afterwards)) {
         if (step.problem() != null) {
@@ -70,10 +75,10 @@ final class OverloadRun {
       return null;
     }
 
-    /** Returns the medians of each figure over rounds. */
+    /** Returns the medians across rounds. */
     static Result median(List<Result> rounds) {
       return new Result(
-          rounds.get(0).contest,
+          rounds.get(0).target,
           rounds.get(0).operation,
           Cell.median(rounds.stream().map(Result::capacity).toList()),
           OpenStep.median(rounds.stream().map(Result::unloaded).toList()),
@@ -92,47 +97,52 @@ final class OverloadRun {
     this.clock = clock;
   }
 
-  /** Runs all four; the seed says when requests are due. */
-  Result run(Contest contest, Operation operation, long seed)
+  /** Runs the four steps. The seed determines the arrival times and keys. */
+  Result run(ProtocolTarget target, Operation operation, long seed)
       throws IOException, InterruptedException {
-    Cell capacity = capacity(contest, operation);
-    OpenStep unloaded = step(contest, operation, UNLOADED * capacity.figures().rate(), seed);
+    Cell capacity = capacity(target, operation);
+    OpenStep unloaded = step(target, operation, UNLOADED * capacity.metrics().rate(), seed);
     OpenStep overloaded =
-        step(contest, operation, plan.overload() * capacity.figures().rate(), seed);
-    OpenStep afterwards = step(contest, operation, AFTERWARDS * capacity.figures().rate(), seed);
-    return new Result(contest, operation, capacity, unloaded, overloaded, afterwards);
+        step(target, operation, plan.overload() * capacity.metrics().rate(), seed);
+    OpenStep afterwards = step(target, operation, AFTERWARDS * capacity.metrics().rate(), seed);
+    return new Result(target, operation, capacity, unloaded, overloaded, afterwards);
   }
 
-  private Cell capacity(Contest contest, Operation operation)
+  private Cell capacity(ProtocolTarget target, Operation operation)
       throws IOException, InterruptedException {
     Cell best = null;
     for (int pipeline : plan.pipelines()) {
-      Figures figures =
+      LoadMetrics metrics =
           runner.run(
-              contest, operation, plan.loaded(), pipeline, plan.warmupSeconds(), plan.seconds());
-      if (Double.isNaN(figures.rate())) {
-        throw new IOException("closed loop: " + figures.problem());
+              target,
+              operation,
+              plan.referenceConnections(),
+              pipeline,
+              plan.warmupSeconds(),
+              plan.seconds());
+      if (Double.isNaN(metrics.rate())) {
+        throw new IOException("cannot measure the server's capacity: " + metrics.problem());
       }
-      if (best == null || figures.rate() > best.figures().rate()) {
-        best = new Cell(contest.key(operation, plan.loaded(), pipeline), figures);
+      if (best == null || metrics.rate() > best.metrics().rate()) {
+        best = new Cell(target.key(operation, plan.referenceConnections(), pipeline), metrics);
       }
     }
     if (best == null) {
-      throw new IllegalStateException("no closed loop");
+      throw new IllegalStateException("no pipeline depth was given");
     }
     return best;
   }
 
-  private OpenStep step(Contest contest, Operation operation, double rate, long seed)
+  private OpenStep step(ProtocolTarget target, Operation operation, double rate, long seed)
       throws IOException, InterruptedException {
-    if (!(contest.wire() instanceof CallWire wire
-        && contest.server() instanceof ServerProcess server)) {
-      throw new IllegalArgumentException(contest.name() + " takes no calls in an open loop");
+    if (!(target.connector() instanceof TransportConnector connector
+        && target.server() instanceof ServerProcess server)) {
+      throw new IllegalArgumentException(target.name() + " does not support open-loop loads");
     }
     List<Connection> connections = new ArrayList<>();
     try {
-      for (int i = 0; i < plan.loaded(); i++) {
-        connections.add(Runner.await(wire.open(contest.endpoint()), "connecting"));
+      for (int i = 0; i < plan.referenceConnections(); i++) {
+        connections.add(Runner.await(connector.open(target.endpoint()), "connecting"));
       }
       long unused = server.heapPeakBytes();
       long serverCpu = server.cpuNanos();
@@ -142,7 +152,7 @@ final class OverloadRun {
       long end = from + (long) (plan.seconds() * 1e9);
       OpenLoad load =
           new OpenLoad(
-              new ConnectionCaller(new Asked(runner.payload(), operation), connections, clock),
+              new ConnectionCaller(new Requests(runner.payload(), operation), connections, clock),
               runner.payload().keyCount(),
               clock,
               MAX_IN_FLIGHT,
@@ -152,10 +162,10 @@ final class OverloadRun {
       double took = clock.nanos() - start;
       double clientCores = (SYSTEM.getProcessCpuTime() - clientCpu) / took;
       double serverCores = (server.cpuNanos() - serverCpu) / took;
-      load.awaitAnswers();
-      OpenStep.Server its =
+      load.awaitResponses();
+      OpenStep.Server usage =
           new OpenStep.Server(serverCores, server.heapPeakBytes(), server.anonymousBytes());
-      return OpenStep.of(load, plan.seconds(), its, clientCores);
+      return OpenStep.of(load, plan.seconds(), usage, clientCores);
     } finally {
       connections.forEach(Connection::close);
     }

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A Redis server that somebody else runs; its processor time is what it says itself. */
-record RedisServer(Endpoint endpoint) implements Contestant {
+/** An externally managed Redis server. Its CPU time is read with {@code INFO}. */
+record RedisServer(Endpoint endpoint) implements RunningServer {
   private static final int TIMEOUT_MILLIS = 5_000;
 
   @Override
@@ -18,15 +18,15 @@ record RedisServer(Endpoint endpoint) implements Contestant {
   @Override
   public long cpuNanos() throws IOException {
     String info = info("cpu");
-    return (long) ((figure(info, "used_cpu_sys:") + figure(info, "used_cpu_user:")) * 1e9);
+    return (long) ((metric(info, "used_cpu_sys:") + metric(info, "used_cpu_user:")) * 1e9);
   }
 
-  /** Returns its version and how it keeps data. */
+  /** Returns the server's version and endpoint. */
   String describe() throws IOException {
     return "redis " + line(info("server"), "redis_version:") + " at " + endpoint;
   }
 
-  private static double figure(String info, String name) throws IOException {
+  private static double metric(String info, String name) throws IOException {
     return Double.parseDouble(line(info, name));
   }
 
@@ -35,7 +35,7 @@ record RedisServer(Endpoint endpoint) implements Contestant {
         .filter(line -> line.startsWith(name))
         .map(line -> line.substring(name.length()).strip())
         .findFirst()
-        .orElseThrow(() -> new IOException("INFO without " + name));
+        .orElseThrow(() -> new IOException("the INFO reply has no field " + name));
   }
 
   private String info(String section) throws IOException {
@@ -45,7 +45,7 @@ record RedisServer(Endpoint endpoint) implements Contestant {
       InputStream in = socket.getInputStream();
       String head = head(in);
       if (!head.startsWith("$")) {
-        throw new IOException(endpoint + " does not answer INFO: " + head);
+        throw new IOException("unexpected reply to INFO from " + endpoint + ": " + head);
       }
       byte[] body = in.readNBytes(Integer.parseInt(head.substring(1)));
       return new String(body, StandardCharsets.UTF_8);
@@ -60,7 +60,7 @@ record RedisServer(Endpoint endpoint) implements Contestant {
     return line.toString().strip();
   }
 
-  /** Leaves it running: it is not ours. */
+  /** Does nothing, because the benchmark did not start the server. */
   @Override
   public void close() {}
 }

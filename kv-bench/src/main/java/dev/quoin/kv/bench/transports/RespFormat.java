@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** RESP2, as far as GET and SET need it. */
+/** The subset of RESP2 that GET and SET need. */
 final class RespFormat implements Format {
   private static final byte[] GET = ascii("*2\r\n$3\r\nGET\r\n$");
   private static final byte[] SET = ascii("*3\r\n$3\r\nSET\r\n$");
@@ -32,7 +32,7 @@ final class RespFormat implements Format {
   }
 
   @Override
-  public @Nullable Answer read(ByteBuf in, Operation operation, int valueLength) {
+  public @Nullable Reply read(ByteBuf in, Operation operation, int valueLength) {
     int line = in.bytesBefore((byte) '\n');
     if (line < 0) {
       return null;
@@ -47,15 +47,15 @@ final class RespFormat implements Format {
       }
       in.skipBytes(whole);
       return operation == Operation.GET && length == valueLength
-          ? Answer.OK
-          : new Answer("value of " + length + " bytes (expected: " + valueLength + ")");
+          ? Reply.OK
+          : new Reply("value size: " + length + " bytes (expected: " + valueLength + ")");
     }
     if (kind == '+' && operation == Operation.SET) {
       in.skipBytes(line + 1);
-      return Answer.OK;
+      return Reply.OK;
     }
     String text = in.toString(start, line, StandardCharsets.UTF_8).strip();
     in.skipBytes(line + 1);
-    return new Answer(text);
+    return new Reply(text);
   }
 }

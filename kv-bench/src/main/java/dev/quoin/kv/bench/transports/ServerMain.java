@@ -25,26 +25,26 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The process of one server: a node, or one of the floors. Tells its parent on standard output
- * where it listens, and then answers its questions; ends with its standard input, so that it never
- * outlives who started it.
+ * The entry point of a server process, which runs a node or an echo baseline. It prints its
+ * endpoints to standard output, then answers queries from standard input. It exits when standard
+ * input is closed, so that it never outlives its parent.
  */
 final class ServerMain {
-  /** How a line with an endpoint begins: then the name of the listener, host:port. */
+  /** The prefix of a line that gives a listener's name and {@code host:port}. */
   static final String LISTENS = "listens ";
 
-  /** The line after the last endpoint. */
+  /** The line that follows the last endpoint. */
   static final String READY = "ready";
 
-  /** The question for the bytes of the heap in use after a collection. */
+  /** The query for the heap usage in bytes after a garbage collection. */
   static final String HEAP = "heap";
 
-  /** The question for the most there were behind a collection since the last time. */
+  /** The query for the peak heap usage after garbage collections since the previous such query. */
   static final String PEAK = "peak";
 
   private ServerMain() {}
 
-  /** Takes what to run (node, netty-echo, grpc-echo), and for a node its configuration file. */
+  /** Runs with the arguments {@code node CONFIG}, {@code netty-echo} or {@code grpc-echo}. */
   public static void main(String[] arguments) throws Exception {
     PrintStream parent =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
@@ -54,48 +54,48 @@ final class ServerMain {
         NodeConfig config = NodeConfig.read(Path.of(arguments[1]), Map.of());
         Node node = Node.start(config, NodeParts.discovered());
         node.endpoints().forEach((name, at) -> parent.println(LISTENS + name + " " + at));
-        answer(parent);
+        answerQueries(parent);
         node.stop(Duration.ofSeconds(5));
       }
       case "netty-echo" -> {
-        Loops loops = new Loops("echo", Runtime.getRuntime().availableProcessors());
+        EventLoops loops = new EventLoops("echo", Runtime.getRuntime().availableProcessors());
         Channel channel = echo(loops);
         int port = ((InetSocketAddress) channel.localAddress()).getPort();
         parent.println(LISTENS + "main 127.0.0.1:" + port);
-        answer(parent);
+        answerQueries(parent);
       }
       case "grpc-echo" -> {
         Server server = GrpcEcho.server();
         parent.println(LISTENS + "main 127.0.0.1:" + server.getPort());
-        answer(parent);
+        answerQueries(parent);
       }
-      default -> throw new IllegalArgumentException("server: " + arguments[0]);
+      default -> throw new IllegalArgumentException("unknown server type: " + arguments[0]);
     }
     Runtime.getRuntime().halt(0);
   }
 
-  private static void answer(PrintStream parent) throws IOException {
-    HeapWatch watch = HeapWatch.start();
+  private static void answerQueries(PrintStream parent) throws IOException {
+    HeapMonitor monitor = HeapMonitor.start();
     parent.println(READY);
-    BufferedReader questions =
+    BufferedReader queries =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = questions.readLine(); line != null; line = questions.readLine()) {
+    for (String line = queries.readLine(); line != null; line = queries.readLine()) {
       if (line.equals(HEAP)) {
         parent.println(heapAfterCollection());
       } else if (line.equals(PEAK)) {
-        parent.println(Math.max(heapAfterCollection(), watch.most()));
+        parent.println(Math.max(heapAfterCollection(), monitor.peak()));
       }
     }
   }
 
   private static long heapAfterCollection() {
-    // Twice: what the first one finds unreachable may be let go of only by the second.
+    // Collect twice, because some unreachable objects are freed only by a second collection.
     System.gc();
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  private static Channel echo(Loops loops) {
+  private static Channel echo(EventLoops loops) {
     return new ServerBootstrap()
         .group(loops.group())
         .channel(loops.serverSocket())

@@ -15,45 +15,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A {@link ServerMain} in a process of its own. */
-final class ServerProcess implements Contestant {
-  private static final long END_SECONDS = 10;
+/** A child process that runs {@link ServerMain}. */
+final class ServerProcess implements RunningServer {
+  private static final long EXIT_TIMEOUT_SECONDS = 10;
 
   private final Process process;
-  private final BufferedReader answers;
-  private final BufferedWriter questions;
+  private final BufferedReader replies;
+  private final BufferedWriter queries;
   private final Map<String, Endpoint> endpoints = new HashMap<>();
   private final Thread killer;
 
   private ServerProcess(Process process) {
     this.process = process;
-    this.answers = process.inputReader(StandardCharsets.UTF_8);
-    this.questions = process.outputWriter(StandardCharsets.UTF_8);
+    this.replies = process.inputReader(StandardCharsets.UTF_8);
+    this.queries = process.outputWriter(StandardCharsets.UTF_8);
     this.killer = new Thread(process::destroyForcibly);
     Runtime.getRuntime().addShutdownHook(killer);
   }
 
   /**
-   * Starts a server and waits until it listens.
+   * Starts a server and waits until it accepts connections.
    *
-   * @param log where what it says of itself goes
+   * @param log the file that receives the server's standard error
    */
   static ServerProcess start(String heap, Path log, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildProcess.java());
     command.addAll(ChildProcess.flags(heap));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(ServerMain.class.getName());
     command.addAll(List.of(arguments));
     ServerProcess server =
         new ServerProcess(new ProcessBuilder(command).redirectError(log.toFile()).start());
-    String line = server.answers.readLine();
+    String line = server.replies.readLine();
     while (line != null && !line.equals(ServerMain.READY)) {
       if (line.startsWith(ServerMain.LISTENS)) {
         String[] words = line.split(" ", 3);
         server.endpoints.put(words[1], Endpoint.parse(words[2]));
       }
-      line = server.answers.readLine();
+      line = server.replies.readLine();
     }
     if (line == null) {
       server.close();
@@ -68,7 +68,8 @@ final class ServerProcess implements Contestant {
   public Endpoint endpoint(String listener) {
     Endpoint endpoint = endpoints.get(listener);
     if (endpoint == null) {
-      throw new IllegalArgumentException("listener: " + listener + " of " + endpoints.keySet());
+      throw new IllegalArgumentException(
+          "listener: " + listener + " (expected: one of " + endpoints.keySet() + ")");
     }
     return endpoint;
   }
@@ -79,47 +80,44 @@ final class ServerProcess implements Contestant {
   }
 
   /**
-   * Returns the bytes of memory that are its own: the heap in use after a collection, and what is
-   * resident, anonymous and not heap. The heap is touched as a whole from the start, so that what
-   * is resident tells only of the rest. Buffers of the kernel are not among it.
+   * Returns the heap usage after a garbage collection plus the resident anonymous memory, excluding
+   * kernel buffers. Only the difference between two calls is meaningful: the whole heap is
+   * pre-touched, so the second term changes only with off-heap memory.
    */
-  long ownBytes() throws IOException {
-    return ask(ServerMain.HEAP) + anonymousBytes();
+  long memoryBytes() throws IOException {
+    return send(ServerMain.HEAP) + anonymousBytes();
   }
 
-  /**
-   * Returns the most bytes of the heap that were in use behind a collection since the last time
-   * this was asked.
-   */
+  /** Returns the peak heap usage after garbage collections since the previous call. */
   long heapPeakBytes() throws IOException {
-    return ask(ServerMain.PEAK);
+    return send(ServerMain.PEAK);
   }
 
-  private long ask(String question) throws IOException {
-    questions.write(question + "\n");
-    questions.flush();
-    String answer = answers.readLine();
-    if (answer == null) {
-      throw new IOException("the server has ended");
+  private long send(String query) throws IOException {
+    queries.write(query + "\n");
+    queries.flush();
+    String reply = replies.readLine();
+    if (reply == null) {
+      throw new IOException("the server process has exited");
     }
-    return Long.parseLong(answer);
+    return Long.parseLong(reply);
   }
 
-  /** Returns how many bytes are resident and anonymous, the whole heap included. */
+  /** Returns the resident anonymous memory in bytes, including the whole heap. */
   long anonymousBytes() throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
       if (line.startsWith("RssAnon:")) {
         return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
       }
     }
-    throw new IOException("/proc says nothing of RssAnon");
+    throw new IOException("/proc/" + process.pid() + "/status has no RssAnon field");
   }
 
   @Override
   public void close() {
     try {
-      questions.close();
-      if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
+      queries.close();
+      if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
     } catch (IOException e) {
@@ -131,7 +129,7 @@ final class ServerProcess implements Contestant {
     try {
       Runtime.getRuntime().removeShutdownHook(killer);
     } catch (IllegalStateException e) {
-      // This process ends already, and the hook with it.
+      // The JVM is shutting down, so the hook is already running.
       process.destroyForcibly();
     }
   }

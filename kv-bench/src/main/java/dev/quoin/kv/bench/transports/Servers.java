@@ -16,20 +16,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Everybody who takes part, running and filled with the keys. Closes all of it. */
+/**
+ * Starts the servers under test and writes the keys to them. Closing it stops the servers and their
+ * clients.
+ */
 final class Servers implements AutoCloseable {
-  /** Room beside the loads, for the idle connections' own and the filling. */
+  /**
+   * The connections to allow beyond the idle ones, for the measured load and for writing the keys.
+   */
   private static final int SPARE_CONNECTIONS = 1024;
 
-  private static final int USUAL_CONNECTIONS = 16_384;
+  private static final int DEFAULT_MAX_CONNECTIONS = 16_384;
 
   private final TransportPlan plan;
   private final Path directory;
   private final Runner runner;
   private final Consumer<String> progress;
-  private final Map<String, Wire> wires = new TreeMap<>();
-  private final List<Contestant> running = new ArrayList<>();
-  private final List<Contest> contests = new ArrayList<>();
+  private final Map<String, Connector> connectors = new TreeMap<>();
+  private final List<RunningServer> running = new ArrayList<>();
+  private final List<ProtocolTarget> targets = new ArrayList<>();
 
   private Servers(TransportPlan plan, Path directory, Runner runner, Consumer<String> progress) {
     this.plan = plan;
@@ -38,14 +43,14 @@ final class Servers implements AutoCloseable {
     this.progress = progress;
   }
 
-  /** Starts everybody; closes again who was started if one does not. */
+  /** Starts all servers. If one fails to start, stops the others and throws. */
   static Servers start(TransportPlan plan, Path directory, Runner runner, Consumer<String> progress)
       throws IOException, InterruptedException {
     Servers servers = new Servers(plan, directory, runner, progress);
     try {
       RedisServer redis = plan.redis() == null ? null : new RedisServer(plan.redis());
       if (redis != null) {
-        // Before anybody is started: it may not be there.
+        // Fail before starting any server if Redis is unreachable.
         progress.accept(redis.describe());
       }
       for (String engine : plan.engines()) {
@@ -61,7 +66,7 @@ final class Servers implements AutoCloseable {
       }
       if (plan.floors()) {
         servers.floor("netty-echo");
-        if (plan.wires().contains(GrpcTransport.NAME)) {
+        if (plan.protocols().contains(GrpcTransport.NAME)) {
           servers.floor("grpc-echo");
         }
       }
@@ -72,13 +77,13 @@ final class Servers implements AutoCloseable {
     }
   }
 
-  /** Returns everybody, in the order in which they take their turns. */
-  List<Contest> contests() {
-    return contests;
+  /** Returns every combination of server and protocol, in the order in which they run. */
+  List<ProtocolTarget> targets() {
+    return targets;
   }
 
   private void node(String engine, String model) throws IOException, InterruptedException {
-    progress.accept("starting " + engine + ", " + model);
+    progress.accept("starting a node with engine " + engine + " and model " + model);
     String name = engine + "-" + model;
     Path config = directory.resolve(name + ".conf");
     Files.writeString(config, config(engine, model, directory.resolve(name)));
@@ -86,118 +91,128 @@ final class Servers implements AutoCloseable {
         ServerProcess.start(
             plan.heap(), directory.resolve(name + ".log"), "node", config.toString());
     running.add(server);
-    runner.fill(contest(TransportComparison.NATIVE, engine, model, server));
-    for (String wire : wires()) {
-      contests.add(contest(wire, engine, model, server));
+    runner.fill(target(TransportComparison.NATIVE, engine, model, server));
+    for (String protocol : protocols()) {
+      targets.add(target(protocol, engine, model, server));
     }
   }
 
-  private Contest contest(String wire, String engine, String model, ServerProcess server) {
-    String listener = wire.equals(GrpcTransport.NAME) ? "grpc" : "main";
-    return new Contest(
-        wire, engine, model, plan.operations(), wire(wire), server, server.endpoint(listener));
+  private ProtocolTarget target(
+      String protocol, String engine, String model, ServerProcess server) {
+    String listener = protocol.equals(GrpcTransport.NAME) ? "grpc" : "main";
+    return new ProtocolTarget(
+        protocol,
+        engine,
+        model,
+        plan.operations(),
+        connector(protocol),
+        server,
+        server.endpoint(listener));
   }
 
-  /** An open loop needs calls that are told apart. */
-  private List<String> wires() {
+  /**
+   * Returns the protocols to measure. An open loop needs a protocol that matches responses to
+   * requests by ID.
+   */
+  private List<String> protocols() {
     return plan.overload() == 0
-        ? plan.wires()
-        : plan.wires().stream()
+        ? plan.protocols()
+        : plan.protocols().stream()
             .filter(List.of(TransportComparison.NATIVE, GrpcTransport.NAME)::contains)
             .toList();
   }
 
   private String config(String engine, String model, Path store) {
-    int connections = Math.max(USUAL_CONNECTIONS, plan.idle() + SPARE_CONNECTIONS);
+    int connections = Math.max(DEFAULT_MAX_CONNECTIONS, plan.idle() + SPARE_CONNECTIONS);
     return """
-        quoin {
-          store { engine = "%s", data = "%s", durability = buffered }
-          listeners {
-            main { transport = netty, endpoint = "127.0.0.1:0", max-connections = %s }
-            grpc { transport = grpc, endpoint = "127.0.0.1:0", max-connections = %s }
-          }
-          dispatch { model = "%s" }
-          %s
-        }
-        """
+    quoin {
+      store { engine = "%s", data = "%s", durability = buffered }
+      listeners {
+        main { transport = netty, endpoint = "127.0.0.1:0", max-connections = %s }
+        grpc { transport = grpc, endpoint = "127.0.0.1:0", max-connections = %s }
+      }
+      dispatch { model = "%s" }
+      %s
+    }
+    """
         .formatted(
             engine,
             store.toString().replace("\\", "\\\\").replace("\"", "\\\""),
             connections,
             connections,
             model,
-            plan.overload() > 0 ? String.join("\n", plan.settings()) : lettingAllIn());
+            plan.overload() > 0 ? String.join("\n", plan.settings()) : admitAllSettings());
   }
 
   /**
-   * What is offered is never more than the loads' connections have under way: where admission is
-   * not what is measured, all of it is let in.
+   * Returns settings that admit every request that the closed loops can have in flight, so that
+   * admission control does not affect the results.
    */
-  private String lettingAllIn() {
-    int requests = Math.max(4096, 2 * plan.mostRequests());
+  private String admitAllSettings() {
+    int requests = Math.max(4096, 2 * plan.maxInFlight());
     return """
-        dispatch { queue = %s, queue-delay = 10 seconds, queue-interval = 10 seconds }
-        limits { requests = %s, bytes = 256 MiB }
-        """
+    dispatch { queue = %s, queue-delay = 10 seconds, queue-interval = 10 seconds }
+    limits { requests = %s, bytes = 256 MiB }
+    """
         .formatted(requests, requests);
   }
 
   private void redis(RedisServer server) throws IOException, InterruptedException {
     running.add(server);
-    Contest contest =
-        new Contest(
+    ProtocolTarget target =
+        new ProtocolTarget(
             TransportComparison.REDIS,
-            Contest.NONE,
-            Contest.NONE,
+            ProtocolTarget.NONE,
+            ProtocolTarget.NONE,
             plan.operations(),
-            wire(TransportComparison.RESP),
+            connector(TransportComparison.RESP),
             server,
             server.endpoint());
-    runner.fill(contest);
-    contests.add(contest);
+    runner.fill(target);
+    targets.add(target);
   }
 
   private void floor(String name) throws IOException {
     progress.accept("starting " + name);
     ServerProcess server = ServerProcess.start(plan.heap(), directory.resolve(name + ".log"), name);
     running.add(server);
-    contests.add(
-        new Contest(
+    targets.add(
+        new ProtocolTarget(
             name,
-            Contest.NONE,
-            Contest.NONE,
+            ProtocolTarget.NONE,
+            ProtocolTarget.NONE,
             List.of(Operation.ECHO),
-            wire(name),
+            connector(name),
             server,
             server.endpoint("main")));
   }
 
-  private Wire wire(String name) {
-    return wires.computeIfAbsent(name, this::newWire);
+  private Connector connector(String name) {
+    return connectors.computeIfAbsent(name, this::newConnector);
   }
 
-  private Wire newWire(String name) {
+  private Connector newConnector(String name) {
     int threads = plan.clientThreads();
     return switch (name) {
       case TransportComparison.NATIVE ->
-          new CallWire(
+          new TransportConnector(
               NettyTransport.client(NettyOptions.builder().threads(threads).build()),
               Platform.system().clock());
       case GrpcTransport.NAME ->
-          new CallWire(
+          new TransportConnector(
               GrpcTransport.client(GrpcOptions.defaults().threads(threads)),
               Platform.system().clock());
-      case TransportComparison.RESP -> new TextWire(new RespFormat(), threads);
-      case TransportComparison.JSON -> new TextWire(new JsonFormat(), threads);
-      case "netty-echo" -> new TextWire(new EchoFormat(), threads);
+      case TransportComparison.RESP -> new TextConnector(new RespFormat(), threads);
+      case TransportComparison.JSON -> new TextConnector(new JsonFormat(), threads);
+      case "netty-echo" -> new TextConnector(new EchoFormat(), threads);
       case "grpc-echo" -> new GrpcEcho(threads);
-      default -> throw new IllegalArgumentException("wire: " + name);
+      default -> throw new IllegalArgumentException("unknown protocol: " + name);
     };
   }
 
   @Override
   public void close() {
-    wires.values().forEach(Wire::close);
-    running.forEach(Contestant::close);
+    connectors.values().forEach(Connector::close);
+    running.forEach(RunningServer::close);
   }
 }

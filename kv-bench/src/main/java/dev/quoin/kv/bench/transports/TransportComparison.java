@@ -5,13 +5,12 @@ import dev.quoin.kv.bench.load.Pacer;
 import dev.quoin.kv.bench.load.Payload;
 import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.bench.report.Machine;
-import dev.quoin.kv.bench.report.Verdict.Bar;
+import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.workload.Directories;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,19 +19,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * All rounds of all cells. Every server runs from the first to the last; those that are compared
- * take their turns right after each other.
+ * Runs the transport benchmark and prints its report. All servers stay up throughout, and they run
+ * each load back to back.
  */
 final class TransportComparison {
   static final String NATIVE = "native";
   static final String RESP = "resp";
   static final String JSON = "json";
 
-  /** The contender of {@code --redis}. */
+  /** The name under which the server given by {@code --redis} is reported. */
   static final String REDIS = "redis";
 
-  /** The protocols of a node. */
-  static final List<String> WIRES = List.of(NATIVE, RESP, JSON, GrpcTransport.NAME);
+  /** The protocols that a node supports. */
+  static final List<String> PROTOCOLS = List.of(NATIVE, RESP, JSON, GrpcTransport.NAME);
 
   private static final int BURN_IN_PIPELINE = 16;
 
@@ -47,7 +46,7 @@ final class TransportComparison {
     this.progress = progress;
   }
 
-  /** Runs and reports; returns whether everything could be measured. */
+  /** Runs the benchmark, prints its report, and returns whether every measurement succeeded. */
   boolean run(PrintWriter out) throws IOException, InterruptedException {
     Path directory = Directories.temporary(plan.data());
     Thread cleaner = new Thread(() -> remove(directory));
@@ -71,7 +70,7 @@ final class TransportComparison {
       Runtime.getRuntime().removeShutdownHook(cleaner);
     }
     report(header, out);
-    return measurements.stream().allMatch(cell -> cell.figures().problem() == null)
+    return measurements.stream().allMatch(cell -> cell.metrics().problem() == null)
         && overloads.values().stream()
             .flatMap(List::stream)
             .allMatch(result -> result.problem() == null);
@@ -85,12 +84,13 @@ final class TransportComparison {
     }
   }
 
-  /** So that the first cells do not pay for the compiler. */
+  /** Warms up the JIT compilers, so that compilation does not affect the first measurements. */
   private void burnIn(Servers servers, Runner runner) throws InterruptedException {
-    for (Contest contest : servers.contests()) {
-      progress.accept("burn-in: " + contest.name() + " " + contest.engine());
-      for (Operation operation : contest.operations()) {
-        Cell unused = closed(runner, contest, operation, plan.loaded(), BURN_IN_PIPELINE);
+    for (ProtocolTarget target : servers.targets()) {
+      progress.accept("burn-in: " + target.name() + " " + target.engine());
+      for (Operation operation : target.operations()) {
+        Cell unused =
+            closed(runner, target, operation, plan.referenceConnections(), BURN_IN_PIPELINE);
       }
     }
   }
@@ -101,9 +101,9 @@ final class TransportComparison {
         progress.accept(
             "round %s: %s connections, pipeline %s".formatted(round, connections, pipeline));
         for (Operation operation : Operation.values()) {
-          for (Contest contest : servers.contests()) {
-            if (contest.operations().contains(operation)) {
-              measurements.add(closed(runner, contest, operation, connections, pipeline));
+          for (ProtocolTarget target : servers.targets()) {
+            if (target.operations().contains(operation)) {
+              measurements.add(closed(runner, target, operation, connections, pipeline));
             }
           }
         }
@@ -112,12 +112,11 @@ final class TransportComparison {
   }
 
   private Cell closed(
-      Runner runner, Contest contest, Operation operation, int connections, int pipeline)
+      Runner runner, ProtocolTarget target, Operation operation, int connections, int pipeline)
       throws InterruptedException {
     return new Cell(
-        contest.key(operation, connections, pipeline),
-        runner.run(
-            contest, operation, connections, pipeline, plan.warmupSeconds(), plan.seconds()));
+        target.key(operation, connections, pipeline),
+        runner.run(target, operation, connections, pipeline, plan.warmupSeconds(), plan.seconds()));
   }
 
   private void idle(Servers servers, Runner runner) throws IOException, InterruptedException {
@@ -125,31 +124,33 @@ final class TransportComparison {
       return;
     }
     IdleRun run = new IdleRun(plan, runner, progress);
-    for (Contest contest : servers.contests()) {
+    for (ProtocolTarget target : servers.targets()) {
       boolean first =
-          contest.engine().equals(plan.engines().get(0))
-              && contest.model().equals(plan.models().get(0));
-      if (first && List.of(NATIVE, RESP).contains(contest.name())) {
-        idle.add(run.run(contest));
+          target.engine().equals(plan.engines().get(0))
+              && target.model().equals(plan.models().get(0));
+      if (first && List.of(NATIVE, RESP).contains(target.name())) {
+        idle.add(run.run(target));
       }
     }
   }
 
-  /** Round 0 is for the compiler. */
+  /**
+   * Runs the overload benchmark. Round 0 warms up the JIT compilers, and its results are discarded.
+   */
   private void overload(Servers servers, Runner runner) throws IOException, InterruptedException {
     OverloadRun run = new OverloadRun(plan, runner, Platform.system().clock());
     for (int round = 0; round <= plan.rounds(); round++) {
       for (Operation operation : plan.operations()) {
-        for (Contest contest : servers.contests()) {
+        for (ProtocolTarget target : servers.targets()) {
           progress.accept(
               "%s: %s, %s, %s, %s"
                   .formatted(
                       round == 0 ? "burn-in" : "round " + round,
                       operation.text(),
-                      contest.name(),
-                      contest.engine(),
-                      contest.model()));
-          OverloadRun.Result result = run.run(contest, operation, plan.seed() + round);
+                      target.name(),
+                      target.engine(),
+                      target.model()));
+          OverloadRun.Result result = run.run(target, operation, plan.seed() + round);
           if (round > 0) {
             overloads.computeIfAbsent(result.name(), name -> new ArrayList<>()).add(result);
           }
@@ -162,11 +163,11 @@ final class TransportComparison {
     Map<String, String> header = Machine.describe(directory);
     header.put(
         "data",
-        "%s keys of 16 bytes, values of %s bytes (random letters), random keys; BUFFERED"
+        "%s keys of 16 bytes, values of %s bytes (random letters), random keys; durability BUFFERED"
             .formatted(plan.keys(), plan.valueBytes()));
     header.put(
         "runs",
-        "%s rounds, interleaved, medians; %s s a cell after %s s of the same; %s"
+        "medians of %s interleaved rounds; each load runs for %s s after %s s of warm-up; %s"
             .formatted(
                 plan.rounds(),
                 plan.seconds(),
@@ -174,13 +175,14 @@ final class TransportComparison {
                 plan.overload() > 0 ? openLoop() : "closed loop"));
     header.put(
         "processes",
-        "a server each (heap %s), all load from one process with %s event loop(s) a wire"
+        "one per server (heap %s), and one load generator with %s event loop(s) per protocol"
             .formatted(plan.heap(), plan.clientThreads()));
     header.put(
         "latencies",
         plan.overload() > 0
-            ? "µs from when a request was due (closed: from sending its batch) to its answer"
-            : "µs from sending a batch of pipelined requests to each one's answer");
+            ? "µs from a request's scheduled time (closed loop: from sending its batch) to its"
+                + " response"
+            : "µs from sending a batch of pipelined requests to each response");
     if (!plan.settings().isEmpty()) {
       header.put("settings", String.join(", ", plan.settings()));
     }
@@ -188,8 +190,11 @@ final class TransportComparison {
   }
 
   private String openLoop() {
-    return "Poisson arrivals over %s connections, at most %s under way, at most %s ms late"
-        .formatted(plan.loaded(), OverloadRun.MAX_IN_FLIGHT, Pacer.LATEST_NANOS / 1_000_000);
+    return "Poisson arrivals on %s connections, at most %s requests in flight, sent at most %s ms late"
+        .formatted(
+            plan.referenceConnections(),
+            OverloadRun.MAX_IN_FLIGHT,
+            Pacer.MAX_DELAY_NANOS / 1_000_000);
   }
 
   private void report(Map<String, String> header, PrintWriter out) throws IOException {
@@ -201,20 +206,11 @@ final class TransportComparison {
     rounds.forEach((key, cells) -> medians.put(key, Cell.median(cells)));
     List<OverloadRun.Result> overloadMedians =
         overloads.values().stream().map(OverloadRun.Result::median).toList();
-    List<Bar> bars = TransportBars.judge(plan, medians, idle, overloadMedians);
+    List<Ratio> ratios = TransportRatios.of(plan, medians, overloadMedians);
     TransportReport report =
-        new TransportReport(header, plan, medians.values(), overloadMedians, bars);
+        new TransportReport(header, plan, medians.values(), idle, overloadMedians, ratios);
     List<OverloadRun.Result> overloadRounds =
         overloads.values().stream().flatMap(List::stream).toList();
-    String json = report.json(measurements, idle, overloadRounds);
-    out.print(plan.format().equals("json") ? json + System.lineSeparator() : report.text());
-    out.flush();
-    if (plan.json() != null) {
-      Path parent = plan.json().toAbsolutePath().getParent();
-      if (parent != null) {
-        Files.createDirectories(parent);
-      }
-      Files.writeString(plan.json(), json);
-    }
+    plan.output().print(report.text(), report.json(measurements, overloadRounds), out);
   }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.kv.bench.transports;
 
+import dev.quoin.kv.bench.OutputOptions;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.nio.file.Path;
@@ -7,24 +8,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to run.
+ * The parameters of {@code kv bench transports}.
  *
- * @param wires names of {@link TransportComparison#WIRES}
- * @param floors whether the bare echos run as well
- * @param redis a Redis server that takes part, or null
- * @param seconds how long each cell is measured
- * @param warmupSeconds how long the same load runs before that
- * @param rounds how often every cell has a turn
- * @param idle how many idle connections are judged; 0 for none
- * @param overload how many times as much as a server can do is offered, instead of all else; 0 for
- *     nothing of the kind
- * @param settings of the nodes that are overloaded: lines of their configuration
- * @param clientThreads event loops of the load generator
- * @param data where stores are made, or null for a new directory here
- * @param json where everything is written to, or null
+ * @param protocols a subset of {@link TransportComparison#PROTOCOLS}
+ * @param floors whether to measure the echo baselines
+ * @param redis a Redis server to compare with, or null
+ * @param seconds the measurement time of each load
+ * @param warmupSeconds the warm-up time before each measurement
+ * @param rounds the number of times that each load runs
+ * @param idle the number of idle connections to open, or 0 to skip that benchmark
+ * @param overload the load as a multiple of the server's capacity; if not 0, only the overload
+ *     benchmark runs
+ * @param settings extra configuration lines for the nodes in the overload benchmark
+ * @param clientThreads the number of event loop threads in the load generator
+ * @param data the parent directory of the stores, or null for the current directory
  */
 record TransportPlan(
-    List<String> wires,
+    List<String> protocols,
     List<String> models,
     List<String> engines,
     List<Operation> operations,
@@ -44,23 +44,25 @@ record TransportPlan(
     String heap,
     long seed,
     @Nullable Path data,
-    @Nullable Path json,
-    String format) {
-  /** Returns the load at which contenders are compared: 50 connections, or the most there are. */
-  int loaded() {
+    OutputOptions output) {
+  /**
+   * Returns the number of connections used for ratios and for the idle and overload benchmarks: 50
+   * if it is among {@code connections}, otherwise the largest.
+   */
+  int referenceConnections() {
     return connections.contains(50)
         ? 50
         : connections.stream().mapToInt(Integer::intValue).max().orElseThrow();
   }
 
-  /** Returns how many requests there may be at once. */
-  int mostRequests() {
-    int most = 1;
+  /** Returns the largest number of requests that any closed loop has in flight. */
+  int maxInFlight() {
+    int max = 1;
     for (int each : connections) {
       for (int pipeline : pipelines) {
-        most = Math.max(most, each * pipeline);
+        max = Math.max(max, each * pipeline);
       }
     }
-    return most;
+    return max;
   }
 }

@@ -2,11 +2,10 @@ package dev.quoin.kv.bench.transports;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quoin.kv.bench.load.Figures;
 import dev.quoin.kv.bench.report.JsonParts;
 import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.report.Ratio;
 import dev.quoin.kv.bench.report.Report;
-import dev.quoin.kv.bench.report.Verdict.Bar;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -15,14 +14,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What was measured, as a table and as JSON. */
-final class TransportReport {
-  private static final List<String> HEAD =
+/** The results of the transport benchmark, rendered as text or JSON. */
+record TransportReport(
+    Map<String, String> header,
+    TransportPlan plan,
+    Collection<Cell> medians,
+    Collection<IdleRun.Result> idle,
+    Collection<OverloadRun.Result> overloads,
+    List<Ratio> ratios) {
+  private static final List<String> HEADINGS =
       List.of(
           "op",
           "conns",
           "pipe",
-          "wire",
+          "protocol",
           "engine",
           "model",
           "ops/s",
@@ -33,45 +38,42 @@ final class TransportReport {
           "server µs/op",
           "client µs/op",
           "errors");
+  private static final List<String> IDLE_HEADINGS =
+      List.of(
+          "protocol",
+          "engine",
+          "model",
+          "idle conns",
+          "ops/s without",
+          "ops/s with",
+          "ratio",
+          "server KiB/conn");
 
-  /** How many columns are words, to be aligned on the left. */
-  private static final int WORDS = 6;
-
-  private final Map<String, String> header;
-  private final TransportPlan plan;
-  private final Collection<Cell> medians;
-  private final Collection<OverloadRun.Result> overloads;
-  private final List<Bar> bars;
-
-  TransportReport(
-      Map<String, String> header,
-      TransportPlan plan,
-      Collection<Cell> medians,
-      Collection<OverloadRun.Result> overloads,
-      List<Bar> bars) {
-    this.header = header;
-    this.plan = plan;
-    this.medians = medians;
-    this.overloads = overloads;
-    this.bars = bars;
-  }
+  /** The number of leading text columns, which are left-aligned. */
+  private static final int TEXT_COLUMNS = 6;
 
   String text() {
     Report report = new Report(header);
     if (!medians.isEmpty()) {
-      List<List<String>> rows = new ArrayList<>(List.of(HEAD));
+      List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));
       medians.forEach(cell -> rows.add(row(cell)));
-      report.title("closed loops").table(rows, WORDS, false);
+      report.title("closed loops").table(rows, TEXT_COLUMNS, false);
+    }
+    if (!idle.isEmpty()) {
+      List<List<String>> rows = new ArrayList<>(List.of(IDLE_HEADINGS));
+      idle.forEach(result -> rows.add(idleRow(result)));
+      report.title("idle connections").table(rows, 3, false);
     }
     if (!overloads.isEmpty()) {
       report
           .title("overload")
-          .table(OverloadReport.rows(overloads, plan.overload()), OverloadReport.WORDS, false);
+          .table(
+              OverloadReport.rows(overloads, plan.overload()), OverloadReport.TEXT_COLUMNS, false);
     }
     List<String> problems = new ArrayList<>();
     for (Cell cell : medians) {
-      if (cell.figures().problem() != null) {
-        problems.add(name(cell.key()) + ": " + cell.figures().problem());
+      if (cell.metrics().problem() != null) {
+        problems.add(name(cell.key()) + ": " + cell.metrics().problem());
       }
     }
     for (OverloadRun.Result each : overloads) {
@@ -79,7 +81,7 @@ final class TransportReport {
         problems.add(name(each.capacity().key()) + ": " + each.problem());
       }
     }
-    return report.problems(problems).bars(bars).toString();
+    return report.problems(problems).ratios(ratios).toString();
   }
 
   private static String name(Cell.Key key) {
@@ -87,7 +89,7 @@ final class TransportReport {
         Locale.ROOT,
         "%s, %s, %s, %s, %d connections, pipeline %d",
         key.operation().text(),
-        key.wire(),
+        key.protocol(),
         key.engine(),
         key.model(),
         key.connections(),
@@ -96,34 +98,35 @@ final class TransportReport {
 
   private static List<String> row(Cell cell) {
     Cell.Key key = cell.key();
-    Figures figures = cell.figures();
-    return List.of(
+    return Report.row(
+        cell.metrics(),
         key.operation().text(),
         Integer.toString(key.connections()),
         Integer.toString(key.pipeline()),
-        key.wire(),
+        key.protocol(),
         key.engine(),
-        key.model(),
-        Numbers.count(figures.rate()),
-        Numbers.digits(figures.p50()),
-        Numbers.digits(figures.p95()),
-        Numbers.digits(figures.p99()),
-        Numbers.digits(figures.max()),
-        Numbers.digits(figures.serverMicros()),
-        Numbers.digits(figures.clientMicros()),
-        Long.toString(figures.errors()));
+        key.model());
+  }
+
+  private static List<String> idleRow(IdleRun.Result result) {
+    return List.of(
+        result.target().name(),
+        result.target().engine(),
+        result.target().model(),
+        Integer.toString(result.connections()),
+        Numbers.count(result.withoutIdle()),
+        Numbers.count(result.withIdle()),
+        Numbers.ratio(result.withIdle() / result.withoutIdle()),
+        Numbers.digits(result.bytesEach() / 1024));
   }
 
   /**
-   * Returns everything as one object.
+   * Returns the report as a JSON object.
    *
-   * @param measurements the cells of every round
-   * @param overloadRounds the same of the overloaded servers
+   * @param measurements the closed-loop results of every round
+   * @param overloadRounds the overload results of every round
    */
-  String json(
-      Collection<Cell> measurements,
-      Collection<IdleRun.Result> idle,
-      Collection<OverloadRun.Result> overloadRounds)
+  String json(Collection<Cell> measurements, Collection<OverloadRun.Result> overloadRounds)
       throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
@@ -135,19 +138,19 @@ final class TransportReport {
       json.writeArrayFieldStart("idle");
       for (IdleRun.Result each : idle) {
         json.writeStartObject();
-        json.writeStringField("wire", each.contest().name());
-        json.writeStringField("engine", each.contest().engine());
-        json.writeStringField("model", each.contest().model());
+        json.writeStringField("wire", each.target().name());
+        json.writeStringField("engine", each.target().engine());
+        json.writeStringField("model", each.target().model());
         json.writeNumberField("connections", each.connections());
-        JsonParts.number(json, "opsPerSecondAlone", each.alone());
-        JsonParts.number(json, "opsPerSecondBeside", each.beside());
+        JsonParts.number(json, "opsPerSecondAlone", each.withoutIdle());
+        JsonParts.number(json, "opsPerSecondBeside", each.withIdle());
         JsonParts.number(json, "bytesEach", each.bytesEach());
         json.writeEndObject();
       }
       json.writeEndArray();
       OverloadReport.write(json, "overload", overloadRounds);
       OverloadReport.write(json, "overloadMedians", overloads);
-      JsonParts.bars(json, bars);
+      JsonParts.ratios(json, ratios);
       json.writeEndObject();
     }
     return text.toString();
@@ -159,13 +162,13 @@ final class TransportReport {
     for (Cell cell : cells) {
       Cell.Key key = cell.key();
       json.writeStartObject();
-      json.writeStringField("wire", key.wire());
+      json.writeStringField("wire", key.protocol());
       json.writeStringField("engine", key.engine());
       json.writeStringField("model", key.model());
       json.writeStringField("operation", key.operation().text());
       json.writeNumberField("connections", key.connections());
       json.writeNumberField("pipeline", key.pipeline());
-      JsonParts.figures(json, cell.figures());
+      JsonParts.metrics(json, cell.metrics());
       json.writeEndObject();
     }
     json.writeEndArray();

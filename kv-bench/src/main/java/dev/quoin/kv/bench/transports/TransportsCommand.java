@@ -1,91 +1,101 @@
 package dev.quoin.kv.bench.transports;
 
 import dev.quoin.kv.bench.BenchCommand;
+import dev.quoin.kv.bench.OutputOptions;
+import dev.quoin.kv.bench.ProcessOptions;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.server.dispatch.DispatchOptions;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kv bench transports}: reads the options and hands over to {@link TransportComparison}. */
+/** {@code kv bench transports}: parses the options and runs a {@link TransportComparison}. */
 @Command(
     name = "transports",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Compares wires, execution models and engines over sockets, with bare echoes, and with Redis"
-          + " if there is one.",
-      "Each server runs in a process of its own on this machine; the load comes from this one."
+      "Compares protocols, execution models and engines over sockets, against plain echo servers"
+          + " and optionally Redis.",
+      "Each server runs in a separate process on this machine, and this process generates the load."
     })
-final class TransportsCommand extends BenchCommand {
+public final class TransportsCommand extends BenchCommand {
   private static final List<String> ENGINES = List.of("mmap", "rocks", "lmdb");
 
-  @Option(names = "--quick", description = "Under a minute: short cells, one round, few loads.")
+  @Option(
+      names = "--quick",
+      description = "Run for under a minute, with short measurements, fewer loads and one round.")
   boolean quick;
 
   @Option(
       names = "--wires",
       split = ",",
-      description = "native, resp, json, grpc or all (default: all).")
-  List<String> wires = List.of("all");
+      description = "Protocols: native, resp, json, grpc or all (default: all).")
+  List<String> protocols = List.of("all");
 
   @Option(
       names = "--models",
       split = ",",
-      description = "event-loop, pool, work-stealing, thread-per-request or all (default: pool).")
+      description =
+          "Execution models: event-loop, pool, work-stealing, thread-per-request, adaptive or all"
+              + " (default: pool).")
   List<String> models = List.of("pool");
 
   @Option(
       names = "--engines",
       split = ",",
-      description = "mmap, rocks, lmdb or all (default: mmap).")
+      description = "Storage engines: mmap, rocks, lmdb or all (default: mmap).")
   List<String> engines = List.of("mmap");
 
   @Option(
       names = "--operations",
       split = ",",
-      description = "get, set or both (default: both); with --overload also batch, or all.")
+      description = "Operations: get, set, batch (only with --overload) or all (default: all).")
   @Nullable List<String> operations;
 
   @Option(
       names = "--connections",
       split = ",",
-      description = "Connections at once (default: 1,50,256; quick: 1,50).")
+      description = "Numbers of concurrent connections (default: 1,50,256; quick: 1,50).")
   @Nullable List<Integer> connections;
 
   @Option(
       names = "--pipeline",
       split = ",",
-      description = "Requests that each sends before it waits (default: 1,16).")
+      description =
+          "Numbers of requests that a connection sends before it waits for responses (default:"
+              + " 1,16).")
   List<Integer> pipelines = List.of(1, 16);
 
   @Option(
       names = "--redis",
       paramLabel = "HOST:PORT",
-      description = "A Redis server that gets the same RESP load; its keys key:* are overwritten.")
+      description =
+          "A running Redis server to compare with. Overwrites keys that start with 'key:'.")
   @Nullable String redis;
 
   @Option(
       names = "--idle",
       description =
-          "Also judge so many idle connections beside a load, by native and resp (default: 0).")
+          "Also measure the cost of this many idle native and resp connections (default: 0).")
   int idle;
 
   @Option(
       names = "--overload",
       paramLabel = "TIMES",
       description =
-          "Instead of all that: an open loop of so many times what a server can do, by native and"
-              + " grpc (default: 0, none).")
+          "Run only the overload benchmark, which sends this multiple of the server's capacity over"
+              + " native and grpc (default: 0, off).")
   double overload;
 
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "A setting of the overloaded nodes, such as dispatch.queue-delay=5ms.")
+      description =
+          "A node setting for --overload, such as dispatch.queue-delay=5ms. May be repeated.")
   List<String> settings = List.of();
 
   @Option(
@@ -93,48 +103,41 @@ final class TransportsCommand extends BenchCommand {
       negatable = true,
       defaultValue = "true",
       fallbackValue = "true",
-      description = "Bare echoes by Netty and grpc-java (default: yes).")
+      description =
+          "Also measure plain Netty and grpc-java echo servers as baselines (default: true).")
   boolean floors = true;
 
-  @Option(names = "--keys", description = "Entries (default: 100000; quick: 10000).")
+  @Option(names = "--keys", description = "Number of keys (default: 100000; quick: 10000).")
   @Nullable Integer keys;
 
-  @Option(names = "--value-bytes", description = "Length of values (default: 1024).")
+  @Option(names = "--value-bytes", description = "Value size in bytes (default: 1024).")
   int valueBytes = 1024;
 
   @Option(
       names = "--seconds",
-      description = "How long a cell is measured (default: 5; quick: 0.5).")
+      description = "Measurement time of each load, in seconds (default: 5; quick: 0.5).")
   @Nullable Double seconds;
 
   @Option(
       names = "--warmup",
-      description = "How long its load runs before that, in seconds (default: 1; quick: 0.2).")
+      description = "Warm-up time before each measurement, in seconds (default: 1; quick: 0.2).")
   @Nullable Double warmup;
 
-  @Option(names = "--repeats", description = "Rounds, interleaved (default: 3; quick: 1).")
+  @Option(names = "--repeats", description = "Number of interleaved rounds (default: 3; quick: 1).")
   @Nullable Integer repeats;
 
   @Option(
       names = "--client-threads",
-      description = "Event loops of each wire's load generator (default: 1).")
+      description = "Number of load generator event loop threads per protocol (default: 1).")
   int clientThreads = 1;
 
-  @Option(names = "--heap", description = "Heap of every server, as for -Xmx (default: 512m).")
-  String heap = "512m";
+  @Mixin final ProcessOptions process = new ProcessOptions();
+
+  @Mixin final OutputOptions output = new OutputOptions();
 
   @Option(
-      names = "--data",
-      description = "Where stores are made and removed (default: a new directory here).")
-  @Nullable Path data;
-
-  @Option(names = "--json", description = "Write everything into this file, as JSON.")
-  @Nullable Path json;
-
-  @Option(names = "-w", description = "How to write: table or json (default: table).")
-  String format = "table";
-
-  @Option(names = "--seed", description = "Where random values start from (default: 1).")
+      names = "--seed",
+      description = "Seed for the random values and arrival times (default: 1).")
   long seed = 1;
 
   @Override
@@ -143,40 +146,34 @@ final class TransportsCommand extends BenchCommand {
   }
 
   private TransportPlan plan() {
-    check(List.of("table", "json").contains(format), "-w: %s (expected: table or json)", format);
+    output.validate(this);
     List<Integer> loads =
         connections != null ? connections : quick ? List.of(1, 50) : List.of(1, 50, 256);
     for (int each : loads) {
-      check(each >= 1 && each <= 4096, "--connections: %s (expected: 1 to 4096)", each);
+      checkRange("--connections", each, 1, 4096);
     }
     for (int each : pipelines) {
-      check(each >= 1 && each <= 1024, "--pipeline: %s (expected: 1 to 1024)", each);
+      checkRange("--pipeline", each, 1, 1024);
     }
     int entries = keys != null ? keys : quick ? 10_000 : 100_000;
-    check(entries >= 1 && entries <= 10_000_000, "--keys: %s (expected: 1 to 10000000)", entries);
-    check(
-        valueBytes >= 1 && valueBytes <= 1 << 20,
-        "--value-bytes: %s (expected: 1 to 1048576)",
-        valueBytes);
+    checkRange("--keys", entries, 1, 10_000_000);
+    checkRange("--value-bytes", valueBytes, 1, 1 << 20);
     double measured = seconds != null ? seconds : quick ? 0.5 : 5;
     check(measured > 0 && measured <= 3600, "--seconds: %s (expected: > 0, <= 3600)", measured);
     double warming = warmup != null ? warmup : quick ? 0.2 : 1;
     check(warming >= 0 && warming <= 3600, "--warmup: %s (expected: 0 to 3600)", warming);
     int rounds = repeats != null ? repeats : quick ? 1 : 3;
     check(rounds >= 1, "--repeats: %s (expected: >= 1)", rounds);
-    check(idle >= 0 && idle <= 60_000, "--idle: %s (expected: 0 to 60000)", idle);
+    checkRange("--idle", idle, 0, 60_000);
     check(overload >= 0 && overload <= 100, "--overload: %s (expected: 0 to 100)", overload);
-    check(settings.isEmpty() || overload > 0, "--set: %s (expected: with --overload)", settings);
+    check(settings.isEmpty() || overload > 0, "--set %s requires --overload", settings);
     checkSettings(settings);
-    check(
-        clientThreads >= 1 && clientThreads <= 64,
-        "--client-threads: %s (expected: 1 to 64)",
-        clientThreads);
-    checkHeap(heap);
+    checkRange("--client-threads", clientThreads, 1, 64);
+    process.validate(this);
     return new TransportPlan(
-        some("--wires", wires, TransportComparison.WIRES),
-        some("--models", models, DispatchOptions.MODELS),
-        some("--engines", engines, ENGINES),
+        select("--wires", protocols, TransportComparison.PROTOCOLS),
+        select("--models", models, DispatchOptions.MODELS),
+        select("--engines", engines, ENGINES),
         operations(),
         loads.stream().distinct().toList(),
         pipelines.stream().distinct().toList(),
@@ -191,16 +188,15 @@ final class TransportsCommand extends BenchCommand {
         overload,
         settings,
         clientThreads,
-        heap,
+        process.heap(),
         seed,
-        data,
-        json,
-        format);
+        process.data(),
+        output);
   }
 
   private List<Operation> operations() {
     List<String> known = overload > 0 ? List.of("get", "set", "batch") : List.of("get", "set");
-    return some("--operations", operations != null ? operations : known, known).stream()
+    return select("--operations", operations != null ? operations : known, known).stream()
         .map(name -> Operation.valueOf(name.toUpperCase(Locale.ROOT)))
         .toList();
   }

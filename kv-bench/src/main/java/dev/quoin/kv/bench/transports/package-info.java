@@ -1,10 +1,9 @@
 /**
- * The comparison of wires, execution models and engines over sockets: {@code kv bench transports}.
+ * {@code kv bench transports}, which compares protocols, execution models and engines over sockets.
  *
- * <p>Start at {@code TransportComparison}. Servers and floors run in processes of their own ({@code
- * ServerMain}); the load is made in this one, by a {@code Wire} each, whose {@code Lane}s are
- * connections that keep a {@code Load} going. May depend on the command's hook, the transports and
- * what they are made of, the node, the loads, and the report of the engines' comparison.
+ * <p>Start at {@code TransportComparison}. Nodes and echo baselines run in child processes ({@code
+ * ServerMain}), and this process generates the load with one {@code Connector} per protocol. May
+ * depend on the transports and their libraries, the node, {@code load} and {@code report}.
  */
 @NullMarked
 package dev.quoin.kv.bench.transports;

@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The operations that workloads are made of. */
+/** Factories for the operations that workloads run. */
 final class Calls {
   private Calls() {}
 
-  /** Returns puts of ordinals in an order, and in rounds of all of them, each with its version. */
+  /**
+   * Returns puts that visit all keys in the given order. Each further pass over the keys writes the
+   * next version.
+   */
   static Phase.Operations puts(
       Contender store, Dataset data, int slots, int firstVersion, Order order) {
     return new Phase.Operations() {
@@ -32,10 +35,10 @@ final class Calls {
     };
   }
 
-  /** The order in which ordinals are visited. */
+  /** The order in which keys are visited. */
   @FunctionalInterface
   interface Order {
-    /** Returns the ordinal at a place of a round. */
+    /** Returns the ordinal of the key at position {@code index} in pass {@code round}. */
     long at(int round, long index);
   }
 
@@ -72,7 +75,7 @@ final class Calls {
     };
   }
 
-  /** Returns reads of keys that are there, in rounds over all of them. */
+  /** Returns reads that cycle through all existing keys. */
   static Phase.Operations gets(Contender store, Dataset data, int slots, Permutation order) {
     return new Gets(store, data, slots) {
       @Override
@@ -82,7 +85,7 @@ final class Calls {
     };
   }
 
-  /** Returns reads of keys that are not there. */
+  /** Returns reads of keys that do not exist. */
   static Phase.Operations misses(Contender store, Dataset data, int slots, Permutation order) {
     return new Phase.Operations() {
       private final Object[] keys = new Object[slots];
@@ -107,7 +110,7 @@ final class Calls {
     };
   }
 
-  /** Returns four reads for each write of a key that is there, all chosen at random. */
+  /** Returns a random mix of 80 % reads and 20 % writes of existing keys. */
   static Phase.Operations mixed(Contender store, Dataset data, int slots, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     return new Gets(store, data, slots) {

@@ -7,20 +7,20 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * The keys and values of a run, all of them functions of an ordinal, so that anything that is read
- * can be checked without having been kept.
+ * The keys and values of a run. Each is computed from an ordinal, so that any value read can be
+ * verified without storing a copy.
  *
- * <p>The key of ordinal {@code i} is {@code 2i} in decimal, padded with zeros to the length of
- * keys: keys are in the order of ordinals, and the odd numbers between them are what a miss asks
- * for. A value starts with its ordinal and its version; the rest is one of 4096 blocks of random
- * bytes, so that nothing within reach of a compressor repeats.
+ * <p>The key of ordinal {@code i} is {@code 2i} in zero-padded decimal. Keys therefore sort by
+ * ordinal, and the odd numbers between them serve as missing keys. A value starts with its ordinal
+ * and version. The rest is one of 4096 blocks of random bytes, so that nearby values do not
+ * compress.
  */
 public final class Dataset {
-  /** The shortest value: ordinal, version, and something to check at the end. */
-  public static final int LEAST_VALUE_BYTES = 24;
+  /** The minimum value size: an ordinal, a version and eight bytes to verify. */
+  public static final int MIN_VALUE_BYTES = 24;
 
-  /** The shortest key: what holds any ordinal. */
-  public static final int LEAST_KEY_BYTES = 16;
+  /** The minimum key size, which is enough for any ordinal. */
+  public static final int MIN_KEY_BYTES = 16;
 
   private static final int BLOCKS = 4096;
   private static final VarHandle LONG =
@@ -32,7 +32,7 @@ public final class Dataset {
   private final long seed;
   private final byte[] random;
 
-  /** Makes the data set; the same arguments always make the same. */
+  /** Creates a data set, which is determined by the arguments. */
   public Dataset(long entries, int keyBytes, int valueBytes, long seed) {
     this.entries = entries;
     this.keyBytes = keyBytes;
@@ -54,7 +54,9 @@ public final class Dataset {
     return valueBytes;
   }
 
-  /** Returns an order in which to visit all ordinals; another one for each round. */
+  /**
+   * Returns a random order of all ordinals. Each value of {@code round} gives a different order.
+   */
   Permutation shuffled(int round) {
     return new Permutation(entries, Mixing.mix(seed + round));
   }
@@ -64,7 +66,7 @@ public final class Dataset {
     return decimal(ordinal * 2);
   }
 
-  /** Returns a new array with a key that is not there, between those of two ordinals. */
+  /** Returns a new array with a missing key that sorts just after the key of an ordinal. */
   public byte[] missingKey(long ordinal) {
     return decimal(ordinal * 2 + 1);
   }
@@ -82,7 +84,8 @@ public final class Dataset {
   /** Returns the ordinal of a key. */
   public long ordinal(byte[] key, int offset, int length) {
     if (length != keyBytes) {
-      throw new IllegalStateException("key of " + length + " bytes (expected: " + keyBytes + ")");
+      throw new IllegalStateException(
+          "key size: " + length + " bytes (expected: " + keyBytes + ")");
     }
     long number = 0;
     for (int i = offset; i < offset + length; i++) {
@@ -91,7 +94,7 @@ public final class Dataset {
     return number / 2;
   }
 
-  /** Returns a new array with the value of an ordinal in a version. */
+  /** Returns a new array with the given version of an ordinal's value. */
   public byte[] value(long ordinal, int version) {
     int from = block(ordinal, version);
     byte[] value = Arrays.copyOfRange(random, from, from + valueBytes);
@@ -105,24 +108,26 @@ public final class Dataset {
   }
 
   /**
-   * Looks at both ends of a value that was read, cheaply.
+   * Verifies a value cheaply, by checking only its length and both ends.
    *
-   * @throws IllegalStateException if it is not a value of this ordinal
+   * @throws IllegalStateException if the value does not belong to this ordinal
    */
   public void check(long ordinal, byte[] array, int offset, int length) {
     int version = version(ordinal, array, offset, length);
     int last = block(ordinal, version) + valueBytes - 8;
-    if (length >= LEAST_VALUE_BYTES
+    if (length >= MIN_VALUE_BYTES
         && (long) LONG.get(array, offset + length - 8) != (long) LONG.get(random, last)) {
-      throw new IllegalStateException("the value of entry " + ordinal + " is not what was written");
+      throw new IllegalStateException(
+          "the value of entry " + ordinal + " differs from the value written");
     }
   }
 
-  /** Looks at every byte of a value that was read, and returns its version. */
-  public int checkWhole(long ordinal, byte[] array, int offset, int length) {
+  /** Verifies every byte of a value and returns its version. */
+  public int checkComplete(long ordinal, byte[] array, int offset, int length) {
     int version = version(ordinal, array, offset, length);
     if (!Arrays.equals(value(ordinal, version), 0, length, array, offset, offset + length)) {
-      throw new IllegalStateException("the value of entry " + ordinal + " is not what was written");
+      throw new IllegalStateException(
+          "the value of entry " + ordinal + " differs from the value written");
     }
     return version;
   }
@@ -130,12 +135,12 @@ public final class Dataset {
   private int version(long ordinal, byte[] array, int offset, int length) {
     if (length != valueBytes) {
       throw new IllegalStateException(
-          "value of %s bytes (expected: %s)".formatted(length, valueBytes));
+          "value size: %s bytes (expected: %s)".formatted(length, valueBytes));
     }
     long found = (long) LONG.get(array, offset);
     if (found != ordinal) {
       throw new IllegalStateException(
-          "value of entry %s (expected: of entry %s)".formatted(found, ordinal));
+          "read the value of entry %s instead of entry %s".formatted(found, ordinal));
     }
     return (int) (long) LONG.get(array, offset + 8);
   }

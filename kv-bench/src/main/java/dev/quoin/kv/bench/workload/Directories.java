@@ -12,21 +12,24 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Whole directories: new ones, their sizes, their removal. */
+/** Creates, measures and removes directory trees. */
 public final class Directories {
-  private static final Duration REST = Duration.ofMillis(500);
-  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration STABLE_PERIOD = Duration.ofMillis(500);
+  private static final Duration STABLE_TIMEOUT = Duration.ofSeconds(20);
 
   private Directories() {}
 
-  /** Makes a new directory in another one, or in the current one if that is null. */
+  /**
+   * Creates a temporary directory in {@code parent}, or in the current directory if {@code parent}
+   * is null.
+   */
   public static Path temporary(@Nullable Path parent) throws IOException {
     Path base = parent != null ? parent : Path.of("").toAbsolutePath();
     Files.createDirectories(base);
     return Files.createTempDirectory(base, "kv-bench-").toAbsolutePath();
   }
 
-  /** Removes a directory with everything in it; does nothing if there is none. */
+  /** Removes a directory and its contents, if it exists. */
   public static void remove(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
@@ -40,12 +43,12 @@ public final class Directories {
     }
   }
 
-  /** Returns the sum of the lengths of all files. */
+  /** Returns the total length of all files in a directory tree. */
   public static long apparentBytes(Path directory) throws IOException {
     try (Stream<Path> walk = Files.walk(directory)) {
       return walk.mapToLong(Directories::length).sum();
     } catch (UncheckedIOException e) {
-      // A file went away on the way, as files of stores do: look again.
+      // The store deleted a file during the walk, so start over.
       if (e.getCause() instanceof NoSuchFileException) {
         return apparentBytes(directory);
       }
@@ -53,14 +56,14 @@ public final class Directories {
     }
   }
 
-  /** Waits until all files have kept their lengths for a while, or have gone on for too long. */
-  static void awaitRest(Path directory) throws IOException, InterruptedException {
+  /** Waits until the total file size has been stable for half a second, but at most 20 seconds. */
+  static void awaitStableSize(Path directory) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     long since = begun;
     long bytes = apparentBytes(directory);
-    while (System.nanoTime() - since < REST.toNanos()
-        && System.nanoTime() - begun < MAX_TIMEOUT.toNanos()) {
-      Thread.sleep(REST.toMillis() / 10);
+    while (System.nanoTime() - since < STABLE_PERIOD.toNanos()
+        && System.nanoTime() - begun < STABLE_TIMEOUT.toNanos()) {
+      Thread.sleep(STABLE_PERIOD.toMillis() / 10);
       long now = apparentBytes(directory);
       if (now != bytes) {
         bytes = now;
@@ -80,8 +83,8 @@ public final class Directories {
   }
 
   /**
-   * Returns the bytes that all files take on disk, which Java cannot tell: by {@code du}, or NaN
-   * where there is none.
+   * Returns the disk space allocated to a directory tree, or NaN if it is unknown. Runs {@code du},
+   * because Java has no API for this.
    */
   public static double allocatedBytes(Path directory) throws IOException, InterruptedException {
     Process du;
@@ -93,9 +96,9 @@ public final class Directories {
     } catch (IOException e) {
       return Double.NaN;
     }
-    String answer = new String(du.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    String output = new String(du.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     du.waitFor();
-    String[] parts = answer.split("\\s", 2);
+    String[] parts = output.split("\\s", 2);
     return parts[0].matches("\\d+") ? Long.parseLong(parts[0]) * 1024.0 : Double.NaN;
   }
 }

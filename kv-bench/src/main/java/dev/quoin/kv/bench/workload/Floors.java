@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * What the machine itself can do with the same sizes: the floors that no store gets below. Run like
- * a contender, in a process of its own in every round.
+ * Measures the machine's raw memory and I/O speed for the benchmark's record size. Reports call
+ * these baselines "floors". They run like a contender, in a separate process in every round.
  */
 public final class Floors {
-  /** The name under which floors stand among the contenders. */
+  /** The contender name under which the baselines are reported. */
   public static final String NAME = "floor";
 
   private static final int SEGMENT = 64 << 20;
@@ -36,7 +36,7 @@ public final class Floors {
   private final Permutation order;
   private final List<MappedByteBuffer> maps = new ArrayList<>();
 
-  /** Makes a run, as {@link StoreRun} does. */
+  /** Creates a run. The parameters are the same as for {@link StoreRun}. */
   public Floors(
       RunPlan plan, Path directory, Consumer<String> progress, Consumer<Measurement> results) {
     this.plan = plan;
@@ -49,7 +49,7 @@ public final class Floors {
     this.order = new Permutation(records, plan.seed());
   }
 
-  /** Measures every floor. */
+  /** Measures every baseline. */
   public void run() throws Exception {
     Path files = Files.createDirectories(directory.resolve("store"));
     try {
@@ -68,16 +68,16 @@ public final class Floors {
   }
 
   private void emit(String row, Phase.Result result, double flushSeconds) {
-    Map<Figure, Double> figures = result.figures(1, 0);
+    Map<Metric, Double> metrics = result.metrics(1, 0);
     if (flushSeconds > 0) {
-      figures.put(Figure.FLUSH, flushSeconds);
+      metrics.put(Metric.FLUSH, flushSeconds);
     }
     Durability durability = row.equals(Rows.FSYNC) ? Durability.SYNC : Durability.BUFFERED;
     results.accept(
-        new Measurement(NAME, row, plan.valueBytes(), durability, 1, plan.repeat(), figures, null));
+        new Measurement(NAME, row, plan.valueBytes(), durability, 1, plan.repeat(), metrics, null));
   }
 
-  /** An operation that needs nothing prepared but its number. */
+  /** An operation whose only input is its index. */
   private abstract static class Numbered implements Phase.Operations {
     private final long[] numbers = new long[CHUNK];
 
@@ -132,7 +132,7 @@ public final class Floors {
         0);
   }
 
-  /** A record at a time by pwrite into files of 64 MiB, made one after the other. */
+  /** Writes one record per {@code pwrite} call, sequentially, into new files of 64 MiB. */
   private void pwrite(Path files) throws Exception {
     progress.accept("floors: pwrite");
     List<FileChannel> channels = new ArrayList<>();
@@ -175,7 +175,9 @@ public final class Floors {
         file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  /** Each value is copied into an array of its own, as a store must do for its caller. */
+  /**
+   * Reads from mapped files, copying each value into a new array as a store must do for its caller.
+   */
   private void mapped() throws Exception {
     progress.accept("floors: mapped files");
     byte[][] kept = new byte[1][];
@@ -210,7 +212,7 @@ public final class Floors {
             }),
         0);
     if (kept[0] == null) {
-      throw new IllegalStateException("nothing was read");
+      throw new IllegalStateException("no record was read from the mapped files");
     }
   }
 

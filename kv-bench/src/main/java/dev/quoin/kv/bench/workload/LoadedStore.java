@@ -12,22 +12,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** The workloads that use a store in which every entry is there. */
+/** The workloads that run on a fully loaded store. */
 final class LoadedStore {
   private static final int CHUNK = StoreRun.CHUNK;
 
-  /** Reads in small steps where they must end with something else. */
+  /** The chunk size for background reads, which is small so that they stop promptly. */
   private static final int SHORT_CHUNK = 64;
 
-  /** How many reads beside compaction make a row. */
-  private static final int LEAST_READS = 1_000;
+  /** The minimum number of reads during compaction for the result to be reported. */
+  private static final int MIN_READS = 1_000;
 
   private static final long FOREVER = Long.MAX_VALUE / 4;
 
-  /** Is handed each row. */
+  /** Receives each result row. */
   @FunctionalInterface
   interface Emitter {
-    void emit(String row, int threads, Map<Figure, Double> figures);
+    void emit(String row, int threads, Map<Metric, Double> metrics);
   }
 
   private final ContenderKind kind;
@@ -52,7 +52,9 @@ final class LoadedStore {
     this.rows = rows;
   }
 
-  /** Returns what the array of a value takes on the heap: 16 bytes of header, 8-byte steps. */
+  /**
+   * Returns the heap size of a value's array: a 16-byte header plus the value, aligned to 8 bytes.
+   */
   private double valueArray() {
     return (16 + plan.valueBytes() + 7) / 8 * 8;
   }
@@ -61,21 +63,21 @@ final class LoadedStore {
     Permutation order = data.shuffled(2);
     if (plan.has("get")) {
       progress.accept("get, shuffled");
-      // Brings pages and caches to where reading them has brought them before it is measured.
+      // Warm up the page cache and the store's caches before measuring.
       new Phase(1, CHUNK, plan.capNanos())
           .run(
               Math.max(1, plan.keys() / 10), t -> Calls.gets(store, data, CHUNK, data.shuffled(3)));
       Phase.Result result =
           new Phase(1, CHUNK, plan.capNanos())
               .run(plan.keys(), t -> Calls.gets(store, data, CHUNK, order));
-      rows.emit(Rows.GET, 1, result.figures(1, valueArray()));
+      rows.emit(Rows.GET, 1, result.metrics(1, valueArray()));
     }
     if (plan.has("miss")) {
       progress.accept("miss");
       Phase.Result result =
           new Phase(1, CHUNK, plan.capNanos())
               .run(plan.keys(), t -> Calls.misses(store, data, CHUNK, order));
-      rows.emit(Rows.MISS, 1, result.figures(1, 0));
+      rows.emit(Rows.MISS, 1, result.metrics(1, 0));
     }
   }
 
@@ -95,7 +97,10 @@ final class LoadedStore {
     }
   }
 
-  /** One scan over everything is one call here; the rate counts entries. */
+  /**
+   * Measures a full scan. The scan is a single call, so the rate counts entries and there are no
+   * latencies.
+   */
   private void scan(Contender store, String row, boolean reverse) throws Exception {
     progress.accept(row);
     ScanCheck check = new ScanCheck(data, kind.ordered(), reverse);
@@ -114,41 +119,44 @@ final class LoadedStore {
                       }
                     });
     check.end();
-    Map<Figure, Double> figures =
-        result.figures(
+    Map<Metric, Double> metrics =
+        result.metrics(
             Math.toIntExact(plan.keys()), valueArray() + (16 + plan.keyBytes() + 7) / 8 * 8);
-    for (Figure latency :
-        new Figure[] {Figure.P50, Figure.P95, Figure.P99, Figure.P999, Figure.MAX}) {
-      figures.remove(latency);
+    for (Metric latency :
+        new Metric[] {Metric.P50, Metric.P95, Metric.P99, Metric.P999, Metric.MAX}) {
+      metrics.remove(latency);
     }
-    figures.put(Figure.SECONDS, result.seconds());
-    rows.emit(row, 1, figures);
+    metrics.put(Metric.SECONDS, result.seconds());
+    rows.emit(row, 1, metrics);
   }
 
-  /** Returns how many seconds it took. */
+  /** Runs compaction to completion and returns its duration in seconds. */
   private static double settle(Contender store) throws IOException {
     long start = System.nanoTime();
     store.settle();
     return (System.nanoTime() - start) / 1e9;
   }
 
-  /** Returns what is left when files that were replaced are gone, as stores remove them later. */
-  private Map<Figure, Double> settled(Contender store, double seconds) throws Exception {
-    Directories.awaitRest(directory.resolve("store"));
-    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-    figures.put(Figure.SECONDS, seconds);
-    return sized(store, figures);
+  /**
+   * Returns the store's size after compaction. Waits first, because stores delete replaced files in
+   * the background.
+   */
+  private Map<Metric, Double> settled(Contender store, double seconds) throws Exception {
+    Directories.awaitStableSize(directory.resolve("store"));
+    Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
+    metrics.put(Metric.SECONDS, seconds);
+    return sized(store, metrics);
   }
 
-  private Map<Figure, Double> sized(Contender store, Map<Figure, Double> figures) throws Exception {
+  private Map<Metric, Double> sized(Contender store, Map<Metric, Double> metrics) throws Exception {
     Path files = directory.resolve("store");
     double disk = Directories.allocatedBytes(files);
     double live = (double) plan.keys() * (plan.keyBytes() + plan.valueBytes());
-    figures.put(Figure.DISK, disk);
-    figures.put(Figure.APPARENT, (double) Directories.apparentBytes(files));
-    figures.put(Figure.AMPLIFICATION, disk / live);
-    figures.put(Figure.INDEX, store.indexBytesPerKey());
-    return figures;
+    metrics.put(Metric.DISK, disk);
+    metrics.put(Metric.APPARENT, (double) Directories.apparentBytes(files));
+    metrics.put(Metric.AMPLIFICATION, disk / live);
+    metrics.put(Metric.INDEX, store.indexBytesPerKey());
+    return metrics;
   }
 
   void mixed(Contender store) throws Exception {
@@ -159,12 +167,12 @@ final class LoadedStore {
     Phase.Result result =
         new Phase(plan.threads(), CHUNK, plan.capNanos())
             .run(plan.keys(), t -> Calls.mixed(store, data, CHUNK, plan.seed() * 100 + t));
-    rows.emit(Rows.MIXED, plan.threads(), result.figures(1, valueArray() * 0.8));
+    rows.emit(Rows.MIXED, plan.threads(), result.metrics(1, valueArray() * 0.8));
   }
 
   /**
-   * Writes every key three times more while a second thread reads; then measures the second thread
-   * alone, and then beside the compaction that cleans up.
+   * Overwrites every key three times while a second thread reads. Then measures reads during the
+   * compaction that follows, and on the idle store.
    */
   void overwrite(Contender store) throws Exception {
     if (!plan.has("overwrite")) {
@@ -186,28 +194,28 @@ final class LoadedStore {
       } finally {
         reading.stop();
       }
-      rows.emit(Rows.OVERWRITE, 1, sized(store, writes.figures(1, 0)));
-      rows.emit(Rows.GET_OVERWRITING, 1, reads.get().figures(1, valueArray()));
+      rows.emit(Rows.OVERWRITE, 1, sized(store, writes.metrics(1, 0)));
+      rows.emit(Rows.GET_OVERWRITING, 1, reads.get().metrics(1, valueArray()));
 
-      progress.accept("settle after overwriting, and read meanwhile");
-      Phase meanwhile = new Phase(1, SHORT_CHUNK, FOREVER);
-      reads = second.submit(reads(meanwhile, store));
+      progress.accept("compact after overwriting, with concurrent reads");
+      Phase compactionReads = new Phase(1, SHORT_CHUNK, FOREVER);
+      reads = second.submit(reads(compactionReads, store));
       double seconds;
       try {
         seconds = settle(store);
       } finally {
-        meanwhile.stop();
+        compactionReads.stop();
       }
-      Phase.Result beside = reads.get();
-      // A store without compaction is done at once, and a few reads say nothing.
-      if (beside.calls() >= LEAST_READS) {
-        rows.emit(Rows.GET_COMPACTING, 1, beside.figures(1, valueArray()));
+      Phase.Result duringCompaction = reads.get();
+      // A store without compaction returns at once, leaving too few reads to be meaningful.
+      if (duringCompaction.calls() >= MIN_READS) {
+        rows.emit(Rows.GET_COMPACTING, 1, duringCompaction.metrics(1, valueArray()));
       }
       rows.emit(Rows.SETTLE_OVERWRITTEN, 1, settled(store, seconds));
 
-      progress.accept("read at rest");
+      progress.accept("read from the idle store");
       Phase atRest = new Phase(1, SHORT_CHUNK, Math.min(plan.capNanos(), 2_000_000_000L));
-      rows.emit(Rows.GET_REST, 1, reads(atRest, store).call().figures(1, valueArray()));
+      rows.emit(Rows.GET_REST, 1, reads(atRest, store).call().metrics(1, valueArray()));
     } finally {
       second.shutdownNow();
     }
@@ -218,7 +226,7 @@ final class LoadedStore {
     return () -> phase.run(FOREVER, t -> Calls.gets(store, data, SHORT_CHUNK, order));
   }
 
-  /** Checks that a scan shows every entry once, in order where there is one. */
+  /** Checks that a scan returns every entry once, in key order if the store is ordered. */
   private static final class ScanCheck implements Contender.EntrySink {
     private final Dataset data;
     private final boolean ordered;
@@ -239,7 +247,7 @@ final class LoadedStore {
         long expected = reverse ? data.entries() - 1 - seen : seen;
         if (ordinal != expected) {
           throw new IllegalStateException(
-              "scan shows entry %s (expected: %s)".formatted(ordinal, expected));
+              "the scan returned entry %s instead of entry %s".formatted(ordinal, expected));
         }
       }
       data.check(ordinal, value, offset, length);
@@ -249,7 +257,7 @@ final class LoadedStore {
     void end() {
       if (seen != data.entries()) {
         throw new IllegalStateException(
-            "scan shows %s entries (expected: %s)".formatted(seen, data.entries()));
+            "the scan returned %s entries instead of %s".formatted(seen, data.entries()));
       }
     }
   }

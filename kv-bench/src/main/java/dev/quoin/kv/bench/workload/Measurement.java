@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of one workload of one contender.
+ * The result of one workload on one contender.
  *
- * @param contender who
- * @param workload what: a name of {@link Rows}
- * @param valueBytes the length of values
- * @param durability what writes had survived when they returned
- * @param threads how many threads called
- * @param repeat in which round of the run, from 1; 0 for the median of all
- * @param figures what was measured
- * @param problem why there are no figures, or {@code null}
+ * @param contender the contender's name
+ * @param workload a row name from {@link Rows}
+ * @param valueBytes the value size
+ * @param durability the durability of the writes
+ * @param threads the number of calling threads
+ * @param repeat the round, starting at 1, or 0 for the median of all rounds
+ * @param metrics the measured values
+ * @param problem the reason why the workload failed, or {@code null}
  */
 public record Measurement(
     String contender,
@@ -24,16 +24,16 @@ public record Measurement(
     Durability durability,
     int threads,
     int repeat,
-    Map<Figure, Double> figures,
+    Map<Metric, Double> metrics,
     @Nullable String problem) {
-  /** Keeps a copy of the figures. */
+  /** Copies the metrics. */
   public Measurement {
-    figures = figures.isEmpty() ? Map.of() : new EnumMap<>(figures);
+    metrics = metrics.isEmpty() ? Map.of() : new EnumMap<>(metrics);
   }
 
-  /** Returns a figure, or NaN if it was not measured. */
-  public double get(Figure figure) {
-    Double value = figures.get(figure);
+  /** Returns a metric, or NaN if it was not measured. */
+  public double get(Metric metric) {
+    Double value = metrics.get(metric);
     return value == null ? Double.NaN : value;
   }
 }

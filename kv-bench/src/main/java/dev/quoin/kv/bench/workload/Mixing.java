@@ -1,6 +1,6 @@
 package dev.quoin.kv.bench.workload;
 
-/** The finaliser of SplitMix64: a bijection of 64 bits that looks random. */
+/** The SplitMix64 finalizer, a bijective 64-bit mixing function. */
 final class Mixing {
   private Mixing() {}
 

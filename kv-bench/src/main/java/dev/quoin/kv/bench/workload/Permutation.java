@@ -1,9 +1,9 @@
 package dev.quoin.kv.bench.workload;
 
 /**
- * A fixed shuffling of the numbers below a bound that takes no memory: a Feistel network of four
- * rounds over the next even power of two, walked until the result is in range (Black and Rogaway,
- * "Ciphers with Arbitrary Finite Domains", 2002).
+ * A pseudorandom permutation of the numbers below a bound, in constant memory. It applies a
+ * four-round Feistel network over the next even power of two, with cycle walking until the result
+ * is in range (Black and Rogaway, "Ciphers with Arbitrary Finite Domains", 2002).
  */
 final class Permutation {
   private static final int ROUNDS = 4;
@@ -20,7 +20,7 @@ final class Permutation {
     this.seed = seed;
   }
 
-  /** Returns where {@code index} goes; both are at least 0 and below the bound. */
+  /** Returns the element at {@code index}. Both are in the range from 0 to {@code bound - 1}. */
   long at(long index) {
     long x = index;
     do {

@@ -17,18 +17,18 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs operations on some threads and measures them.
+ * Runs operations on one or more threads and measures them.
  *
- * <p>Each thread works in chunks: it makes the keys and values of the next few hundred operations,
- * then runs these with one look at the clock between two (about 25 ns, part of every latency).
- * Time, processor time and garbage of the making are not counted. With one thread the rate is
- * operations by the time spent in them; with several it is operations by the time that passed,
- * making included, as the threads' times cannot be told apart on shared cores.
+ * <p>Each thread works in chunks. It prepares the keys and values for a few hundred operations,
+ * then runs them, reading the clock once per operation (about 25 ns, included in each latency). The
+ * time, CPU time and allocations of the preparation are not counted. With one thread, the rate is
+ * based on the time spent in operations. With several it is based on wall-clock time, including
+ * preparation, because per-thread times are not meaningful on shared cores.
  */
 final class Phase {
   /** The operations of one thread. */
   interface Operations {
-    /** Makes what operation {@code index} needs, and keeps it in {@code slot}. */
+    /** Prepares the inputs of operation {@code index} and stores them in {@code slot}. */
     void prepare(int slot, long index);
 
     /** Runs the operation that was prepared in {@code slot}. */
@@ -38,7 +38,7 @@ final class Phase {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-  private static final long LONGEST_NANOS = 3_600_000_000_000L;
+  private static final long MAX_LATENCY_NANOS = 3_600_000_000_000L;
 
   private final int threads;
   private final int chunk;
@@ -46,10 +46,10 @@ final class Phase {
   private final AtomicBoolean stop = new AtomicBoolean();
 
   /**
-   * Makes a phase.
+   * Creates a phase.
    *
-   * @param chunk how many operations a thread prepares at once
-   * @param capNanos after how long threads begin no new chunk
+   * @param chunk the number of operations that a thread prepares at once
+   * @param capNanos the time after which threads start no new chunk
    */
   Phase(int threads, int chunk, long capNanos) {
     this.threads = threads;
@@ -57,12 +57,12 @@ final class Phase {
     this.capNanos = capNanos;
   }
 
-  /** Lets threads begin no new chunk. */
+  /** Stops each thread after its current chunk. */
   void stop() {
     stop.set(true);
   }
 
-  /** Runs operations 0 to {@code count}, dealt out to the threads in turn. */
+  /** Runs {@code count} operations, distributed round-robin across the threads. */
   Result run(long count, IntFunction<Operations> maker) throws Exception {
     long gcBefore = gcMillis();
     long cpuBefore = SYSTEM.getProcessCpuTime();
@@ -116,7 +116,7 @@ final class Phase {
   private static long gcMillis() {
     long millis = 0;
     for (GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {
-      // Work beside the program shows as processor time; this is for pauses.
+      // Count only pauses. Concurrent collection is included in the CPU time.
       if (!bean.getName().contains("Concurrent") && !bean.getName().contains("Cycles")) {
         millis += Math.max(0, bean.getCollectionTime());
       }
@@ -128,7 +128,7 @@ final class Phase {
     private final int number;
     private final long count;
     private final Operations operations;
-    private final Histogram latencies = new Histogram(LONGEST_NANOS, 3);
+    private final Histogram latencies = new Histogram(MAX_LATENCY_NANOS, 3);
     private final long[] nanos = new long[chunk];
     private long done;
     private long busyNanos;
@@ -163,13 +163,13 @@ final class Phase {
         busyNanos += last - begin;
         done += size;
         for (int slot = 0; slot < size; slot++) {
-          latencies.recordValue(Math.min(nanos[slot], LONGEST_NANOS));
+          latencies.recordValue(Math.min(nanos[slot], MAX_LATENCY_NANOS));
         }
       }
     }
   }
 
-  /** What came out, over all threads. */
+  /** The totals across all threads. */
   record Result(
       long calls,
       double seconds,
@@ -178,7 +178,7 @@ final class Phase {
       long cpuNanos,
       Histogram latencies) {
     private static Result of(List<Worker> workers, long wall, long cpu, long gcMillis) {
-      Histogram all = new Histogram(LONGEST_NANOS, 3);
+      Histogram all = new Histogram(MAX_LATENCY_NANOS, 3);
       long calls = 0;
       long allocated = 0;
       long preparing = 0;
@@ -199,29 +199,30 @@ final class Phase {
     }
 
     /**
-     * Returns the figures.
+     * Returns the metrics.
      *
-     * @param perCall how many operations one call stands for
-     * @param returnedBytes the array that one operation returns, header and padding included
+     * @param perCall the number of operations per call
+     * @param returnedBytes the size of the array that one operation returns, including header and
+     *     padding
      */
-    Map<Figure, Double> figures(int perCall, double returnedBytes) {
-      Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    Map<Metric, Double> metrics(int perCall, double returnedBytes) {
+      Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
       if (calls == 0) {
-        return figures;
+        return metrics;
       }
       double operations = (double) calls * perCall;
-      figures.put(Figure.RATE, operations / seconds);
-      figures.put(Figure.P50, latencies.getValueAtPercentile(50) / 1e3);
-      figures.put(Figure.P95, latencies.getValueAtPercentile(95) / 1e3);
-      figures.put(Figure.P99, latencies.getValueAtPercentile(99) / 1e3);
-      figures.put(Figure.P999, latencies.getValueAtPercentile(99.9) / 1e3);
-      figures.put(Figure.MAX, latencies.getMaxValue() / 1e3);
-      figures.put(Figure.ALLOCATED, allocatedBytes / operations);
-      figures.put(Figure.BEYOND_VALUE, Math.max(0, allocatedBytes / operations - returnedBytes));
-      figures.put(Figure.GC_SHARE, gcShare);
-      figures.put(Figure.CPU, cpuNanos / operations / 1e3);
-      figures.put(Figure.MEASURED, operations);
-      return figures;
+      metrics.put(Metric.RATE, operations / seconds);
+      metrics.put(Metric.P50, latencies.getValueAtPercentile(50) / 1e3);
+      metrics.put(Metric.P95, latencies.getValueAtPercentile(95) / 1e3);
+      metrics.put(Metric.P99, latencies.getValueAtPercentile(99) / 1e3);
+      metrics.put(Metric.P999, latencies.getValueAtPercentile(99.9) / 1e3);
+      metrics.put(Metric.MAX, latencies.getMaxValue() / 1e3);
+      metrics.put(Metric.ALLOCATED, allocatedBytes / operations);
+      metrics.put(Metric.BEYOND_VALUE, Math.max(0, allocatedBytes / operations - returnedBytes));
+      metrics.put(Metric.GC_SHARE, gcShare);
+      metrics.put(Metric.CPU, cpuNanos / operations / 1e3);
+      metrics.put(Metric.MEASURED, operations);
+      return metrics;
     }
   }
 }

@@ -3,87 +3,90 @@ package dev.quoin.kv.bench.workload;
 import java.util.List;
 import java.util.Map;
 
-/** The names of all rows, in the order in which they are run and shown. */
+/** The row names of the engine benchmark's report. A workload produces one or more rows. */
 public final class Rows {
-  /** Puts in the order of keys, into an empty store. */
+  /** Puts in key order into an empty store. */
   public static final String SEQ_PUT = "seqput";
 
-  /** Puts in shuffled order, into an empty store. */
+  /** Puts in random order into an empty store. */
   public static final String PUT = "put";
 
-  /** Reads of every key in another shuffled order. */
+  /** Reads of every key, in a different random order from the puts. */
   public static final String GET = "get";
 
-  /** Reads of keys that are not there, between those that are. */
+  /** Reads of missing keys that sort between the existing ones. */
   public static final String MISS = "miss";
 
-  /** A scan of everything, right after the shuffled load. */
+  /** A full scan right after the random-order load. */
   public static final String SCAN = "scan";
 
-  /** The same in descending order. */
+  /** A full scan in descending order right after the random-order load. */
   public static final String SCAN_REVERSE = "scan-reverse";
 
-  /** Compaction until nothing is left to do, after the load. */
+  /** Compaction after the load, run to completion. */
   public static final String SETTLE = "settle";
 
-  /** A scan of everything once compaction has settled. */
+  /** A full scan after compaction. */
   public static final String SCAN_SETTLED = "scan-settled";
 
-  /** The same in descending order. */
+  /** A full scan in descending order after compaction. */
   public static final String SCAN_REVERSE_SETTLED = "scan-reverse-settled";
 
-  /** Four reads for each write of a key that is there, on several threads. */
+  /** A mix of 80 % reads and 20 % writes of existing keys, on several threads. */
   public static final String MIXED = "mixed";
 
-  /** Shuffled puts in batches of ten, into an empty store; a rate of keys, latencies of batches. */
+  /**
+   * Batches of ten puts in random order into an empty store. The rate counts keys, and latencies
+   * are per batch.
+   */
   public static final String BATCH = "batch";
 
-  /** Durable puts of one writer. */
+  /** Durable puts from one thread. */
   public static final String DURABLE_1 = "durable-1";
 
-  /** Durable puts of 64 writers. */
+  /** Durable puts from 64 threads. */
   public static final String DURABLE_64 = "durable-64";
 
-  /** Every key written three times more, in shuffled order, while another thread reads. */
+  /** Three overwrites of every key in random order, while another thread reads. */
   public static final String OVERWRITE = "overwrite";
 
-  /** What that other thread saw. */
+  /** Reads on one thread during {@link #OVERWRITE}. */
   public static final String GET_OVERWRITING = "get-while-overwriting";
 
-  /** Reads on one thread once that compaction has settled and nothing else goes on. */
+  /** Reads on one thread from the idle store after {@link #SETTLE_OVERWRITTEN}. */
   public static final String GET_REST = "get-at-rest";
 
-  /** Reads on one thread while compaction cleans up after the overwriting. */
+  /** Reads on one thread during {@link #SETTLE_OVERWRITTEN}. */
   public static final String GET_COMPACTING = "get-while-compacting";
 
-  /** Compaction until nothing is left to do, after the overwriting. */
+  /** Compaction after {@link #OVERWRITE}, run to completion. */
   public static final String SETTLE_OVERWRITTEN = "settle-overwritten";
 
-  /** From opening after a clean close to the first value read. */
+  /** The time to reopen the store after a clean close and read the first value. */
   public static final String REOPEN = "reopen";
 
-  /** Copying of values in memory, shuffled. */
+  /** A baseline: copying values in memory, in random order. */
   public static final String MEMORY_COPY = "memory-copy";
 
-  /** CRC32C of values in memory. */
+  /** A baseline: computing the CRC32C of values in memory. */
   public static final String CRC = "crc32c";
 
-  /** Copying of values out of a mapped file, shuffled. */
+  /** A baseline: copying values out of a mapped file, in random order. */
   public static final String MAP_READ = "map-read";
 
-  /** Copying of values out of a mapped file, in the order in which they lie there. */
+  /** A baseline: copying values out of a mapped file, sequentially. */
   public static final String MAP_SCAN = "map-scan";
 
-  /** The same bytes by sequential pwrite into new files, a record at a time. */
+  /** A baseline: writing new files sequentially, one record per {@code pwrite}. */
   public static final String PWRITE = "pwrite";
 
-  /** One record by pwrite and fsync. */
+  /** A baseline: one {@code pwrite} and one {@code fsync} per record. */
   public static final String FSYNC = "fsync";
 
-  /** A run as a whole, when it failed. */
+  /** The row that reports a failure of the whole run. */
   public static final String RUN = "run";
 
-  /** What can be asked for, each with the rows it brings. */
+  /** The values of {@code --workloads}, each with the rows that it produces. */
   public static final Map<String, List<String>> WORKLOADS =
       Map.of(
           "seqput", List.of(SEQ_PUT),
@@ -98,7 +101,7 @@ public final class Rows {
               List.of(OVERWRITE, GET_OVERWRITING, GET_REST, GET_COMPACTING, SETTLE_OVERWRITTEN),
           "reopen", List.of(REOPEN));
 
-  /** All rows of stores, in order. */
+  /** The rows measured on stores, in display order. */
   public static final List<String> STORES =
       List.of(
           SEQ_PUT,
@@ -121,11 +124,11 @@ public final class Rows {
           SETTLE_OVERWRITTEN,
           REOPEN);
 
-  /** All rows of the machine itself, in order. */
+  /** The baseline rows, in display order. */
   public static final List<String> FLOORS =
       List.of(MEMORY_COPY, CRC, MAP_READ, MAP_SCAN, PWRITE, FSYNC);
 
-  /** The floor under a row, for those that have one. */
+  /** Maps a row to the baseline that it is compared with, if there is one. */
   public static final Map<String, String> FLOOR_OF =
       Map.ofEntries(
           Map.entry(SEQ_PUT, PWRITE),

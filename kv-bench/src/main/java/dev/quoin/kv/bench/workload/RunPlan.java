@@ -9,20 +9,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What one process runs: all chosen workloads of one contender, once.
+ * The work of one child process: one round of the selected workloads on one contender.
  *
- * @param contender who
- * @param repeat in which round, from 1
- * @param keys how many entries
- * @param keyBytes the length of all keys
- * @param valueBytes the length of all values
- * @param durability what writes must have survived when they return
- * @param threads how many threads of the mixed workload
- * @param workloads which, by the keys of {@link Rows#WORKLOADS}
- * @param warmupKeys on how many entries everything is run once before, unmeasured
- * @param capSeconds after how long a workload is cut short; a load is then finished in batches
- * @param durableSeconds how long durable puts run
- * @param seed where shuffling and values start from
+ * @param contender the contender's name
+ * @param repeat the round, starting at 1
+ * @param keys the number of keys
+ * @param keyBytes the size of every key
+ * @param valueBytes the size of every value
+ * @param durability the durability of the writes
+ * @param threads the number of threads in the mixed workload
+ * @param workloads a subset of the keys of {@link Rows#WORKLOADS}
+ * @param warmupKeys the number of keys in the unmeasured warm-up run
+ * @param capSeconds the time limit per workload; if loading reaches it, the remaining keys are
+ *     written in batches
+ * @param durableSeconds the duration of each durable put workload
+ * @param seed the seed for the key order and the values
  */
 public record RunPlan(
     String contender,
@@ -37,12 +38,12 @@ public record RunPlan(
     double capSeconds,
     double durableSeconds,
     long seed) {
-  /** Keeps the workloads in order. */
+  /** Copies the workloads into a sorted set. */
   public RunPlan {
     workloads = new TreeSet<>(workloads);
   }
 
-  /** Returns the same plan on a few entries and without waiting for disks, to warm up. */
+  /** Returns the plan for the warm-up run, which has fewer keys and shorter time limits. */
   RunPlan warmUp() {
     return new RunPlan(
         contender,
@@ -67,7 +68,7 @@ public record RunPlan(
     return (long) (capSeconds * 1e9);
   }
 
-  /** Returns the plan as arguments for a process. */
+  /** Encodes the plan as command-line arguments. */
   public List<String> arguments() {
     List<String> arguments = new ArrayList<>();
     arguments.add("contender=" + contender);
@@ -85,7 +86,7 @@ public record RunPlan(
     return arguments;
   }
 
-  /** Returns the plan that {@link #arguments} described. */
+  /** Decodes the result of {@link #arguments}. */
   public static RunPlan of(List<String> arguments) {
     Map<String, String> values = new HashMap<>();
     for (String argument : arguments) {
@@ -110,7 +111,7 @@ public record RunPlan(
   private static String text(Map<String, String> values, String name) {
     String value = values.get(name);
     if (value == null) {
-      throw new IllegalArgumentException("argument: none (expected: " + name + "=…)");
+      throw new IllegalArgumentException("missing argument: " + name);
     }
     return value;
   }

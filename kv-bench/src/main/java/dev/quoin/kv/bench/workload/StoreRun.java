@@ -11,13 +11,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * All chosen workloads of one contender, one after the other, in this process.
+ * Runs the selected workloads on one contender, sequentially, in this process.
  *
- * <p>One store is loaded in shuffled order and then read, scanned, settled, mixed, overwritten and
- * reopened; sequential puts, batches and durable puts have empty stores of their own, which are
- * removed before the next begins. Every value that is read is checked.
+ * <p>One store is loaded in random order and then used for the reads, scans, compaction, mixed
+ * workload, overwrites and reopening. Sequential puts, batches and durable puts each get a new,
+ * empty store, which is removed afterwards. Every value read is verified.
  */
 public final class StoreRun {
   static final int CHUNK = 512;
@@ -25,10 +26,13 @@ public final class StoreRun {
   private static final int WRITERS = 64;
   private static final int DURABLE_CHUNK = 2;
 
-  /** Large, as stores that write whole pages per commit would take minutes otherwise. */
+  /**
+   * The batch size for finishing a load. It is large because stores that write whole pages per
+   * commit would otherwise take minutes.
+   */
   private static final int LOAD_BATCH = 5_000;
 
-  /** How many times the time of a workload the rest of a load may take. */
+  /** The time limit for finishing a load in batches, as a multiple of the workload time limit. */
   private static final int LOAD_TIMEOUT = 10;
 
   private final ContenderKind kind;
@@ -40,11 +44,11 @@ public final class StoreRun {
   private String lastStep = "";
 
   /**
-   * Makes a run.
+   * Creates a run.
    *
-   * @param directory where stores go; exists, is empty, and is empty afterwards
-   * @param progress is told each step in one line
-   * @param results is handed each row as soon as it is known
+   * @param directory an existing, empty directory for the stores, which is left empty
+   * @param progress receives one line per step
+   * @param results receives each row as soon as it is measured
    */
   public StoreRun(
       ContenderKind kind,
@@ -64,7 +68,7 @@ public final class StoreRun {
     this.data = new Dataset(plan.keys(), plan.keyBytes(), plan.valueBytes(), plan.seed());
   }
 
-  /** Warms up on a few entries, then runs everything. */
+  /** Warms up with a small data set, then runs the workloads. */
   public void run() throws Exception {
     if (plan.warmupKeys() > 0) {
       progress.accept("warming up");
@@ -77,7 +81,7 @@ public final class StoreRun {
     if (!kind.supports(plan.durability())) {
       for (String row : Rows.STORES) {
         if (!row.startsWith("durable") && chosen(row)) {
-          fail(row, "cannot give " + plan.durability());
+          fail(row, "durability " + plan.durability() + " is not supported");
         }
       }
     } else {
@@ -89,8 +93,8 @@ public final class StoreRun {
       attempt(Rows.BATCH, "batch", this::batch);
     }
     if (plan.has("durable") && !kind.supports(Durability.SYNC)) {
-      fail(Rows.DURABLE_1, Durability.SYNC, 1, "cannot give SYNC");
-      fail(Rows.DURABLE_64, Durability.SYNC, WRITERS, "cannot give SYNC");
+      fail(Rows.DURABLE_1, Durability.SYNC, 1, "durability SYNC is not supported");
+      fail(Rows.DURABLE_64, Durability.SYNC, WRITERS, "durability SYNC is not supported");
     } else {
       attempt(Rows.DURABLE_1, "durable", () -> durable(Rows.DURABLE_1, 1));
       attempt(Rows.DURABLE_64, "durable", () -> durable(Rows.DURABLE_64, WRITERS));
@@ -111,17 +115,17 @@ public final class StoreRun {
   }
 
   /**
-   * Runs a step if it was asked for; its failure is a row and leaves the other stores their turn.
+   * Runs a step if its workload is selected. A failure is reported as a row, so that the remaining
+   * steps still run.
    */
-  private void attempt(String row, @org.jspecify.annotations.Nullable String workload, Step step)
-      throws Exception {
+  private void attempt(String row, @Nullable String workload, Step step) throws Exception {
     if (workload != null && !plan.has(workload)) {
       return;
     }
     try {
       step.run();
     } catch (Exception | OutOfMemoryError e) {
-      fail(row, "%s (at: %s)".formatted(describe(e), lastStep));
+      fail(row, "%s (during: %s)".formatted(describe(e), lastStep));
       if (e instanceof InterruptedException) {
         throw e;
       }
@@ -155,7 +159,7 @@ public final class StoreRun {
       Phase.Result result =
           new Phase(1, CHUNK, plan.capNanos())
               .run(plan.keys(), t -> Calls.puts(store, data, CHUNK, 1, (round, i) -> i));
-      emit(row, 1, flushed(store, result.figures(1, 0)));
+      emit(row, 1, flushed(store, result.metrics(1, 0)));
     }
   }
 
@@ -169,7 +173,7 @@ public final class StoreRun {
               .run(
                   (plan.keys() + BATCH - 1) / BATCH,
                   t -> Calls.batches(store, data, slots, BATCH, order));
-      emit(Rows.BATCH, 1, flushed(store, result.figures(BATCH, 0)));
+      emit(Rows.BATCH, 1, flushed(store, result.metrics(BATCH, 0)));
     }
   }
 
@@ -190,21 +194,21 @@ public final class StoreRun {
               Durability.SYNC,
               writers,
               plan.repeat(),
-              result.figures(1, 0),
+              result.metrics(1, 0),
               null));
     }
   }
 
-  private static Map<Figure, Double> flushed(Contender store, Map<Figure, Double> figures)
+  private static Map<Metric, Double> flushed(Contender store, Map<Metric, Double> metrics)
       throws IOException {
     long start = System.nanoTime();
     if (store.sync()) {
-      figures.put(Figure.FLUSH, (System.nanoTime() - start) / 1e9);
+      metrics.put(Metric.FLUSH, (System.nanoTime() - start) / 1e9);
     }
-    return figures;
+    return metrics;
   }
 
-  /** Loads the store of the shuffled load and hands it to the workloads that use it. */
+  /** Loads a store in random order and runs the workloads that need a full store. */
   private void loadedStore() throws Exception {
     Contender store = open(plan.durability());
     try {
@@ -234,35 +238,38 @@ public final class StoreRun {
     Phase.Result result =
         new Phase(1, CHUNK, plan.capNanos())
             .run(plan.keys(), t -> Calls.puts(store, data, CHUNK, 1, (round, i) -> order.at(i)));
-    Map<Figure, Double> figures = result.figures(1, 0);
+    Map<Metric, Double> metrics = result.metrics(1, 0);
     if (result.calls() < plan.keys()) {
-      progress.accept("put was cut short after " + result.calls() + "; loading the rest");
-      // From the first batch that is not whole, so that none is left out.
+      progress.accept(
+          "put reached the time limit after "
+              + result.calls()
+              + " keys; loading the rest in batches");
+      // Start with the first incomplete batch, so that no key is skipped.
       long done = result.calls() / LOAD_BATCH;
       Phase.Operations batches = Calls.batches(store, data, 1, LOAD_BATCH, order);
       long began = System.nanoTime();
       for (long i = done; i * LOAD_BATCH < plan.keys(); i++) {
         if (System.nanoTime() - began > LOAD_TIMEOUT * plan.capNanos()) {
-          emitPut(figures);
+          emitPut(metrics);
           throw new IllegalStateException(
-              "loading the rest took longer than %s times --cap-seconds, %s of %s keys are there"
+              "loading the remaining keys took more than %s times --cap-seconds; %s of %s keys were written"
                   .formatted(LOAD_TIMEOUT, i * LOAD_BATCH, plan.keys()));
         }
         batches.prepare(0, i);
         batches.run(0);
       }
     }
-    flushed(store, figures);
+    flushed(store, metrics);
     Path files = directory.resolve("store");
-    figures.put(Figure.DISK, Directories.allocatedBytes(files));
-    figures.put(Figure.APPARENT, (double) Directories.apparentBytes(files));
-    figures.put(Figure.INDEX, store.indexBytesPerKey());
-    emitPut(figures);
+    metrics.put(Metric.DISK, Directories.allocatedBytes(files));
+    metrics.put(Metric.APPARENT, (double) Directories.apparentBytes(files));
+    metrics.put(Metric.INDEX, store.indexBytesPerKey());
+    emitPut(metrics);
   }
 
-  private void emitPut(Map<Figure, Double> figures) {
+  private void emitPut(Map<Metric, Double> metrics) {
     if (plan.has("put")) {
-      emit(Rows.PUT, 1, figures);
+      emit(Rows.PUT, 1, metrics);
     }
   }
 
@@ -277,15 +284,15 @@ public final class StoreRun {
         throw new IllegalStateException("entry " + plan.keys() / 2 + " has no value");
       }
       double seconds = (System.nanoTime() - start) / 1e9;
-      Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-      figures.put(Figure.SECONDS, seconds);
-      figures.put(Figure.INDEX, store.indexBytesPerKey());
-      emit(Rows.REOPEN, 1, figures);
+      Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
+      metrics.put(Metric.SECONDS, seconds);
+      metrics.put(Metric.INDEX, store.indexBytesPerKey());
+      emit(Rows.REOPEN, 1, metrics);
     }
   }
 
-  private void emit(String row, int threads, Map<Figure, Double> figures) {
-    figures.values().removeIf(value -> value.isNaN());
+  private void emit(String row, int threads, Map<Metric, Double> metrics) {
+    metrics.values().removeIf(value -> value.isNaN());
     results.accept(
         new Measurement(
             kind.name(),
@@ -294,7 +301,7 @@ public final class StoreRun {
             plan.durability(),
             threads,
             plan.repeat(),
-            figures,
+            metrics,
             null));
   }
 

@@ -1,8 +1,8 @@
 /**
- * What is measured: keys and values, operations, and the order in which a store meets them. Start
- * at {@link dev.quoin.kv.bench.workload.StoreRun}.
+ * The data sets and workloads of the engine benchmark. Start at {@link
+ * dev.quoin.kv.bench.workload.StoreRun}.
  *
- * <p>May depend on the contenders' interface; knows no process, no report and no bar.
+ * <p>May depend on the contender interface, but not on child processes or reports.
  */
 @NullMarked
 package dev.quoin.kv.bench.workload;

@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * YCSB's core workloads, which its jar does not contain, in the order in which it says to run them.
+ * YCSB's core workloads, in the order that YCSB recommends. They are defined here because its jar
+ * does not include them.
  */
 enum Mix {
   A(0.5, "update", 0.5),
@@ -35,7 +36,10 @@ enum Mix {
     return properties;
   }
 
-  /** Returns whether it adds records, so that the next workload needs a new load. */
+  /**
+   * Returns whether the workload adds records, in which case the store must be reloaded before the
+   * next workload.
+   */
   boolean inserts() {
     return write.equals("insert");
   }

@@ -42,12 +42,12 @@ import site.ycsb.Status;
 import site.ycsb.workloads.CoreWorkload;
 
 /**
- * YCSB's view of a store. A table is a keyspace, and a record is one value with all its fields. An
- * update of some fields is a compare-and-set, so that concurrent ones lose nothing.
+ * The YCSB binding for Quoin. A table maps to a keyspace, and a record to one value that holds all
+ * of its fields. A partial update uses compare-and-set, so that concurrent updates are not lost.
  *
- * <p>Properties: {@code quoin.endpoints} for nodes, or {@code quoin.data} and {@code quoin.engine}
- * (default: mmap) for an embedded store. YCSB makes a binding for each thread; they share one
- * store.
+ * <p>Set the property {@code quoin.endpoints} to use running nodes, or {@code quoin.data} and
+ * {@code quoin.engine} (default: mmap) to use an embedded store. YCSB creates one binding per
+ * thread, and all of them share one store.
  */
 public final class QuoinBinding extends DB {
   static final String ENDPOINTS = "quoin.endpoints";
@@ -56,10 +56,13 @@ public final class QuoinBinding extends DB {
 
   private static final System.Logger LOG = System.getLogger(QuoinBinding.class.getName());
 
-  /** Threads take turns at a hot record; if they raced, all but one would retry in each round. */
+  /**
+   * Striped locks that serialize updates of a record. Without them, all but one of the threads that
+   * update a hot record would have to retry.
+   */
   private static final Object[] UPDATING = Stream.generate(Object::new).limit(4_096).toArray();
 
-  // Both are guarded by the class.
+  // Both fields are guarded by the class lock.
   private static @Nullable Kv shared;
   private static int users;
 
@@ -67,7 +70,7 @@ public final class QuoinBinding extends DB {
   private boolean writesAllFields;
   private boolean failedBefore;
 
-  /** For YCSB. */
+  /** Creates a binding. YCSB calls this reflectively. */
   public QuoinBinding() {}
 
   @Override
@@ -117,7 +120,7 @@ public final class QuoinBinding extends DB {
     }
     if (endpoints != null || data == null) {
       throw new DBException(
-          "%s is %s and %s is %s (expected: exactly one of them)"
+          "set exactly one of %s (currently %s) and %s (currently %s)"
               .formatted(ENDPOINTS, endpoints, DATA, data));
     }
     String engine = properties.getProperty(ENGINE, "mmap").strip();
@@ -143,7 +146,7 @@ public final class QuoinBinding extends DB {
   }
 
   @Override
-  @SuppressWarnings("NonApiType") // YCSB's signature
+  @SuppressWarnings("NonApiType") // YCSB's signature requires Vector and HashMap.
   public Status scan(
       String table,
       String from,
@@ -203,7 +206,10 @@ public final class QuoinBinding extends DB {
     return call(table, keyspace -> keyspace.delete(utf8(key)));
   }
 
-  /** Runs an operation that returns whether it found its record. YCSB counts failures by name. */
+  /**
+   * Runs an operation that returns whether the record exists. A failure becomes a status named
+   * after its error code, because YCSB counts statuses by name.
+   */
   private Status call(String table, Predicate<Keyspace> operation) {
     try {
       return operation.test(keyspaces.computeIfAbsent(table, QuoinBinding::keyspace))
@@ -212,7 +218,10 @@ public final class QuoinBinding extends DB {
     } catch (KvException e) {
       if (!failedBefore) {
         failedBefore = true;
-        LOG.log(System.Logger.Level.WARNING, "the first failure of this thread", e);
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "A call failed; further failures on this thread are not logged",
+            e);
       }
       return new Status(e.code().name(), "The call failed.");
     }

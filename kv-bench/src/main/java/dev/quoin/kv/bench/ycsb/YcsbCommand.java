@@ -1,8 +1,9 @@
 package dev.quoin.kv.bench.ycsb;
 
 import dev.quoin.kv.bench.BenchCommand;
-import dev.quoin.kv.bench.Scratch;
-import dev.quoin.kv.bench.cluster.LocalCluster;
+import dev.quoin.kv.bench.ProcessOptions;
+import dev.quoin.kv.bench.ScratchDirectory;
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.bench.report.Machine;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,22 +17,26 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kv bench ycsb}: reads the options and hands over to {@link YcsbComparison}. */
+/** {@code kv bench ycsb}: parses the options and runs a {@link YcsbComparison}. */
 @Command(
     name = "ycsb",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Runs YCSB's workloads A to F, embedded or on a cluster, beside other bindings.")
-final class YcsbCommand extends BenchCommand {
+    description =
+        "Runs YCSB workloads A to F on embedded engines or a cluster, and optionally on other YCSB"
+            + " bindings.")
+public final class YcsbCommand extends BenchCommand {
   private static final String CLUSTER = "cluster";
 
   @Option(
       names = "--stores",
       split = ",",
       description =
-          "mmap, rocks, lmdb (embedded), cluster (three nodes, started here) or all (default: mmap,rocks).")
+          "Stores to measure: mmap, rocks, lmdb (all embedded), cluster (three local nodes) or all"
+              + " (default: mmap,rocks).")
   @Nullable List<String> stores;
 
   @Option(
@@ -39,112 +44,111 @@ final class YcsbCommand extends BenchCommand {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Nodes that run already, instead of the default stores; their keyspaces usertable* are written.")
+          "Nodes of a running cluster to measure instead of the default stores. Writes to the"
+              + " keyspaces usertable*.")
   List<String> endpoints = List.of();
 
   @Option(
       names = "--binding",
       paramLabel = "CLASS",
-      description = "Another binding; KV_CLASSPATH names its jars. May be repeated.")
+      description =
+          "Another YCSB binding to compare with. Add its jars to KV_CLASSPATH. May be repeated.")
   List<String> bindings = List.of();
 
   @Option(
       names = "-p",
       paramLabel = "NAME=VALUE",
-      description = "A property of YCSB or of a binding; {data} stands for a new directory.")
+      description =
+          "A property for YCSB or a binding. In the value, {data} is replaced by a temporary"
+              + " directory.")
   Map<String, String> properties = new LinkedHashMap<>();
 
   @Option(
       names = "--workloads",
       split = ",",
-      description = "Some of a to f, or all (default: all).")
+      description = "Workloads to run: a to f, or all (default: all).")
   List<String> workloads = List.of("all");
 
   @Option(
       names = "--records",
-      description = "Records of ten fields of 100 bytes (default: 100000).")
+      description = "Number of records, each with ten fields of 100 bytes (default: 100000).")
   int records = 100_000;
 
-  @Option(names = "--threads", description = "Threads of the client (default: 8).")
+  @Option(names = "--threads", description = "Number of client threads (default: 8).")
   int threads = 8;
 
-  @Option(names = "--seconds", description = "How long a workload runs at most (default: 10).")
+  @Option(names = "--seconds", description = "Time limit per workload, in seconds (default: 10).")
   int seconds = 10;
 
-  @Option(names = "--repeats", description = "Rounds, interleaved (default: 3).")
+  @Option(names = "--repeats", description = "Number of interleaved rounds (default: 3).")
   int repeats = 3;
 
-  @Option(names = "--heap", description = "Heap of each process, as for -Xmx (default: 512m).")
-  String heap = "512m";
-
-  @Option(
-      names = "--data",
-      description = "Where stores are made and removed (default: a new directory here).")
-  @Nullable Path data;
+  @Mixin final ProcessOptions process = new ProcessOptions();
 
   @Override
   public Integer call() throws InterruptedException {
-    List<String> usual = endpoints.isEmpty() ? List.of("mmap", "rocks") : List.of();
-    List<String> ours =
+    List<String> defaults = endpoints.isEmpty() ? List.of("mmap", "rocks") : List.of();
+    List<String> quoinStores =
         stores == null
-            ? usual
-            : some("--stores", stores, List.of("mmap", "rocks", "lmdb", CLUSTER));
+            ? defaults
+            : select("--stores", stores, List.of("mmap", "rocks", "lmdb", CLUSTER));
     endpoints.forEach(each -> endpoint("--endpoints", each, 7400));
-    List<String> asked =
-        some(
+    List<String> requested =
+        select(
             "--workloads",
             workloads.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
             Arrays.stream(Mix.values()).map(Mix::text).sorted().toList());
-    within("--threads", threads, 1, 1_000);
-    within("--records", records, Math.max(2, threads), 1_000_000_000);
-    within("--seconds", seconds, 1, 3_600);
-    within("--repeats", repeats, 1, 1_000);
-    checkHeap(heap);
+    checkRange("--threads", threads, 1, 1_000);
+    checkRange("--records", records, Math.max(2, threads), 1_000_000_000);
+    checkRange("--seconds", seconds, 1, 3_600);
+    checkRange("--repeats", repeats, 1, 1_000);
+    process.validate(this);
     for (String binding : bindings) {
       check(
           ClassLoader.getSystemResource(binding.replace('.', '/') + ".class") != null,
-          "--binding: %s (expected: a class in the jars that KV_CLASSPATH names)",
+          "--binding: class %s was not found; add its jar to KV_CLASSPATH",
           binding);
     }
     for (String name : properties.keySet()) {
       check(
           !name.startsWith("quoin."),
-          "-p %s (expected: --stores, --endpoints or --data instead)",
+          "-p cannot set %s; use --stores, --endpoints or --data instead",
           name);
       check(
           !Set.of("db", "recordcount", "threadcount", "maxexecutiontime").contains(name),
-          "-p %s (expected: --binding, --records, --threads or --seconds instead)",
+          "-p cannot set %s; use --binding, --records, --threads or --seconds instead",
           name);
     }
     List<Mix> mixes =
-        Arrays.stream(Mix.values()).filter(mix -> asked.contains(mix.text())).toList();
-    return measure(out -> run(ours, mixes, out));
+        Arrays.stream(Mix.values()).filter(mix -> requested.contains(mix.text())).toList();
+    return measure(out -> run(quoinStores, mixes, out));
   }
 
-  private boolean run(List<String> ours, List<Mix> mixes, PrintWriter out)
+  private boolean run(List<String> quoinStores, List<Mix> mixes, PrintWriter out)
       throws IOException, InterruptedException {
-    try (Scratch scratch = Scratch.in(data);
+    try (ScratchDirectory scratch = ScratchDirectory.in(process.data());
         @Nullable LocalCluster cluster =
-            ours.contains(CLUSTER)
-                ? LocalCluster.start(3, "mmap", heap, List.of(), scratch.path())
+            quoinStores.contains(CLUSTER)
+                ? LocalCluster.start(3, "mmap", process.heap(), List.of(), scratch.path())
                 : null) {
       Map<String, Map<String, String>> all = new LinkedHashMap<>();
-      for (String store : ours) {
-        Map<String, String> its = properties(QuoinBinding.class.getName());
+      for (String store : quoinStores) {
+        Map<String, String> storeProperties = properties(QuoinBinding.class.getName());
 
-        its.putAll(
+        storeProperties.putAll(
             cluster != null && store.equals(CLUSTER)
                 ? Map.of(QuoinBinding.ENDPOINTS, String.join(",", cluster.endpoints()))
                 : Map.of(QuoinBinding.DATA, YcsbComparison.DIRECTORY, QuoinBinding.ENGINE, store));
-        all.put(store, its);
+        all.put(store, storeProperties);
       }
       if (!endpoints.isEmpty()) {
-        Map<String, String> its = properties(QuoinBinding.class.getName());
-        its.put(QuoinBinding.ENDPOINTS, String.join(",", endpoints));
-        all.put("endpoints", its);
+        Map<String, String> storeProperties = properties(QuoinBinding.class.getName());
+        storeProperties.put(QuoinBinding.ENDPOINTS, String.join(",", endpoints));
+        all.put("endpoints", storeProperties);
       }
       bindings.forEach(binding -> all.put(binding, properties(binding)));
-      YcsbComparison comparison = new YcsbComparison(all, heap, scratch.path(), this::progress);
+      YcsbComparison comparison =
+          new YcsbComparison(all, process.heap(), scratch.path(), this::progress);
       for (int round = 0; round < repeats; round++) {
         comparison.round(mixes, seconds);
       }
@@ -168,11 +172,16 @@ final class YcsbCommand extends BenchCommand {
         "data",
         "%s records, %s threads, heap %s; properties: %s"
             .formatted(
-                records, threads, heap, properties.isEmpty() ? "YCSB's defaults" : properties));
-    header.put("durability", "each store's default; the cluster syncs on a majority");
+                records,
+                threads,
+                process.heap(),
+                properties.isEmpty() ? "YCSB's defaults" : properties));
+    header.put(
+        "durability",
+        "each store's default; the cluster syncs each write on a majority of the nodes");
     header.put(
         "runs",
-        "median of %s round(s) of %s s, each in a new JVM; YCSB counts warm-up, opening and closing"
+        "median of %s round(s) of %s s, each in a new JVM; YCSB's timings include warm-up and opening and closing the store"
             .formatted(repeats, seconds));
     return header;
   }

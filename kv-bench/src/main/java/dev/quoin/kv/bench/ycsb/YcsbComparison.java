@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Stores take turns at each workload; the round with the median rate is reported. */
+/** Runs each YCSB workload on every store, and reports the round with the median throughput. */
 final class YcsbComparison {
-  /** Stands in a property for a directory that is new with each load. */
+  /** The placeholder in a property value for a directory that is recreated for each load phase. */
   static final String DIRECTORY = "{data}";
 
-  private static final List<String> HEAD =
+  private static final List<String> HEADINGS =
       List.of("workload", "store", "call", "ops/s", "calls", "p50 µs", "p95", "p99");
 
   private record Cell(String workload, String store) {}
@@ -34,7 +34,10 @@ final class YcsbComparison {
   private final Map<String, String> problems = new LinkedHashMap<>();
   private int loads;
 
-  /** Takes the properties of each store by its name; they override those of a workload. */
+  /**
+   * Creates a comparison. {@code stores} maps each store's name to its properties, which override
+   * those of the workload.
+   */
   YcsbComparison(
       Map<String, Map<String, String>> stores,
       String heap,
@@ -56,14 +59,15 @@ final class YcsbComparison {
       }
       Map<String, String> properties = new HashMap<>(mix.properties());
       properties.put("maxexecutiontime", Integer.toString(seconds));
-      // YCSB widens its range of keys by the inserts it expects, and draws again until one exists.
+      // YCSB extends its key range by the expected number of inserts and redraws keys that do not
+      // exist yet, so workload E needs a lower count.
       properties.put("operationcount", mix == Mix.E ? "1000000" : "1000000000");
       runAll(mix.name(), properties);
       loaded = !mix.inserts();
     }
   }
 
-  private void runAll(String workload, Map<String, String> ofWorkload)
+  private void runAll(String workload, Map<String, String> workloadProperties)
       throws IOException, InterruptedException {
     for (Map.Entry<String, Map<String, String>> store : stores.entrySet()) {
       String name = store.getKey();
@@ -72,7 +76,7 @@ final class YcsbComparison {
       }
       progress.accept(workload + ": " + name);
       Path data = Files.createDirectories(directory.resolve("stores").resolve(name));
-      Map<String, String> properties = new TreeMap<>(ofWorkload);
+      Map<String, String> properties = new TreeMap<>(workloadProperties);
       properties.put("workload", "site.ycsb.workloads.CoreWorkload");
       properties.put("table", "usertable" + loads);
       properties.put("hdrhistogram.percentiles", "50,95,99");
@@ -83,7 +87,8 @@ final class YcsbComparison {
         YcsbRun run = YcsbRun.of(properties, heap, directory.resolve("ycsb.log"));
         runs.computeIfAbsent(new Cell(workload, name), cell -> new ArrayList<>()).add(run);
       } catch (IOException e) {
-        problems.put(name, "%s, from %s on: %s".formatted(name, workload, e.getMessage()));
+        problems.put(
+            name, "%s, workload %s and later: %s".formatted(name, workload, e.getMessage()));
       }
     }
   }
@@ -93,7 +98,7 @@ final class YcsbComparison {
   }
 
   String report(Map<String, String> header) {
-    List<List<String>> table = new ArrayList<>(List.of(HEAD));
+    List<List<String>> table = new ArrayList<>(List.of(HEADINGS));
     runs.forEach(
         (cell, rounds) -> {
           YcsbRun median =
@@ -117,7 +122,7 @@ final class YcsbComparison {
           }
         });
     return new Report(header)
-        .title("workloads; ops/s is that of the whole workload")
+        .title("workloads (ops/s covers all calls of a workload)")
         .table(table, 3, true)
         .problems(List.copyOf(problems.values()))
         .toString();

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One run of YCSB's own client in a process of its own, and the figures it printed. */
+/** The metrics from one run of the YCSB client in a child process. */
 final class YcsbRun {
   private static final Pattern FIGURE =
       Pattern.compile("^\\[([A-Z-]+)], ([^,]+), ([0-9.E]+)$", Pattern.MULTILINE);
   private static final String RETURN = "Return=";
 
-  private final Map<String, Double> figures = new HashMap<>();
+  private final Map<String, Double> metrics = new HashMap<>();
   private final List<String> operations = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
 
@@ -27,12 +27,12 @@ final class YcsbRun {
     for (Matcher line = FIGURE.matcher(output); line.find(); ) {
       String operation = line.group(1);
       String name = line.group(2);
-      figures.put(operation + name, Double.parseDouble(line.group(3)));
+      metrics.put(operation + name, Double.parseDouble(line.group(3)));
       if (name.equals("Operations") && !operation.equals("CLEANUP")) {
         operations.add(operation);
       } else if (name.startsWith(RETURN) && !name.equals(RETURN + "OK")) {
         failures.add(
-            "%s of %s returned %s"
+            "%s %s calls returned %s"
                 .formatted(line.group(3), operation, name.substring(RETURN.length())));
       }
     }
@@ -40,9 +40,9 @@ final class YcsbRun {
   }
 
   /**
-   * Runs the client to its end.
+   * Runs the client and waits for it to exit.
    *
-   * @throws IOException if a call or a thread failed, which YCSB's exit code does not tell
+   * @throws IOException if a call or a thread failed, which YCSB's exit code does not reflect
    */
   static YcsbRun of(Map<String, String> properties, String heap, Path log)
       throws IOException, InterruptedException {
@@ -63,14 +63,14 @@ final class YcsbRun {
       throw new IOException(
           "%s: %s"
               .formatted(
-                  run.failures.isEmpty() ? "YCSB ended early" : String.join(", ", run.failures),
+                  run.failures.isEmpty() ? "YCSB exited early" : String.join(", ", run.failures),
                   ChildProcess.tail(log)));
     }
     return run;
   }
 
   double rate() {
-    return figure("OVERALL", "Throughput(ops/sec)");
+    return metric("OVERALL", "Throughput(ops/sec)");
   }
 
   List<String> operations() {
@@ -78,14 +78,14 @@ final class YcsbRun {
   }
 
   double calls(String operation) {
-    return figure(operation, "Operations");
+    return metric(operation, "Operations");
   }
 
   double micros(String operation, int percentile) {
-    return figure(operation, percentile + "thPercentileLatency(us)");
+    return metric(operation, percentile + "thPercentileLatency(us)");
   }
 
-  private double figure(String operation, String name) {
-    return figures.getOrDefault(operation + name, Double.NaN);
+  private double metric(String operation, String name) {
+    return metrics.getOrDefault(operation + name, Double.NaN);
   }
 }

@@ -26,7 +26,7 @@ class ClusterCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int execute(String... arguments) {
-    return new CommandLine(new ClusterContribution().command())
+    return new CommandLine(new ClusterCommand())
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);
@@ -57,9 +57,11 @@ class ClusterCommandTest {
         .containsPattern("3 files synced +floor")
         .containsPattern("1 round trip +floor")
         .containsPattern("8 clients read +quoin")
-        .contains("== bars ==", "p50 <= 2x (one fsync + two round trips)")
+        .contains("== ratios ==", "p50 / (one fsync + two round trips)")
         .doesNotContain("etcd");
-    assertThat(json).content().contains("\"workload\" : \"offered\"", "\"p95Micros\"", "\"bars\"");
+    assertThat(json)
+        .content()
+        .contains("\"workload\" : \"offered\"", "\"p95Micros\"", "\"ratios\"");
     try (Stream<Path> left = Files.list(data)) {
       assertThat(left).isEmpty();
     }
@@ -91,7 +93,7 @@ class ClusterCommandTest {
       assertThat(out.toString())
           .containsPattern("8 clients write +etcd")
           .containsPattern("8 clients read +etcd")
-          .contains("8 clients write: >= 4x of etcd", "8 clients read: >= 3x of etcd")
+          .contains("8 clients write: quoin / etcd", "8 clients read: quoin / etcd")
           .doesNotContain("writes/s offered");
     } finally {
       etcd.destroyForcibly().waitFor();

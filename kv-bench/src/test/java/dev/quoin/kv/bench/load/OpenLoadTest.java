@@ -14,10 +14,10 @@ class OpenLoadTest {
   private final long start = clock.nanos();
 
   /** Requests that the test has not answered yet. */
-  private final Deque<Caller.Ending> calls = new ArrayDeque<>();
+  private final Deque<Caller.Callback> calls = new ArrayDeque<>();
 
   private OpenLoad load(long fromNanos) {
-    return new OpenLoad((key, ending) -> calls.add(ending), 10, clock, LIMIT, fromNanos, 1);
+    return new OpenLoad((key, callback) -> calls.add(callback), 10, clock, LIMIT, fromNanos, 1);
   }
 
   @Test
@@ -53,7 +53,7 @@ class OpenLoadTest {
     calls.remove().failed("torn");
     calls.remove().failed("burnt");
     calls.remove().accepted();
-    load.awaitAnswers();
+    load.awaitResponses();
     assertThat(load.failed()).isEqualTo(2);
     assertThat(load.firstProblem()).isEqualTo("torn");
     assertThat(load.accepted().getTotalCount()).isEqualTo(1);

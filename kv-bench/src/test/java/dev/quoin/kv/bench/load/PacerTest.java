@@ -36,13 +36,13 @@ class PacerTest {
 
     @Override
     public void missed(long dueNanos) {
-      assertThat(clock.nanos() - dueNanos).isGreaterThan(Pacer.LATEST_NANOS);
+      assertThat(clock.nanos() - dueNanos).isGreaterThan(Pacer.MAX_DELAY_NANOS);
       missed.add(dueNanos - start);
     }
   }
 
   private void run(double perSecond, long nanos, Pacer.Target target) {
-    new Pacer(clock, clock::pass, Pacer.LATEST_NANOS)
+    new Pacer(clock, clock::pass, Pacer.MAX_DELAY_NANOS)
         .run(new Arrivals(perSecond, 3), start, start + nanos, target);
   }
 
@@ -76,7 +76,7 @@ class PacerTest {
   void whatIsFarTooLateIsMissedAndTold() {
     run(1_000, SECOND, new Slow(0, 300 * MILLI));
     assertThat(missed).hasSizeBetween(150, 250);
-    assertThat(late).allMatch(nanos -> nanos <= Pacer.LATEST_NANOS);
+    assertThat(late).allMatch(nanos -> nanos <= Pacer.MAX_DELAY_NANOS);
     due.addAll(missed);
     assertThat(due).containsExactlyInAnyOrderElementsOf(schedule(1_000, SECOND));
   }
@@ -86,7 +86,7 @@ class PacerTest {
     new Pacer(clock, clock::pass, Long.MAX_VALUE)
         .run(new Arrivals(1_000, 3), start, start + SECOND, new Slow(0, 300 * MILLI));
     assertThat(due).isEqualTo(schedule(1_000, SECOND));
-    assertThat(late.get(10)).isGreaterThan(Pacer.LATEST_NANOS);
+    assertThat(late.get(10)).isGreaterThan(Pacer.MAX_DELAY_NANOS);
   }
 
   @Test
@@ -94,6 +94,6 @@ class PacerTest {
     run(10_000, SECOND, new Slow(MILLI, MILLI));
     assertThat(due).hasSizeBetween(1_000, 1_200);
     assertThat(due.size() + missed.size()).isEqualTo(schedule(10_000, SECOND).size());
-    assertThat(clock.nanos() - start).isBetween(SECOND, SECOND + Pacer.LATEST_NANOS + MILLI);
+    assertThat(clock.nanos() - start).isBetween(SECOND, SECOND + Pacer.MAX_DELAY_NANOS + MILLI);
   }
 }

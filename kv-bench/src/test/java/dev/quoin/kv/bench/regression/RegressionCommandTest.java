@@ -34,7 +34,7 @@ class RegressionCommandTest {
   }
 
   private int execute(String... arguments) {
-    return new CommandLine(new RegressionContribution().command())
+    return new CommandLine(new RegressionCommand())
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);
@@ -83,8 +83,8 @@ class RegressionCommandTest {
   @Test
   @Tag("campaign")
   void aNodeOfEachBuildServesEveryLoad() throws IOException {
-    Turns turns = new Turns(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
-    assertThat(turns.run(Build.released(RELEASE), Deployment.Kind.NODE, directory, fork -> {}))
+    Schedule schedule = new Schedule(RegressionCommand.QUICK_FLAGS, 1, 1, 0.01, 0);
+    assertThat(schedule.run(Build.released(RELEASE), Deployment.Kind.NODE, directory, fork -> {}))
         .containsOnlyKeys(Probe.Load.values())
         .allSatisfy((load, rates) -> assertThat(rates.ratio()).isPositive().isFinite());
   }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.quoin.kv.bench.contender.ContenderKind;
 import dev.quoin.kv.bench.contender.ContenderKind.Role;
-import dev.quoin.kv.bench.workload.Figure;
 import dev.quoin.kv.bench.workload.Floors;
 import dev.quoin.kv.bench.workload.Measurement;
+import dev.quoin.kv.bench.workload.Metric;
 import dev.quoin.kv.bench.workload.Rows;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.ByteArrayInputStream;
@@ -25,13 +25,13 @@ import org.w3c.dom.Document;
 class ReportTest {
   private final List<Measurement> rows = new ArrayList<>();
 
-  private void row(String contender, String workload, Map<Figure, Double> figures) {
+  private void row(String contender, String workload, Map<Metric, Double> metrics) {
     Durability durability = workload.startsWith("durable") ? Durability.SYNC : Durability.BUFFERED;
-    rows.add(new Measurement(contender, workload, 1024, durability, 1, 1, figures, null));
+    rows.add(new Measurement(contender, workload, 1024, durability, 1, 1, metrics, null));
   }
 
   private void rate(String contender, String workload, double rate) {
-    row(contender, workload, Map.of(Figure.RATE, rate));
+    row(contender, workload, Map.of(Metric.RATE, rate));
   }
 
   private static Map<String, ContenderKind> kinds() {
@@ -53,24 +53,26 @@ class ReportTest {
     kinds.put(name, new ContenderKind(name, role, ordered, Map.of(), "", opener));
   }
 
-  private String bar(String what) {
-    List<Verdict.Bar> bars = Verdict.judge(new Medians(rows), kinds(), 1024, Durability.BUFFERED);
-    return bars.stream()
-        .filter(bar -> bar.what().startsWith(what))
-        .map(bar -> bar.verdict() + " " + bar.found())
-        .findFirst()
-        .orElse("none");
+  private List<String> ratios() {
+    return new EngineRatios(new Medians(rows), kinds().values(), 1024, Durability.BUFFERED)
+        .compute().stream()
+            .map(
+                ratio ->
+                    ratio.name().replace("1024 B BUFFERED, ", "")
+                        + " = "
+                        + Numbers.ratio(ratio.value())
+                        + ", "
+                        + ratio.detail())
+            .toList();
   }
 
   @Test
-  void aBarIsPassedMissedOrNotThere() {
-    rate("mmap", Rows.PUT, 299_999);
-    row("mmap", Rows.GET, Map.of(Figure.RATE, 600_000.0, Figure.P95, 3.01));
-    assertThat(bar("mmap put >= 300K")).isEqualTo("MISS 300K");
-    assertThat(bar("mmap get >= 600K")).isEqualTo("PASS 600K");
-    assertThat(bar("mmap get p95")).isEqualTo("MISS 3.01 µs");
-    assertThat(bar("mmap mixed")).isEqualTo("none");
-    assertThat(bar("rocks put")).isEqualTo("none");
+  void aRatioNeedsBothResults() {
+    rate("mmap", Rows.PUT, 300_000);
+    rate("rocks", Rows.PUT, 100_000);
+    rate("mvstore", Rows.GET, 1);
+
+    assertThat(ratios()).isEmpty();
   }
 
   @Test
@@ -80,55 +82,26 @@ class ReportTest {
     rate("rocksdb-raw", Rows.GET, 100);
     rate("rocks", Rows.GET, 1000);
     rate("chronicle", Rows.GET, 1000);
-    assertThat(bar("mmap get >= 1.2x")).isEqualTo("PASS 1.20x of rocksdb-raw (100)");
+    assertThat(ratios())
+        .containsExactly(
+            "get: mmap / rocksdb-raw (fastest ordered peer) = 1.20x, 120 / 100 ops/s",
+            "get: rocks / rocksdb-raw = 10.0x, 1.00K / 100 ops/s");
   }
 
   @Test
-  void ratiosToRawAndFloorAndOneWriter() {
+  void ratiosToTheRawLibraryOneWriterAndAnIdleStore() {
     rate("rocks", Rows.MISS, 84);
     rate("rocksdb-raw", Rows.MISS, 100);
-    assertThat(bar("rocks miss")).isEqualTo("MISS 0.84x of 100");
     rate("mmap", Rows.DURABLE_1, 10);
     rate("mmap", Rows.DURABLE_64, 150);
-    assertThat(bar("mmap durable")).isEqualTo("PASS 15.0x: 150 against 10.0");
-    rate("mmap", Rows.PUT, 69);
-    rate(Floors.NAME, Rows.PWRITE, 100);
-    assertThat(bar("mmap put >= 0.7x")).isEqualTo("MISS 0.69x");
-  }
+    row("rocks", Rows.GET_COMPACTING, Map.of(Metric.P99, 20.1));
+    row("rocks", Rows.GET_REST, Map.of(Metric.P99, 10.0));
 
-  @Test
-  void compactionAndGarbage() {
-    row("rocks", Rows.GET_COMPACTING, Map.of(Figure.P99, 20.1));
-    row("rocks", Rows.GET_REST, Map.of(Figure.P99, 10.0));
-    row("rocks", Rows.SETTLE_OVERWRITTEN, Map.of(Figure.AMPLIFICATION, 1.3));
-    row("mmap", Rows.GET, Map.of(Figure.BEYOND_VALUE, 301.0, Figure.GC_SHARE, 0.02));
-    assertThat(bar("rocks reads while")).startsWith("MISS 2.01x");
-    assertThat(bar("rocks disk")).isEqualTo("PASS 1.30x");
-    assertThat(bar("mmap get garbage")).isEqualTo("MISS 301 B");
-    assertThat(bar("mmap get collection")).isEqualTo("MISS 2.00 %");
-  }
-
-  @Test
-  void theMemoryBarTellsWhoWorkedAndWhatStoppedTheOthers() {
-    rate("rocks", Rows.PUT, 1);
-    rate("rocks", Rows.GET, 1);
-    rows.add(
-        new Measurement(
-            "mmap",
-            Rows.PUT,
-            1024,
-            Durability.BUFFERED,
-            1,
-            1,
-            Map.of(),
-            "NO_SPACE: index: 300 MiB"));
-    List<Verdict.Bar> bars =
-        Verdict.smallHeap(new Medians(rows), kinds(), 1024, Durability.BUFFERED);
-    assertThat(bars)
-        .extracting(bar -> bar.verdict() + " " + bar.what() + ": " + bar.found())
+    assertThat(ratios())
         .containsExactly(
-            "PASS mmap in a small heap: NO_SPACE: index: 300 MiB",
-            "PASS rocks in a small heap: worked");
+            "miss: rocks / rocksdb-raw = 0.84x, 84.0 / 100 ops/s",
+            "mmap durable puts: 64 writers / 1 writer = 15.0x, 150 / 10.0 ops/s",
+            "rocks read p99: during compaction / idle = 2.01x, 20.1 / 10.0 µs");
   }
 
   @Test
@@ -142,12 +115,12 @@ class ReportTest {
         new Measurement(
             "mmap", Rows.PUT, 1024, Durability.BUFFERED, 1, 3, Map.of(), "NO_SPACE: full"));
     Medians medians = new Medians(rows);
-    assertThat(medians.get("mmap", Rows.GET, 1024, Durability.BUFFERED, Figure.RATE)).isEqualTo(3);
-    assertThat(medians.get("mmap", Rows.PUT, 1024, Durability.BUFFERED, Figure.RATE)).isEqualTo(3);
+    assertThat(medians.get("mmap", Rows.GET, 1024, Durability.BUFFERED, Metric.RATE)).isEqualTo(3);
+    assertThat(medians.get("mmap", Rows.PUT, 1024, Durability.BUFFERED, Metric.RATE)).isEqualTo(3);
     assertThat(medians.row("mmap", Rows.PUT, 1024, Durability.BUFFERED))
         .extracting(Measurement::problem)
         .isEqualTo("NO_SPACE: full");
-    assertThat(medians.get("mmap", Rows.MISS, 1024, Durability.BUFFERED, Figure.RATE)).isNaN();
+    assertThat(medians.get("mmap", Rows.MISS, 1024, Durability.BUFFERED, Metric.RATE)).isNaN();
   }
 
   @Test
@@ -160,7 +133,7 @@ class ReportTest {
             Durability.SYNC,
             64,
             2,
-            Map.of(Figure.RATE, 12.5, Figure.DISK, 1e9),
+            Map.of(Metric.RATE, 12.5, Metric.DISK, 1e9),
             null);
     Measurement failed =
         new Measurement(
@@ -180,7 +153,7 @@ class ReportTest {
         Map.of("mmap", "defaults"),
         rows,
         new Medians(rows),
-        List.of(new Verdict.Bar("PASS", "a", "b")));
+        List.of(new Ratio("a / b", 2, "")));
     List<String> names = new ArrayList<>();
     try (JsonParser json = MeasurementJson.FACTORY.createParser(text.toString())) {
       while (json.nextToken() != null) {
@@ -189,11 +162,11 @@ class ReportTest {
         }
       }
     }
-    assertThat(names).contains("header", "settings", "measurements", "medians", "bars");
+    assertThat(names).contains("header", "settings", "measurements", "medians", "ratios");
   }
 
   @Test
-  void theTextReportShowsRowsFloorsProblemsAndBars() {
+  void theTextReportShowsRowsFloorsProblemsAndRatios() {
     rate("mmap", Rows.PUT, 50_000);
     rate(Floors.NAME, Rows.PWRITE, 100_000);
     rows.add(
@@ -205,18 +178,18 @@ class ReportTest {
             1,
             1,
             Map.of(),
-            "cannot give SYNC"));
+            "durability SYNC is not supported"));
     String text =
         TextReport.render(
             Map.of("machine", "one"),
             new Medians(rows),
-            List.of(new Verdict.Bar("MISS", "bar", "found")),
+            List.of(Ratio.ofRates("a / b", 3, 2)),
             true);
     assertThat(text)
         .contains("machine:")
         .containsPattern("put BUFFERED +mmap +1 +50.0K +0.50x")
-        .contains("chronicle, durable-1, 1024 B, SYNC: cannot give SYNC")
-        .contains("MISS  bar  found");
+        .contains("chronicle, durable-1, 1024 B, SYNC: durability SYNC is not supported")
+        .containsPattern("a / b +1.50x +3.00 / 2.00 ops/s");
   }
 
   @Test

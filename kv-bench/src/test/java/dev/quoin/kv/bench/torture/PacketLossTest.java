@@ -3,7 +3,7 @@ package dev.quoin.kv.bench.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quoin.kv.bench.cluster.LocalCluster;
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -86,7 +86,7 @@ class ConnectionCallerTest {
   @Test
   void connectionsAreCalledInTurnAndAnswersAreLookedAt() {
     ConnectionCaller caller =
-        new ConnectionCaller(new Asked(payload, Operation.GET), List.of(one, other), clock);
+        new ConnectionCaller(new Requests(payload, Operation.GET), List.of(one, other), clock);
     long start = clock.nanos();
     OpenLoad load = new OpenLoad(caller, payload.keyCount(), clock, 8, start, 1);
     for (int i = 0; i < 5; i++) {
@@ -99,9 +99,9 @@ class ConnectionCallerTest {
     one.fail(ErrorCode.OVERLOADED);
     other.answer(payload.valueLength());
     other.answer(payload.valueLength());
-    assertThat(load.firstProblem()).contains("not what was asked for");
+    assertThat(load.firstProblem()).contains("unexpected response");
     OpenStep step = OpenStep.of(load, 0.5, new OpenStep.Server(0, 0, 0), 0);
-    assertThat(step.wanted()).isEqualTo(10);
+    assertThat(step.scheduled()).isEqualTo(10);
     assertThat(step.offered()).isEqualTo(10);
     assertThat(step.accepted()).isEqualTo(4);
     assertThat(step.refused()).isEqualTo(2);
@@ -111,12 +111,12 @@ class ConnectionCallerTest {
   @Test
   void everyOperationHasItsRequest() {
     for (Operation operation : List.of(Operation.GET, Operation.SET, Operation.BATCH)) {
-      Asked asked = new Asked(payload, operation);
-      assertThat(asked.request(3).isWrite()).isEqualTo(operation != Operation.GET);
-      assertThat(asked.problem(new Response.Written(new Version(1, 0))) == null)
+      Requests requests = new Requests(payload, operation);
+      assertThat(requests.request(3).isWrite()).isEqualTo(operation != Operation.GET);
+      assertThat(requests.problem(new Response.Written(new Version(1, 0))) == null)
           .isEqualTo(operation != Operation.GET);
     }
-    assertThat(new Asked(payload, Operation.BATCH).request(0))
+    assertThat(new Requests(payload, Operation.BATCH).request(0))
         .isInstanceOfSatisfying(
             Request.Batch.class,
             batch -> assertThat(batch.batch().writes()).hasSize(Payload.BATCH_WRITES));

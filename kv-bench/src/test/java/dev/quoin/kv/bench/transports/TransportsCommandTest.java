@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -20,7 +22,7 @@ class TransportsCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int execute(String... arguments) {
-    return new CommandLine(new TransportsContribution().command())
+    return new CommandLine(new TransportsCommand())
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);
@@ -28,7 +30,7 @@ class TransportsCommandTest {
 
   @Test
   @Tag("campaign")
-  void comparesAllWiresAndJudgesTheBars() throws Exception {
+  void comparesAllProtocolsAndReportsTheRatios() throws Exception {
     Path data = directory.resolve("data");
     Path json = directory.resolve("report/out.json");
     int code =
@@ -50,11 +52,11 @@ class TransportsCommandTest {
         .containsPattern("set +1 +1 +json +mmap +pool")
         .containsPattern("get +1 +4 +grpc +mmap +pool")
         .containsPattern("echo +1 +1 +netty-echo")
-        .contains("== bars ==")
-        .contains("native against resp >= 1.2x per CPU second")
-        .contains("gRPC against a bare echo >= 0.85x")
-        .contains("p50 <= 1.5x of a bare Netty echo")
-        .contains("20 idle connections, native: memory each <= 12 KB");
+        .contains("== ratios ==")
+        .contains("native / resp, server CPU time per op")
+        .contains("grpc / grpc-echo")
+        .contains("p50 of a single get: native / netty-echo")
+        .containsPattern("native +mmap +pool +20( +\\S+){2} +\\S+x +-?\\d");
     assertThat(json).content().contains("\"serverCpuMicrosPerOp\"").contains("\"bytesEach\"");
     try (Stream<Path> left = Files.list(data)) {
       assertThat(left).isEmpty();
@@ -89,20 +91,25 @@ class TransportsCommandTest {
         .containsPattern("set +grpc +mmap +event-loop +15 %")
         .containsPattern("set +native +mmap +event-loop +3.00x")
         .containsPattern("batch +native +mmap +event-loop +50 % after")
-        .contains("batch, native at 3.00x: p99 of what is accepted <= 5x of the unloaded p99")
-        .contains("batch, grpc at 3.00x: p99 of what is refused <= 5x of the unloaded p99")
-        .contains("set, native at 3.00x: heap <= 128 MiB above the unloaded")
-        .doesNotContain("resp");
+        .containsPattern("batch, native, .* offered: p99 of accepted requests / light load")
+        .containsPattern("batch, grpc, .* offered: p99 of refused requests / light load")
+        .contains("heap MiB")
+        .doesNotContainPattern("\\bresp\\b");
     assertThat(json)
         .content()
         .contains("\"p99Times\"", "\"overloadMedians\"", "\"missed\"", "\"refusedPerSecond\"");
   }
 
   @Test
-  void aRedisServerThatIsNotThereIsTold() {
-    int code = execute("--quick", "--keys=10", "--redis=localhost:1", "--data=" + directory);
-    assertThat(code).isEqualTo(3);
-    assertThat(err.toString()).contains("refused");
+  void anUnreachableRedisServerIsReported() throws Exception {
+    // A port that is bound but not listening refuses connections.
+    try (Socket reserved = new Socket()) {
+      reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+      String redis = "--redis=127.0.0.1:" + reserved.getLocalPort();
+
+      assertThat(execute("--quick", "--keys=10", redis, "--data=" + directory)).isEqualTo(3);
+      assertThat(err.toString()).contains("refused");
+    }
   }
 
   @Test

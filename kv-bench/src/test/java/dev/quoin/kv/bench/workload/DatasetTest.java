@@ -51,7 +51,7 @@ class DatasetTest {
     Dataset data = new Dataset(10, 16, 100, 1);
     byte[] value = data.value(3, 2);
     data.check(3, value, 0, 100);
-    assertThat(data.checkWhole(3, value, 0, 100)).isEqualTo(2);
+    assertThat(data.checkComplete(3, value, 0, 100)).isEqualTo(2);
     assertThat(value).isNotEqualTo(data.value(3, 1)).isNotEqualTo(data.value(4, 2));
 
     assertThatThrownBy(() -> data.check(4, value, 0, 100)).hasMessageContaining("entry 3");
@@ -60,6 +60,6 @@ class DatasetTest {
     assertThatThrownBy(() -> data.check(3, value, 0, 100)).hasMessageContaining("entry 3");
     value[99]--;
     value[50]++;
-    assertThatThrownBy(() -> data.checkWhole(3, value, 0, 100)).hasMessageContaining("entry 3");
+    assertThatThrownBy(() -> data.checkComplete(3, value, 0, 100)).hasMessageContaining("entry 3");
   }
 }

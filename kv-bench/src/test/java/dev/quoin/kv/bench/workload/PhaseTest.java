@@ -45,7 +45,7 @@ class PhaseTest {
     Phase.Result result =
         new Phase(1, 64, Long.MAX_VALUE / 4)
             .run(10_000, t -> marking(new BitSet(), new long[64], new Object[64]));
-    assertThat(result.figures(1, 0).get(Figure.ALLOCATED)).isLessThan(100);
+    assertThat(result.metrics(1, 0).get(Metric.ALLOCATED)).isLessThan(100);
   }
 
   @Test
@@ -66,8 +66,8 @@ class PhaseTest {
                       }
                     });
     assertThat(kept[0]).isNotNull();
-    assertThat(result.figures(1, 1016).get(Figure.ALLOCATED)).isBetween(1000.0, 1100.0);
-    assertThat(result.figures(1, 1016).get(Figure.BEYOND_VALUE)).isLessThan(100);
+    assertThat(result.metrics(1, 1016).get(Metric.ALLOCATED)).isBetween(1000.0, 1100.0);
+    assertThat(result.metrics(1, 1016).get(Metric.BEYOND_VALUE)).isLessThan(100);
   }
 
   @Test
@@ -86,10 +86,10 @@ class PhaseTest {
                       @Override
                       public void run(int slot) {}
                     });
-    Map<Figure, Double> figures = result.figures(10, 0);
-    assertThat(figures.get(Figure.MAX)).isLessThan(2_000);
-    assertThat(figures.get(Figure.RATE)).isGreaterThan(10_000);
-    assertThat(figures.get(Figure.MEASURED)).isEqualTo(200);
+    Map<Metric, Double> metrics = result.metrics(10, 0);
+    assertThat(metrics.get(Metric.MAX)).isLessThan(2_000);
+    assertThat(metrics.get(Metric.RATE)).isGreaterThan(10_000);
+    assertThat(metrics.get(Metric.MEASURED)).isEqualTo(200);
   }
 
   @Test

@@ -47,11 +47,13 @@ class StoreRunTest {
 
     for (Measurement row : rows) {
       boolean refused = row.durability() == Durability.SYNC && !kind.supports(Durability.SYNC);
-      assertThat(row.problem()).as(row.workload()).isEqualTo(refused ? "cannot give SYNC" : null);
+      assertThat(row.problem())
+          .as(row.workload())
+          .isEqualTo(refused ? "durability SYNC is not supported" : null);
       boolean sequence =
           !row.workload().startsWith("settle") && !row.workload().equals(Rows.REOPEN);
       if (!refused && sequence) {
-        assertThat(row.get(Figure.RATE)).as(row.workload()).isPositive();
+        assertThat(row.get(Metric.RATE)).as(row.workload()).isPositive();
       }
     }
     Set<String> expected = new HashSet<>(Rows.STORES);
@@ -109,7 +111,7 @@ class StoreRunTest {
             store.get(
                 store.key(data.key(ordinal)),
                 (array, from, length) -> {
-                  version[0] = data.checkWhole(ordinal, array, from, length);
+                  version[0] = data.checkComplete(ordinal, array, from, length);
                 }))
         .isTrue();
     return version[0];
@@ -122,7 +124,7 @@ class StoreRunTest {
         reverse,
         (key, keyFrom, keyLength, value, from, length) -> {
           long ordinal = data.ordinal(key, keyFrom, keyLength);
-          data.checkWhole(ordinal, value, from, length);
+          data.checkComplete(ordinal, value, from, length);
           ordinals.add(ordinal);
         });
     if (!ordered) {
@@ -159,7 +161,9 @@ class StoreRunTest {
         .singleElement()
         .satisfies(
             row ->
-                assertThat(row.problem()).contains("has no value").contains("(at: get, shuffled)"));
+                assertThat(row.problem())
+                    .contains("has no value")
+                    .contains("(during: get, shuffled)"));
   }
 
   @Test
@@ -169,7 +173,9 @@ class StoreRunTest {
     List<Measurement> rows = new ArrayList<>();
     new StoreRun(chronicle, plan("chronicle", Durability.SYNC), directory, step -> {}, rows::add)
         .run();
-    assertThat(rows).isNotEmpty().allMatch(row -> "cannot give SYNC".equals(row.problem()));
+    assertThat(rows)
+        .isNotEmpty()
+        .allMatch(row -> "durability SYNC is not supported".equals(row.problem()));
   }
 
   @Test
@@ -179,7 +185,7 @@ class StoreRunTest {
     assertThat(rows)
         .extracting(Measurement::workload)
         .containsExactlyInAnyOrderElementsOf(Rows.FLOORS);
-    assertThat(rows).allMatch(row -> row.get(Figure.RATE) > 0);
+    assertThat(rows).allMatch(row -> row.get(Metric.RATE) > 0);
   }
 
   @Test

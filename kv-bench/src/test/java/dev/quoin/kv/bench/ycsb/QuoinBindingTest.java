@@ -78,6 +78,7 @@ class QuoinBindingTest {
 
   @Test
   void itAsksWhereTheStoreIs() {
-    assertThatThrownBy(new QuoinBinding()::init).hasMessageContaining("exactly one of them");
+    assertThatThrownBy(new QuoinBinding()::init)
+        .hasMessageContaining("exactly one of quoin.endpoints");
   }
 }

@@ -17,10 +17,7 @@ class YcsbCommandTest {
 
   private int execute(String... arguments) {
     PrintWriter out = new PrintWriter(said, true);
-    return new CommandLine(new YcsbContribution().command())
-        .setOut(out)
-        .setErr(out)
-        .execute(arguments);
+    return new CommandLine(new YcsbCommand()).setOut(out).setErr(out).execute(arguments);
   }
 
   @Test
@@ -44,8 +41,8 @@ class YcsbCommandTest {
     assertThat(said.toString())
         .containsPattern("A +mmap +verify +\\d")
         .containsPattern("E +mmap +scan +\\d")
-        .containsPattern("QuoinBinding, from load on: .*exactly one of them")
-        .doesNotContain("mmap, from");
+        .containsPattern("QuoinBinding, workload load and later: .*exactly one of quoin.endpoints")
+        .doesNotContain("mmap, workload");
     assertThat(data).isEmptyDirectory();
   }
 
@@ -59,7 +56,7 @@ class YcsbCommandTest {
             "--records=1",
             "-p=db=x",
             "--stores=,",
-            "-p=quoin.endpoints=localhost:1")) {
+            "-p=quoin.engine=rocks")) {
       assertThat(execute(mistake)).as(mistake).isEqualTo(2);
     }
   }

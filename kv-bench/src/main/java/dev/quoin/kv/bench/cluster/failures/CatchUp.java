@@ -1,0 +1,73 @@
+package dev.quoin.kv.bench.cluster.failures;
+
+import dev.quoin.kv.bench.cluster.local.LocalCluster;
+import dev.quoin.kv.bench.cluster.local.Recovery;
+import dev.quoin.kv.bench.cluster.store.QuoinStore;
+import dev.quoin.kv.bench.cluster.store.StoreTarget;
+import dev.quoin.kv.bench.load.Operation;
+import dev.quoin.kv.bench.load.Runner;
+import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.client.ClusterAdmin;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Pauses a node for a number of writes, resumes it, and measures the cluster's write throughput
+ * while the node catches up.
+ */
+record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<String> progress) {
+  private static final double WARMUP_SECONDS = 5;
+  private static final long STEP_MILLIS = 100;
+
+  /** Pauses and resumes the last node, and returns a summary. */
+  String run(FailuresPlan plan) throws IOException, InterruptedException {
+    ClusterAdmin admin = store.client().admin();
+    String node = cluster.nodes().get(cluster.nodes().size() - 1);
+    try (Runner.Running writes =
+        runner.start(new StoreTarget(store), Operation.SET, plan.clients(), 1)) {
+      writes.runFor(WARMUP_SECONDS);
+      progress.accept("measuring write throughput before the pause");
+      double before = rate(writes, () -> false, plan.seconds());
+      progress.accept("pausing " + node + " for " + plan.missed() + " writes");
+      cluster.pause(node, true);
+      long missed = 0;
+      while (missed < plan.missed()) {
+        missed += next(writes);
+      }
+      cluster.pause(node, false);
+      long begun = System.nanoTime();
+      double during = rate(writes, () -> Recovery.isRecovered(admin), Double.MAX_VALUE);
+      double took = (System.nanoTime() - begun) / 1e9;
+      writes.stop();
+      return "%s was paused for %s writes and caught up in %s s; %s writes/s before the pause, %s during catch-up (%s)"
+          .formatted(
+              node,
+              Numbers.count((double) missed),
+              Numbers.digits(took),
+              Numbers.count(before),
+              Numbers.count(during),
+              Numbers.ratio(during / before));
+    }
+  }
+
+  /** Measures writes per second until the time is up or {@code done} returns true. */
+  private static double rate(Runner.Running writes, BooleanSupplier done, double seconds)
+      throws InterruptedException {
+    var unused = writes.drainLatencies();
+    long begun = System.nanoTime();
+    long count = 0;
+    double took = 0;
+    while (took < seconds && (took == 0 || !done.getAsBoolean())) {
+      count += next(writes);
+      took = (System.nanoTime() - begun) / 1e9;
+    }
+    return count / took;
+  }
+
+  private static long next(Runner.Running writes) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
+    return writes.drainLatencies().getTotalCount();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * {@code kv bench failures}, which measures how node failures affect clients. Start at {@code
+ * Failures}.
+ */
+@NullMarked
+package dev.quoin.kv.bench.cluster.failures;
+
+import org.jspecify.annotations.NullMarked;

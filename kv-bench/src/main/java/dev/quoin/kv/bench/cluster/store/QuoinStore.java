@@ -1,0 +1,68 @@
+package dev.quoin.kv.bench.cluster.store;
+
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.bench.load.Operation;
+import dev.quoin.kv.bench.load.Payload;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.transport.netty.NettyOptions;
+import dev.quoin.kv.transport.netty.NettyTransport;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A Quoin cluster, accessed through one {@link KvClient} with default settings. */
+public final class QuoinStore implements Store {
+  public static final String NAME = "quoin";
+
+  private final Payload payload;
+  private final List<String> endpoints;
+  private final KvClient client;
+  private final AsyncKeyspace keyspace;
+
+  /** Creates a client with the given number of event loop threads. It connects on first use. */
+  public QuoinStore(List<String> endpoints, int threads, Payload payload) {
+    this.payload = payload;
+    this.endpoints = endpoints;
+    this.client =
+        KvClient.builder()
+            .transport(NettyTransport.client(NettyOptions.builder().threads(threads).build()))
+            .endpoints(endpoints.toArray(String[]::new))
+            .build();
+    this.keyspace = client.keyspace(Kv.DEFAULT_KEYSPACE).async();
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public String describe() {
+    return String.join(",", endpoints) + ", KvClient with default settings";
+  }
+
+  /** Returns a store with a separate client for the same nodes. The caller must close it. */
+  public QuoinStore another() {
+    return new QuoinStore(endpoints, 1, payload);
+  }
+
+  /** Returns the client, for Quoin-specific operations. */
+  public KvClient client() {
+    return client;
+  }
+
+  @Override
+  public CompletableFuture<?> call(Operation operation, int key) {
+    return operation == Operation.GET
+        ? keyspace
+            .get(payload.keyBytes(key))
+            .thenAccept(
+                entry -> payload.check(entry.map(found -> found.value().length()).orElse(-1)))
+        : keyspace.put(payload.keyBytes(key), payload.valueBytes(key));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

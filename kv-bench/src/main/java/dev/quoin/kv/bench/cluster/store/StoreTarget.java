@@ -1,0 +1,105 @@
+package dev.quoin.kv.bench.cluster.store;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.bench.load.Batches;
+import dev.quoin.kv.bench.load.Caller;
+import dev.quoin.kv.bench.load.Load;
+import dev.quoin.kv.bench.load.LoadConnection;
+import dev.quoin.kv.bench.load.LoadTarget;
+import dev.quoin.kv.bench.load.Operation;
+import dev.quoin.kv.spi.internal.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts a {@link Store} to the load generators. In a closed loop, each connection is a logical
+ * client that waits for its responses. In an open loop, every request is a write. All requests
+ * share the store's client.
+ */
+public record StoreTarget(Store store) implements LoadTarget, Caller {
+  /** Delays the next request after a failure, to avoid a busy loop when the store is down. */
+  private static final Executor PAUSE =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
+  @Override
+  public CompletableFuture<LoadConnection> connect() {
+    return CompletableFuture.completedFuture(new Client(store));
+  }
+
+  @Override
+  public double cpuNanos() {
+    return CpuTime.othersNanos();
+  }
+
+  @Override
+  public void call(int key, Callback callback) {
+    var unused =
+        store
+            .call(Operation.SET, key)
+            .whenComplete(
+                (response, failure) -> {
+                  Throwable cause = cause(failure);
+                  if (cause == null) {
+                    callback.accepted();
+                  } else if (cause instanceof KvException known
+                      && known.code() == ErrorCode.OVERLOADED) {
+                    callback.refused();
+                  } else {
+                    callback.failed(cause.toString());
+                  }
+                });
+  }
+
+  private static @Nullable Throwable cause(@Nullable Throwable failure) {
+    return failure == null ? null : Futures.unwrap(failure);
+  }
+
+  @Override
+  public String toString() {
+    return store.name();
+  }
+
+  private record Client(Store store) implements LoadConnection {
+    @Override
+    public CompletableFuture<Void> run(Load load) {
+      Calls calls = new Calls(store, load);
+      calls.batches.next();
+      return calls.batches.finished();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static final class Calls {
+    private final Store store;
+    private final Load load;
+    private final Batches batches;
+
+    Calls(Store store, Load load) {
+      this.store = store;
+      this.load = load;
+      this.batches = new Batches(load, this::send);
+    }
+
+    private void send(int requests) {
+      for (int i = 0; i < requests; i++) {
+        var unused =
+            store
+                .call(load.operation(), load.nextKey())
+                .whenComplete((response, failure) -> ended(cause(failure)));
+      }
+    }
+
+    private void ended(@Nullable Throwable failure) {
+      if (failure == null) {
+        batches.ended(null);
+      } else {
+        PAUSE.execute(() -> batches.ended(failure.toString()));
+      }
+    }
+  }
+}

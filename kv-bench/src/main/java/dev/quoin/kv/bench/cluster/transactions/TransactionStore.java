@@ -1,0 +1,73 @@
+package dev.quoin.kv.bench.cluster.transactions;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Kv;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.bench.cluster.store.Store;
+import dev.quoin.kv.bench.load.Operation;
+import dev.quoin.kv.bench.load.Payload;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.ShardMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A store that performs each write as a transaction, on one key or on two keys in different shards.
+ *
+ * @param client the client, which the caller closes
+ * @param map the shard map, fetched in advance to keep that call out of the measurement
+ * @param shards the number of shards that each transaction writes to: 1 or 2
+ */
+record TransactionStore(KvClient client, ShardMap map, Payload payload, int shards)
+    implements Store {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  @Override
+  public String name() {
+    return "quoin, transactions on " + shards + " shard(s)";
+  }
+
+  @Override
+  public String describe() {
+    return name();
+  }
+
+  @Override
+  public CompletableFuture<?> call(Operation operation, int key) {
+    List<Request> puts = new ArrayList<>(List.of(put(key)));
+    if (shards > 1) {
+      puts.add(put(elsewhere(key)));
+    }
+    return client.commit(new Request.Transact(List.of(), puts, List.of()), TIMEOUT);
+  }
+
+  private Request put(int key) {
+    return new Request.Put(
+        Kv.DEFAULT_KEYSPACE, payload.keyBytes(key), payload.valueBytes(key), PutOptions.ALWAYS);
+  }
+
+  /** Returns the next key that belongs to a different shard. */
+  private int elsewhere(int key) {
+
+    long group = group(key);
+    for (int i = 1; i < payload.keyCount(); i++) {
+      int other = (key + i) % payload.keyCount();
+      if (group(other) != group) {
+        return other;
+      }
+    }
+    throw new IllegalStateException(
+        "all keys are in shard " + group + ", but this workload needs at least two shards");
+  }
+
+  private long group(int key) {
+    Bytes bytes = payload.keyBytes(key);
+    return map.shard(map.keyspace(Kv.DEFAULT_KEYSPACE), bytes).group();
+  }
+
+  @Override
+  public void close() {}
+}

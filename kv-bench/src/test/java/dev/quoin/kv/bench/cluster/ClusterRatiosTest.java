@@ -1,0 +1,81 @@
+package dev.quoin.kv.bench.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.bench.OutputOptions;
+import dev.quoin.kv.bench.TimingOptions;
+import dev.quoin.kv.bench.cluster.local.NodeOptions;
+import dev.quoin.kv.bench.cluster.store.EtcdStore;
+import dev.quoin.kv.bench.cluster.store.QuoinStore;
+import dev.quoin.kv.bench.load.LoadMetrics;
+import dev.quoin.kv.bench.report.Numbers;
+import dev.quoin.kv.bench.report.Ratio;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ClusterRatiosTest {
+  private final Map<Row.Key, LoadMetrics> rows = new HashMap<>();
+
+  private static ClusterPlan plan() {
+    return new ClusterPlan(
+        List.of("localhost:7400"),
+        List.of("localhost:2379"),
+        Workload.STORE_WORKLOADS,
+        500,
+        256,
+        2_000,
+        10,
+        256,
+        3,
+        new NodeOptions(),
+        1,
+        1,
+        new TimingOptions(1),
+        1,
+        new OutputOptions());
+  }
+
+  private void row(Workload workload, String store, double rate, double p50, double p99) {
+    rows.put(
+        new Row.Key(workload, store), new LoadMetrics(rate, p50, p50, p99, p99, 1, 1, 0, null));
+  }
+
+  private List<String> ratios() {
+    return ClusterRatios.of(plan(), rows).stream()
+        .map(ratio -> ratio.name() + " = " + Numbers.ratio(ratio.value()))
+        .toList();
+  }
+
+  @Test
+  void eachRowIsComparedWithEtcdOrTheBaselines() {
+    row(Workload.WRITES, QuoinStore.NAME, 16_000, 30_000, 50_000);
+    row(Workload.WRITES, EtcdStore.NAME, 4_000, 120_000, 40_000);
+    row(Workload.OFFERED, QuoinStore.NAME, 2_000, 1_100, 16_000);
+    row(Workload.OFFERED, EtcdStore.NAME, 2_000, 4_400, 32_000);
+    row(Workload.READS, QuoinStore.NAME, 29_000, 1, 1);
+    row(Workload.READS, EtcdStore.NAME, 10_000, 1, 1);
+    row(Workload.SINGLE, QuoinStore.NAME, 1_000, 900, 1_000);
+    row(Workload.FSYNC, Row.Key.FLOOR, 3_000, 400, 500);
+    row(Workload.ECHO, Row.Key.FLOOR, 20_000, 30, 40);
+    assertThat(ratios())
+        .containsExactly(
+            "500 clients write: quoin / etcd = 4.00x",
+            "500 clients write: quoin / etcd, p99 = 1.25x",
+            "2.00K writes/s offered: quoin / etcd, p50 = 0.25x",
+            "2.00K writes/s offered: quoin / etcd, p99 = 0.50x",
+            "256 clients read: quoin / etcd = 2.90x",
+            "256 clients read: quoin / etcd, p99 = 1.00x",
+            "1 client writes: p50 / (one fsync + two round trips) = 1.96x");
+  }
+
+  @Test
+  void aLoadThatDidNotRunIsOmittedAndOneThatFailedHasNoValue() {
+    row(Workload.WRITES, QuoinStore.NAME, 16_000, 30_000, 50_000);
+    rows.put(new Row.Key(Workload.WRITES, EtcdStore.NAME), LoadMetrics.failed("gone"));
+    assertThat(ClusterRatios.of(plan(), rows))
+        .extracting(Ratio::value)
+        .containsExactly(Double.NaN, Double.NaN);
+  }
+}
