@@ -9,39 +9,39 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much room the disk of a node has, looked at now and then, so that a full one need not stop
- * the node. Files of the log are written in full when they are made: what fits into them can always
- * be logged, be it a term, a vote, a removal, or what others have committed. What adds data is
- * refused earlier, while the engines still have room to apply it. Thread-safe.
+ * Tracks a node's free disk space, so that a full disk does not stop the node. Log files are
+ * preallocated, so terms, votes, deletes and entries committed by other nodes can be logged as long
+ * as they fit in those files. Writes that add data are rejected earlier, while the engines still
+ * have space to apply them. Thread-safe.
  */
 public final class DiskRoom {
-  /** With less, the node takes no data and leads nothing if others can. */
-  private static final long LEAST_BYTES = 64L << 20;
+  /** Below this much free space, the node rejects new data and gives up leadership if it can. */
+  private static final long MIN_FREE_BYTES = 64L << 20;
 
-  /** From here on it does again. */
-  private static final long ENOUGH_BYTES = 96L << 20;
+  /** The free space at which the node accepts new data again. */
+  private static final long RESUME_BYTES = 96L << 20;
 
-  /** With so much the log can begin further files. */
+  /** With this much free space, the log can safely allocate more files. */
   private static final long PLENTY_BYTES = 256L << 20;
 
-  /** What the log needs for terms, votes and marks until there is room again. */
+  /** The log space reserved for terms, votes and snapshot metadata while the disk is full. */
   private static final long MARGIN_BYTES = 256 << 10;
 
-  /** What must be left in the log for its oldest part to be written again. */
-  private static final long CARRYING_BYTES = 8L << 20;
+  /** The log space that compaction needs to copy live records. */
+  private static final long COMPACTION_BYTES = 8L << 20;
 
   private final FileStore files;
   private final Path directory;
   private final PhysicalLog log;
 
-  /** Of entries that are on their way into the log. */
-  private final AtomicLong promised = new AtomicLong();
+  /** The bytes reserved for proposed entries that are still in flight. */
+  private final AtomicLong reserved = new AtomicLong();
 
   private volatile long usable;
   private volatile long reusable;
   private volatile boolean isShort;
 
-  /** Looks for the first time. */
+  /** Creates a tracker and takes the first measurement. */
   public DiskRoom(FileStore files, Path directory, PhysicalLog log) {
     this.files = files;
     this.directory = directory;
@@ -50,46 +50,47 @@ public final class DiskRoom {
   }
 
   /**
-   * Looks how much there is.
+   * Measures the free space again.
    *
-   * @throws KvException IO_ERROR if the directory is gone: what is written from now on is lost
+   * @throws KvException IO_ERROR if the directory was removed, since later writes would be lost
    */
   public void look() {
     try {
       usable = files.usableBytes(directory);
     } catch (IOException e) {
       if (!files.exists(directory)) {
-        throw KvException.inDoubt(ErrorCode.IO_ERROR, directory + " was removed", e);
+        throw KvException.inDoubt(
+            ErrorCode.IO_ERROR, "data directory " + directory + " was removed", e);
       }
-      // Whoever writes will see what is wrong with it.
+      // The next write will report the underlying problem.
       usable = Long.MAX_VALUE;
     }
-    isShort = usable < (isShort ? ENOUGH_BYTES : LEAST_BYTES) - reusable;
+    isShort = usable < (isShort ? RESUME_BYTES : MIN_FREE_BYTES) - reusable;
   }
 
-  /** Returns whether the file system has so little room that engines should give some back. */
+  /** Returns whether free space is low enough that engines should reclaim some. */
   public boolean isLow() {
-    return usable < ENOUGH_BYTES;
+    return usable < RESUME_BYTES;
   }
 
-  /** Counts room within the files of engines that never shrink them. */
+  /** Sets the amount of free space inside engine files that never shrink. */
   public void setReusable(long bytes) {
     reusable = bytes;
   }
 
-  /** Returns whether there is too little to take anything that adds data. */
+  /** Returns whether the disk is too full to accept writes that add data. */
   public boolean isShort() {
     return isShort;
   }
 
-  /** Returns whether entries of so many bytes fit into the log. */
+  /** Returns whether {@code bytes} of new entries fit in the log. */
   public boolean hasRoom(long bytes) {
-    return fits(promised.get() + bytes);
+    return fits(reserved.get() + bytes);
   }
 
-  /** Keeps room in the log for an entry, until {@link #release}; false if there is none. */
+  /** Reserves log space for an entry until {@link #release}. Returns false if it does not fit. */
   boolean reserve(long bytes) {
-    if (fits(promised.addAndGet(bytes))) {
+    if (fits(reserved.addAndGet(bytes))) {
       return true;
     }
     release(bytes);
@@ -97,15 +98,15 @@ public final class DiskRoom {
   }
 
   void release(long bytes) {
-    promised.addAndGet(-bytes);
+    reserved.addAndGet(-bytes);
   }
 
   private boolean fits(long bytes) {
     return usable >= PLENTY_BYTES || log.roomBytes() - MARGIN_BYTES >= bytes;
   }
 
-  /** Returns whether the log may write again what is needed of its oldest part. */
+  /** Returns whether the log has enough space for compaction. */
   public boolean mayCarry() {
-    return hasRoom(CARRYING_BYTES);
+    return hasRoom(COMPACTION_BYTES);
   }
 }

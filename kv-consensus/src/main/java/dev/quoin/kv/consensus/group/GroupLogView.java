@@ -7,9 +7,9 @@ import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.consensus.replica.ReplicaLog;
 import org.jspecify.annotations.Nullable;
 
-/** A group's part of the shared log, as its replica reads it again. */
+/** Adapts a group's part of the shared log to {@link ReplicaLog}. */
 public record GroupLogView(GroupLog log) implements ReplicaLog {
-  /** An entry without commands begins a term; whatever is no command changes members. */
+  /** Returns null for the empty entry that starts a term, and for membership changes. */
   @Override
   public @Nullable Bytes read(long index) {
     LoggedEntry entry = log.entry(index);

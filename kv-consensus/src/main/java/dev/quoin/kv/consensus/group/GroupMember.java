@@ -24,13 +24,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's membership in one Raft group: who leads it, who belongs to it, how far its log goes,
- * and how leader and members are changed. Thread-safe; nothing blocks.
+ * This node's membership in one Raft group. Reports the leader, members and log progress, and
+ * changes leadership and membership. Thread-safe and non-blocking.
  *
- * <p>Futures complete on the group's loop, in a turn: what depends on them must not block either.
- * They fail with {@link KvException}s: UNAVAILABLE, NOT_APPLIED, if this node does not lead or
- * another change is under way, so that it can be tried again; IN_DOUBT if the leader changes
- * meanwhile. A change that holds already succeeds.
+ * <p>Futures complete on the group's loop, so their callbacks must not block. They fail with a
+ * {@link KvException}: a retryable UNAVAILABLE (NOT_APPLIED) if this node is not the leader or
+ * another change is in progress, or IN_DOUBT if the leader changes meanwhile. A change that is
+ * already in effect succeeds.
  */
 public final class GroupMember {
   private final RaftGroup group;
@@ -39,36 +39,36 @@ public final class GroupMember {
   private volatile CompletableFuture<?> refreshed = CompletableFuture.completedFuture(null);
   private volatile @Nullable RaftNodeReport report;
 
-  /** What the listener was told last; of the loop. */
-  private @Nullable NodeId toldLeader;
+  /** The leader last reported to the listener. Confined to the loop thread. */
+  private @Nullable NodeId notifiedLeader;
 
-  private int toldTerm;
+  private int notifiedTerm;
 
   private GroupMember(
-      Function<RaftNodeReportListener, RaftGroup> maker, LeadershipListener listener) {
+      Function<RaftNodeReportListener, RaftGroup> factory, LeadershipListener listener) {
     this.listener = listener;
-    this.group = maker.apply(this::reported);
+    this.group = factory.apply(this::onReport);
     this.self = (NodeId) group.node().getLocalEndpoint();
   }
 
   /**
-   * Returns the membership of a group that is yet to be started.
+   * Creates a member whose group is not started yet.
    *
-   * @param maker makes the group, with this listener among its parts
-   * @param listener is told of leaders
+   * @param factory creates the group, which must use the given report listener
+   * @param listener is notified of leader changes
    */
   public static GroupMember of(
-      Function<RaftNodeReportListener, RaftGroup> maker, LeadershipListener listener) {
-    return new GroupMember(maker, listener);
+      Function<RaftNodeReportListener, RaftGroup> factory, LeadershipListener listener) {
+    return new GroupMember(factory, listener);
   }
 
   /**
-   * Returns the membership of a group whose log is the node's, yet to be started: it goes on with
-   * what the log has of it, or begins.
+   * Creates a member that is backed by the node's shared log and not started yet. It resumes from
+   * the group's state in the log, if there is any.
    *
    * @param machine see {@link RaftGroup.Parts}
-   * @param listener is told of leaders
-   * @throws KvException DAMAGED if the log has too little of the group
+   * @param listener is notified of leader changes
+   * @throws KvException DAMAGED if the group's state in the log is incomplete
    */
   public static GroupMember of(
       GroupSpec spec,
@@ -81,17 +81,17 @@ public final class GroupMember {
     RestoredRaftState restored = RestoredGroup.of(log);
     return of(
         reports -> {
-          RaftGroup.Parts made =
+          RaftGroup.Parts raftParts =
               new RaftGroup.Parts(store, machine, parts.platform().random(), reports);
           return restored == null
               ? RaftGroup.create(
                   spec.number(),
                   parts.loop(),
                   options,
-                  made,
+                  raftParts,
                   spec.self(),
                   List.copyOf(spec.originalMembers()))
-              : RaftGroup.restore(spec.number(), parts.loop(), options, made, restored);
+              : RaftGroup.restore(spec.number(), parts.loop(), options, raftParts, restored);
         },
         listener);
   }
@@ -101,41 +101,41 @@ public final class GroupMember {
     return group;
   }
 
-  /** Returns who this is in the group. */
+  /** Returns this member's id. */
   public NodeId self() {
     return self;
   }
 
-  /** Returns who leads, or null if nobody is known to. */
+  /** Returns the leader, or null if none is known. */
   public @Nullable NodeId leader() {
     boolean halted = group.loop().haltedBy() != null;
     return halted ? null : (NodeId) group.node().getTerm().getLeaderEndpoint();
   }
 
   /**
-   * Returns whether this node leads, as far as it knows: one that is cut off from the others needs
-   * a while to notice.
+   * Returns whether this node believes that it is the leader. A partitioned leader takes a while to
+   * notice that it no longer is.
    */
   public boolean leads() {
     return self.equals(leader());
   }
 
-  /** Returns the term it is in. */
+  /** Returns the current term. */
   public int term() {
     return group.node().getTerm().getTerm();
   }
 
-  /** Returns the members, those without a vote included. */
+  /** Returns all members, including learners. */
   public Collection<NodeId> members() {
     return ids(group.node().getEffectiveMembers().getMembers());
   }
 
-  /** Returns the members that vote. */
+  /** Returns the voting members. */
   public Collection<NodeId> voters() {
     return ids(group.node().getEffectiveMembers().getVotingMembers());
   }
 
-  /** Returns whether a change of the members is under way, which may yet come to nothing. */
+  /** Returns whether there is an uncommitted membership change, which may still be overwritten. */
   public boolean isChanging() {
     return group.node().getEffectiveMembers().getLogIndex()
         != group.node().getCommittedMembers().getLogIndex();
@@ -145,34 +145,34 @@ public final class GroupMember {
     return endpoints.stream().map(NodeId.class::cast).toList();
   }
 
-  /** Returns what this node is in the group. */
+  /** Returns this node's role in the group. */
   public RaftRole role() {
     RaftNodeReport last = report;
     return last == null ? RaftRole.FOLLOWER : last.getRole();
   }
 
-  /** Returns the last entry of the log, as of the last {@link #refresh}. */
+  /** Returns the last log index as of the last {@link #refresh}. */
   public long lastIndex() {
     RaftNodeReport last = report;
     return last == null ? 0 : last.getLog().getLastLogOrSnapshotIndex();
   }
 
-  /** Returns the last entry known to be committed, as of the last {@link #refresh}. */
+  /** Returns the commit index as of the last {@link #refresh}. */
   public long commitIndex() {
     RaftNodeReport last = report;
     return last == null ? 0 : last.getLog().getCommitIndex();
   }
 
   /**
-   * Returns up to where a member's log is known to be that of this leader, as of the last {@link
-   * #refresh}; 0 if that is not known, or this node does not lead.
+   * Returns the highest index known to be replicated on a member as of the last {@link #refresh},
+   * or 0 if that is unknown or this node is not the leader.
    */
   public long matchIndex(NodeId member) {
     RaftNodeReport last = report;
     return last == null ? 0 : last.getLog().getFollowerMatchIndices().getOrDefault(member, 0L);
   }
 
-  /** Has the figures above renewed, and returns when they are: by one of the loop's next turns. */
+  /** Refreshes the log indices that this class reports. Completes in a later turn of the loop. */
   public CompletableFuture<?> refresh() {
     CompletableFuture<?> last = refreshed;
     if (last.isDone()) {
@@ -187,12 +187,12 @@ public final class GroupMember {
   }
 
   /**
-   * Has an operation replicated, if this node leads.
+   * Replicates an operation if this node is the leader.
    *
-   * @return what the state machine of this node has made of it
+   * @return the result from the local state machine
    */
   public CompletableFuture<Object> propose(Operation operation) {
-    CompletableFuture<Object> answer = new CompletableFuture<>();
+    CompletableFuture<Object> result = new CompletableFuture<>();
     var unused =
         group
             .node()
@@ -200,27 +200,27 @@ public final class GroupMember {
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
-                    answer.complete(done.getResult());
+                    result.complete(done.getResult());
                   } else {
-                    answer.completeExceptionally(RaftFailures.of(group.id(), failure));
+                    result.completeExceptionally(RaftFailures.of(group.id(), failure));
                   }
                 });
-    return answer;
+    return result;
   }
 
-  /** Makes a node a member that gets all entries, and neither votes nor counts. */
+  /** Adds a learner, which receives all entries but neither votes nor counts toward a quorum. */
   public CompletableFuture<Void> addLearner(NodeId node) {
     return change(node, MembershipChangeMode.ADD_LEARNER);
   }
 
-  /** Makes a node, be it a learner or none yet, a member that votes. */
+  /** Adds a node as a voter, or promotes it if it is a learner. */
   public CompletableFuture<Void> add(NodeId node) {
     return change(node, MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER);
   }
 
   /**
-   * Ends the membership of a node, which is not told: it has to be ended there as well. A leader
-   * that removes itself leads on until that is committed.
+   * Removes a member. The removed node is not notified, so its replica must be stopped separately.
+   * A leader that removes itself remains leader until the removal commits.
    */
   public CompletableFuture<Void> remove(NodeId node) {
     return change(node, MembershipChangeMode.REMOVE_MEMBER);
@@ -228,13 +228,14 @@ public final class GroupMember {
 
   private CompletableFuture<Void> change(NodeId node, MembershipChangeMode mode) {
     RaftGroupMembers committed = group.node().getCommittedMembers();
-    if (leads() && holds(committed, node, mode)) {
+    if (leads() && isInEffect(committed, node, mode)) {
       return CompletableFuture.completedFuture(null);
     }
-    return answered(group.node().changeMembership(node, mode, committed.getLogIndex()));
+    return translate(group.node().changeMembership(node, mode, committed.getLogIndex()));
   }
 
-  private static boolean holds(RaftGroupMembers members, NodeId node, MembershipChangeMode mode) {
+  private static boolean isInEffect(
+      RaftGroupMembers members, NodeId node, MembershipChangeMode mode) {
     return switch (mode) {
       case ADD_LEARNER -> members.getMembers().contains(node);
       case ADD_OR_PROMOTE_TO_FOLLOWER -> members.getVotingMembers().contains(node);
@@ -243,34 +244,34 @@ public final class GroupMember {
   }
 
   /**
-   * Hands the leadership to a member that votes. Until it has taken it, which fails after a few
-   * heartbeats, the group takes no entries: they are turned away, NOT_APPLIED.
+   * Transfers leadership to a voter. The group rejects proposals as NOT_APPLIED until the transfer
+   * succeeds, or times out after a few heartbeats.
    */
   public CompletableFuture<Void> handOver(NodeId node) {
-    return answered(group.node().transferLeadership(node));
+    return translate(group.node().transferLeadership(node));
   }
 
-  private CompletableFuture<Void> answered(CompletableFuture<?> raft) {
-    CompletableFuture<Void> answer = new CompletableFuture<>();
+  private CompletableFuture<Void> translate(CompletableFuture<?> raft) {
+    CompletableFuture<Void> result = new CompletableFuture<>();
     var unused =
         raft.whenComplete(
             (done, failure) -> {
               if (failure == null) {
-                answer.complete(null);
+                result.complete(null);
               } else {
-                answer.completeExceptionally(RaftFailures.of(group.id(), failure));
+                result.completeExceptionally(RaftFailures.of(group.id(), failure));
               }
             });
-    return answer;
+    return result;
   }
 
-  private void reported(RaftNodeReport now) {
+  private void onReport(RaftNodeReport now) {
     report = now;
     NodeId leader = (NodeId) now.getTerm().getLeaderEndpoint();
     int term = now.getTerm().getTerm();
-    if (term != toldTerm || !Objects.equals(leader, toldLeader)) {
-      toldTerm = term;
-      toldLeader = leader;
+    if (term != notifiedTerm || !Objects.equals(leader, notifiedLeader)) {
+      notifiedTerm = term;
+      notifiedLeader = leader;
       listener.changed(leader, term);
     }
   }

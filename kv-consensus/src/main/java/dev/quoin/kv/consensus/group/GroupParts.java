@@ -17,24 +17,24 @@ import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
 /**
- * What the replicas of a node have in common.
+ * The dependencies that all replicas on a node share.
  *
- * @param platform time, threads and files
- * @param directory where each replica has a directory of its own
- * @param log the node's log, which {@code loop} syncs
- * @param room what there is on the disk of the node
- * @param payloads bounds what entries take in memory
- * @param history bounds what is kept for those who watch
- * @param loop where their Raft nodes live
- * @param applying runs turns of applying of all of them
- * @param router the way to the same groups on other nodes
- * @param peers what replicas ask of each other beside Raft
- * @param opener opens their engines
- * @param throttle what the transfer of states goes through
- * @param raft how groups are run; the same on all nodes
- * @param replica the bounds of a replica
- * @param listener is told what replicas do; when one has failed, the node must stop
- * @param snapshots is told of states on their way
+ * @param platform provides time, threads and files
+ * @param directory the parent of each replica's directory
+ * @param log the node's shared log, which {@code loop} syncs
+ * @param room tracks the node's free disk space
+ * @param payloads limits the memory used by log entries
+ * @param history limits the change history kept for watches
+ * @param loop runs the Raft nodes
+ * @param applying runs the tasks that apply committed entries
+ * @param router routes Raft messages to other nodes
+ * @param peers makes the calls between replicas that are not part of Raft
+ * @param opener opens storage engines
+ * @param throttle limits the rate of snapshot transfers
+ * @param raft the Raft settings, which must be the same on all nodes
+ * @param replica the limits of each replica
+ * @param listener receives replica events; the node must stop if a replica fails
+ * @param snapshots receives snapshot transfer events
  */
 public record GroupParts(
     Platform platform,

@@ -41,23 +41,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's replica of one group: a Raft node on the shared loop, its entries in the shared log,
- * and an engine of its own that what is committed is applied to. Thread-safe.
+ * and a dedicated engine to which committed entries are applied. Thread-safe.
  *
- * <p>Futures fail with KvExceptions and are completed on threads that must not be held up.
+ * <p>Futures fail with {@link KvException}, and their callbacks must not block.
  */
 public final class GroupReplica implements LocalShard, AutoCloseable {
-  /** How long a state that was asked for is kept for whoever reads it. */
-  private static final Duration KEEP_SNAPSHOT = Duration.ofSeconds(60);
+  /** How long a snapshot is kept after a peer last read it. */
+  private static final Duration SNAPSHOT_RETENTION = Duration.ofSeconds(60);
 
   /**
-   * How long a follower waits for its leader's word on a read: as long as it takes to miss one.
-   * Then whoever reads is to ask another node.
+   * How long a follower waits for a read index from the leader, which is as long as it takes to
+   * detect a dead leader. The client should then try another node.
    */
   private static final Duration READ_INDEX_TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * How long a read waits here for what its session has seen. A leader says with its next
-   * heartbeat, 100 ms later, how far the log is committed.
+   * How long a sequential read waits for this replica to catch up with its session. The leader
+   * sends its commit index with every heartbeat, 100 ms apart.
    */
   private static final Duration SEQUENTIAL_TIMEOUT = Duration.ofMillis(300);
 
@@ -65,7 +65,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private final GroupParts parts;
   private final Tracer tracer;
   private final GroupLog log;
-  private final ReplicaDirectory home;
+  private final ReplicaDirectory replicaDir;
   private final ReplicaEngine engine;
   private final SnapshotSource snapshots;
   private final Replica replica;
@@ -76,17 +76,18 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   private GroupReplica(
       GroupSpec spec,
       GroupParts parts,
-      ReplicaDirectory home,
+      ReplicaDirectory replicaDir,
       ReplicaEngine engine,
       LeadershipListener leadership) {
     this.spec = spec;
     this.parts = parts;
     this.tracer = parts.platform().tracer().with("quoin.group", "" + spec.number());
-    this.home = home;
+    this.replicaDir = replicaDir;
     this.engine = engine;
     this.log = parts.log().group(spec.number());
     this.snapshots =
-        new SnapshotSource(home, engine, parts.platform(), KEEP_SNAPSHOT, parts.snapshots());
+        new SnapshotSource(
+            replicaDir, engine, parts.platform(), SNAPSHOT_RETENTION, parts.snapshots());
     this.replica =
         new Replica(
             engine.machine(),
@@ -101,14 +102,14 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 parts.replica(),
                 parts.listener()));
     engine.follow(replica::appliedIndex);
-    this.history = new HistoryKeeper(spec.number(), replica.history(), parts, home.history());
+    this.history = new HistoryKeeper(spec.number(), replica.history(), parts, replicaDir.history());
     history.load();
     this.member =
         GroupMember.of(
             spec,
             parts,
             parts.raft(),
-            new CommittedEntries(replica, this::holdsState),
+            new ReplicaStateMachine(replica, this::hasState),
             (leader, term) -> {
               replica.leading(spec.self().equals(leader));
               leadership.changed(leader, term);
@@ -117,20 +118,20 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   /**
-   * Opens the replica where it was left, or makes it. Blocks; it takes part from {@link #start} on.
+   * Opens or creates the replica. Blocks. The replica is inactive until {@link #start}.
    *
-   * @param leadership is told who leads the group
-   * @throws KvException as its engine, and DAMAGED if the log has too little of the group
+   * @param leadership is notified of leader changes
+   * @throws KvException if the engine cannot be opened; DAMAGED if the log or engine has lost data
    */
   public static GroupReplica open(GroupSpec spec, GroupParts parts, LeadershipListener leadership) {
-    ReplicaDirectory home =
+    ReplicaDirectory replicaDir =
         ReplicaDirectory.open(
             parts.platform().files(), parts.directory().resolve(Long.toString(spec.number())));
-    ReplicaEngine engine = new ReplicaEngine(home, parts.opener());
+    ReplicaEngine engine = new ReplicaEngine(replicaDir, parts.opener());
     boolean opened = false;
     try {
-      checkWhole(parts.log().group(spec.number()), engine.applied());
-      GroupReplica replica = new GroupReplica(spec, parts, home, engine, leadership);
+      checkNoDataLost(parts.log().group(spec.number()), engine.applied());
+      GroupReplica replica = new GroupReplica(spec, parts, replicaDir, engine, leadership);
       opened = true;
       return replica;
     } finally {
@@ -140,25 +141,25 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     }
   }
 
-  /** A replica whose engine has lost something would go on counting for it. */
-  private static void checkWhole(GroupLog log, long applied) {
+  /** Rejects an engine that has lost data, which Raft would still count as replicated here. */
+  private static void checkNoDataLost(GroupLog log, long applied) {
     long durable = log.state().applied();
     if (applied < durable) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "group %s: the engine has applied entry %s (expected: >= %s, which was durable): its "
+          "group %s: the engine ends at entry %s but had synced entry %s, so its files were lost or"
                   .formatted(log.group(), applied, durable)
-              + "files were lost or replaced. Start the node with an empty directory instead");
+              + " replaced; restart the node with an empty data directory");
     }
   }
 
-  /** Begins to take part; the future fails if it cannot. */
+  /** Starts participating in the group. The future fails if the Raft node cannot start. */
   public CompletableFuture<?> start() {
     parts.router().join(member.group());
     return member.group().start();
   }
 
-  /** Returns its membership in the group. */
+  /** Returns this replica's membership in the group. */
   public GroupMember member() {
     return member;
   }
@@ -170,17 +171,17 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
             tracer.begin(Span.Kind.INTERNAL, "replicate", traced.trace()),
             submission,
             traced,
-            part -> order(part, deadlineNanos))
-        : order(submission, deadlineNanos);
+            part -> submitIfRoom(part, deadlineNanos))
+        : submitIfRoom(submission, deadlineNanos);
   }
 
-  private CompletableFuture<Applied> order(Submission submission, long deadlineNanos) {
+  private CompletableFuture<Applied> submitIfRoom(Submission submission, long deadlineNanos) {
     return submission.command().addsData() && parts.room().isShort()
         ? CompletableFuture.failedFuture(RaftFailures.noRoom(spec.number()))
         : replica.submit(submission, deadlineNanos);
   }
 
-  /** Returns whether this replica is behind as long as its disk is full. */
+  /** Returns whether a full disk keeps this replica from applying committed entries. */
   public boolean lacksRoom() {
     return replica.lacksRoom();
   }
@@ -193,7 +194,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     }
     TracedEntry traced = TracedEntry.of(payload, pending);
     if (traced != null) {
-      tell(traced);
+      sendTraces(traced);
     }
     var unused =
         member
@@ -205,8 +206,11 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 });
   }
 
-  /** Before the entry: a replica applies it only after another word of this one. */
-  private void tell(TracedEntry entry) {
+  /**
+   * Sends an entry's traces to all replicas before the entry is proposed. They normally arrive in
+   * time, because a follower applies the entry only after a later message commits it.
+   */
+  private void sendTraces(TracedEntry entry) {
     replica.traced(entry);
     for (NodeId other : member.members()) {
       if (!other.equals(spec.self())) {
@@ -220,7 +224,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     replica.traced(entry);
   }
 
-  /** What has succeeded was handed to the replica when it was committed. */
+  /** Reports a failed proposal. A successful one reached the replica when it was committed. */
   private void proposed(PendingEntry pending, @Nullable Throwable failure) {
     if (failure != null) {
       KvException why = RaftFailures.of(spec.number(), failure);
@@ -234,7 +238,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
 
   @Override
   public CompletableFuture<Long> readIndex() {
-    return telling(
+    return mapFailure(
         member.group().readIndex(),
         failure -> {
           KvException why = RaftFailures.of(spec.number(), failure);
@@ -242,20 +246,20 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         });
   }
 
-  /** Returns what a future comes to, with a failure as callers are to be told. */
-  private static CompletableFuture<Long> telling(
+  /** Returns a future with the same result, whose failure is translated by {@code why}. */
+  private static CompletableFuture<Long> mapFailure(
       CompletableFuture<Long> future, Function<Throwable, KvException> why) {
-    CompletableFuture<Long> told = new CompletableFuture<>();
+    CompletableFuture<Long> mapped = new CompletableFuture<>();
     var unused =
         future.whenComplete(
             (index, failure) -> {
               if (failure == null) {
-                told.complete(index);
+                mapped.complete(index);
               } else {
-                told.completeExceptionally(why.apply(failure));
+                mapped.completeExceptionally(why.apply(failure));
               }
             });
-    return told;
+    return mapped;
   }
 
   private CompletableFuture<Long> acquireIndex() {
@@ -266,7 +270,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     if (leader == null) {
       return CompletableFuture.failedFuture(
           KvException.notApplied(
-              ErrorCode.UNAVAILABLE, "group " + spec.number() + " has no known leader now"));
+              ErrorCode.UNAVAILABLE, "group " + spec.number() + " has no known leader"));
     }
     long deadline = parts.platform().clock().nanos() + READ_INDEX_TIMEOUT.toNanos();
     return parts.peers().readIndex(leader.name(), spec.number(), deadline);
@@ -277,7 +281,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return engine.engine();
   }
 
-  /** Returns what applies the entries of the group. */
+  /** Returns the component that applies the group's entries. */
   public Replica replica() {
     return replica;
   }
@@ -302,9 +306,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
               CompletableFuture.failedFuture(
                   KvException.notApplied(
                       ErrorCode.UNSUPPORTED,
-                      "consistency %s in a pool of mode raft (expected: LINEARIZABLE, SEQUENTIAL or"
-                              .formatted(consistency)
-                          + " EVENTUAL)"));
+                      "a pool in raft mode does not support consistency %s; use LINEARIZABLE, SEQUENTIAL or EVENTUAL"
+                          .formatted(consistency)));
         };
     Clock clock = parts.platform().clock();
     BooleanSupplier late = () -> deadlineNanos - clock.nanos() <= 0;
@@ -315,24 +318,24 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
             throw replica.held();
           }
           Response response = machine.read(query, replica.now(), late);
-          // Asked for afterwards, so that it is not behind what was read.
+          // Take the index after the read, so that it covers everything the read saw.
           return new ReadResult(machine.visibleIndex(), response);
         });
   }
 
-  /** One that is cut off may be behind for long: then its caller is to ask another one. */
+  /** Waits only briefly, so that the client of a partitioned replica can try another one. */
   private CompletableFuture<Long> sequential(long seen, long deadlineNanos) {
     long timeout = parts.platform().clock().nanos() + SEQUENTIAL_TIMEOUT.toNanos();
     if (deadlineNanos - timeout <= 0) {
       return replica.sequential(seen, deadlineNanos);
     }
-    return telling(replica.sequential(seen, timeout), failure -> behind(seen, failure));
+    return mapFailure(replica.sequential(seen, timeout), failure -> behind(seen, failure));
   }
 
   private KvException behind(long seen, Throwable failure) {
     return KvException.notApplied(
         ErrorCode.UNAVAILABLE,
-        "group %s: this replica has applied entry %s (expected: %s, which the session has seen)"
+        "group %s: this replica has applied entries up to %s, but the session has seen entry %s; try another replica"
             .formatted(spec.number(), replica.appliedIndex(), seen),
         failure);
   }
@@ -348,16 +351,16 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return snapshots;
   }
 
-  private boolean holdsState(long index) {
-    return transfer.reaches(index);
+  private boolean hasState(long index) {
+    return transfer.ensureState(index);
   }
 
-  /** Returns up to where entries are applied, or -1 while another state takes this one's place. */
+  /** Returns the applied index, or -1 while the replica is waiting for a snapshot. */
   public long learnt() {
     return transfer.isInFlight() ? -1 : replica.appliedIndex();
   }
 
-  /** Returns how the replica is doing. */
+  /** Returns the replica's current status. */
   public ReplicaStatus status() {
     NodeId leader = member.leader();
     return new ReplicaStatus(
@@ -374,7 +377,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         transfer.isInFlight());
   }
 
-  /** Returns the state that entries are applied to, to be asked what is in memory. */
+  /** Returns the current state machine, for queries of its in-memory state. */
   public KeyspaceStateMachine machine() {
     return replica.machine().orElseGet(engine::machine);
   }
@@ -388,7 +391,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     };
   }
 
-  /** Looks for what is due. Call it every 10 to 50 ms. */
+  /** Runs periodic work. Call it every 10 to 50 ms. */
   public void tick() {
     replica.tick();
     snapshots.tick();
@@ -396,8 +399,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   /**
-   * Ceases to take part, ends what is under way, and closes the engine, which makes durable what it
-   * holds. Blocks; the loop goes on turning meanwhile. May be called twice.
+   * Stops the Raft node, fails pending operations and closes the engine, which syncs it. Blocks,
+   * and needs the loop to keep running meanwhile. Idempotent.
    */
   @Override
   public void close() {
@@ -416,12 +419,12 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     engine.close();
   }
 
-  /** Closes the replica and removes all that is left of it, in the log and on the disk. */
+  /** Closes the replica and deletes its log records and files. */
   public void destroy() {
     close(false);
     parts.log().forget(spec.number());
-    // Or a restart could find the group, and nothing in its engine.
+    // Sync first, or a restart could find the group in the log without its engine.
     parts.log().sync();
-    home.destroy();
+    replicaDir.destroy();
   }
 }

@@ -4,16 +4,16 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import java.util.List;
 
 /**
- * Which replica is meant.
+ * Identifies a replica.
  *
- * @param number the number of its group
+ * @param number the group number
  * @param pool the name of the group's pool
  * @param self this node, with its incarnation
- * @param originalMembers with whom the group began, on every replica the same; this node is not
- *     among them if it joins later
+ * @param originalMembers the group's initial members, which are the same on every replica and
+ *     exclude this node if it joins later
  */
 public record GroupSpec(long number, String pool, NodeId self, List<NodeId> originalMembers) {
-  /** Keeps a copy of the members. */
+  /** Copies the member list. */
   public GroupSpec {
     originalMembers = List.copyOf(originalMembers);
   }

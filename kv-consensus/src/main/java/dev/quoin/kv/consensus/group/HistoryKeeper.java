@@ -21,18 +21,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a replica's history of changes across restarts. A clean stop saves it in a file. After a
- * crash, a move or a snapshot, the other replicas are asked for what is missing.
+ * Preserves a replica's change history across restarts. A clean shutdown saves it to a file. After
+ * a crash, a move or a snapshot installation, the missing part is fetched from other replicas.
  *
- * <p>The log cannot serve for this: what a conditional command changed depends on the state before
- * it, which the engine no longer has. Failures only leave the history shorter, and are not fatal.
+ * <p>The log cannot rebuild the history, because the effect of a conditional command depends on
+ * earlier state that the engine no longer has. Failures are not fatal and only shorten the history.
  */
 final class HistoryKeeper {
   private static final Bytes RECORD = Bytes.utf8("history");
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /** How many calls may fail before the history is left as it is. */
+  /** The number of failed calls after which fetching stops. */
   private static final int MAX_FAILURES = 40;
 
   private static final System.Logger LOG = System.getLogger(HistoryKeeper.class.getName());
@@ -44,13 +44,13 @@ final class HistoryKeeper {
   private final Clock clock;
 
   // Guarded by this.
-  /** The nodes that have no older changes. */
+  /** The nodes that have reported that they have no older changes. */
   private final Set<String> exhausted = new HashSet<>();
 
   private long restarts = -1;
   private int failures;
   private long nextNanos;
-  private boolean isAsking;
+  private boolean isFetching;
 
   HistoryKeeper(long group, ChangeHistory history, GroupParts parts, Path file) {
     this.group = group;
@@ -61,7 +61,7 @@ final class HistoryKeeper {
     this.nextNanos = clock.nanos();
   }
 
-  /** Reads the file of the last clean stop, if there is one, and deletes it. Blocks. */
+  /** Loads and deletes the file saved by the last clean shutdown, if there is one. Blocks. */
   void load() {
     FileStore files = parts.platform().files();
     if (!files.exists(file)) {
@@ -83,7 +83,7 @@ final class HistoryKeeper {
     } catch (IOException | KvException e) {
       LOG.log(
           System.Logger.Level.INFO,
-          "the saved history of group {0} is incomplete: {1}",
+          "could not load all of the saved change history of group {0}: {1}",
           group,
           e.getMessage());
     }
@@ -91,14 +91,14 @@ final class HistoryKeeper {
 
   private static ByteBuffer read(StorageFile saved, long offset, int length) throws IOException {
     if (length < 0 || offset + length > saved.size()) {
-      throw new EOFException("the file ends within a page");
+      throw new EOFException("the history file ends in the middle of a page");
     }
     ByteBuffer buffer = ByteBuffer.allocate(length);
     saved.read(buffer, offset);
     return buffer.flip();
   }
 
-  /** Writes the history, newest page first. It is not synced: each page has a checksum. Blocks. */
+  /** Writes the history, newest page first. Blocks. Page checksums make a sync unnecessary. */
   void save() {
     if (parts.room().isShort()) {
       return;
@@ -123,15 +123,15 @@ final class HistoryKeeper {
         }
       }
     } catch (IOException | KvException e) {
-      LOG.log(System.Logger.Level.DEBUG, "the history of group " + group + " is not saved", e);
+      LOG.log(System.Logger.Level.DEBUG, "could not save the change history of group " + group, e);
     }
   }
 
-  /** Asks another member for older changes, if one may have some. */
+  /** Requests older changes from another member, if any may still have some. */
   void tick(GroupMember member) {
     String node;
     synchronized (this) {
-      if (isAsking || clock.nanos() - nextNanos < 0) {
+      if (isFetching || clock.nanos() - nextNanos < 0) {
         return;
       }
       nextNanos = clock.nanos() + PAUSE.toNanos();
@@ -154,17 +154,17 @@ final class HistoryKeeper {
         return;
       }
       node = others.get(failures % others.size());
-      isAsking = true;
+      isFetching = true;
     }
     var unused =
         parts
             .peers()
             .history(node, group, history.begin(), clock.nanos() + TIMEOUT.toNanos())
-            .whenComplete((page, failure) -> answered(node, page));
+            .whenComplete((page, failure) -> onResponse(node, page));
   }
 
-  private synchronized void answered(String node, @Nullable HistoryPage page) {
-    isAsking = false;
+  private synchronized void onResponse(String node, @Nullable HistoryPage page) {
+    isFetching = false;
     if (page == null) {
       failures++;
     } else if (history.prepend(page)) {

@@ -3,14 +3,14 @@ package dev.quoin.kv.consensus.group;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** Is told who leads a group. Called on the group's loop, which it must not hold up. */
+/** Receives a group's leader changes. Called on the group's loop, so it must not block. */
 @FunctionalInterface
 public interface LeadershipListener {
   /**
-   * Another member leads, or nobody any more, or the same in another term.
+   * Called when the leader or the term changes.
    *
-   * @param leader who leads, or null if nobody is known to
-   * @param term the term in which it does
+   * @param leader the leader, or null if none is known
+   * @param term the current term
    */
   void changed(@Nullable NodeId leader, int term);
 }

@@ -10,29 +10,32 @@ import io.microraft.exception.NotLeaderException;
 import io.microraft.exception.RaftException;
 import java.util.concurrent.TimeoutException;
 
-/** What MicroRaft's exceptions say of what was asked. */
+/** Translates MicroRaft's exceptions into {@link KvException}s with the right outcome. */
 final class RaftFailures {
   private RaftFailures() {}
 
-  /** Returns the failure that callers are told, of a future that MicroRaft has failed. */
+  /** Returns the exception to report for a future that MicroRaft has failed. */
   static KvException of(long group, Throwable thrown) {
     Throwable failure = Futures.unwrap(thrown);
     Throwable cause = failure.getCause();
     if (failure instanceof KvException known) {
       return known;
     }
-    if (failure instanceof NotLeaderException elsewhere) {
+    if (failure instanceof NotLeaderException notLeader) {
       return unavailable(
-          group, "this node does not lead it, but " + elsewhere.getLeader(), failure);
+          group,
+          "this node is not the leader (known leader: " + notLeader.getLeader() + ")",
+          failure);
     }
     if (failure instanceof CannotReplicateException) {
       return unavailable(
           group,
-          "it takes nothing for the moment, as too much is under way or it changes",
+          "too many requests are pending, or a membership or leader change is in progress; retry"
+              + " later",
           failure);
     }
     if (failure instanceof MismatchingRaftGroupMembersCommitIndexException) {
-      return unavailable(group, "its members have changed meanwhile", failure);
+      return unavailable(group, "the membership was changed concurrently", failure);
     }
     if (failure instanceof IllegalStateException) {
       return unavailable(group, String.valueOf(failure.getMessage()), failure);
@@ -45,18 +48,18 @@ final class RaftFailures {
       return of(group, store);
     }
     if (failure instanceof RaftException && !(failure instanceof IndeterminateStateException)) {
-      // Its store has failed, or it was ended half-way.
+      // The Raft store failed, or the node was terminated during the operation.
       return KvException.inDoubt(
           ErrorCode.UNAVAILABLE,
-          "group " + group + ": this node fails: " + (cause == null ? failure : cause),
+          "group " + group + ": the local Raft node failed: " + (cause == null ? failure : cause),
           failure);
     }
-    boolean lostSight =
+    boolean outcomeUnknown =
         failure instanceof IndeterminateStateException || failure instanceof TimeoutException;
     return KvException.inDoubt(
-        lostSight ? ErrorCode.UNAVAILABLE : ErrorCode.INTERNAL,
-        lostSight
-            ? "group " + group + ": the leader has changed before the outcome was known"
+        outcomeUnknown ? ErrorCode.UNAVAILABLE : ErrorCode.INTERNAL,
+        outcomeUnknown
+            ? "group " + group + ": the leader changed before the outcome was known"
             : "group " + group + ": " + failure,
         failure);
   }
@@ -68,8 +71,6 @@ final class RaftFailures {
   static KvException noRoom(long group) {
     return KvException.notApplied(
         ErrorCode.NO_SPACE,
-        "group %s: the disk of this node is full (expected: some MiB; writes go on by themselves"
-                .formatted(group)
-            + " when there is room)");
+        "group " + group + ": this node's disk is full; writes resume once space is freed");
   }
 }

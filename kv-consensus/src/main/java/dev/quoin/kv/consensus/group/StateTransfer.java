@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a replica the state of another one, when its leader has no more the entries that come next
- * here: from whoever has it, the leader first, and the others in turn with each attempt.
+ * Fetches a snapshot from another replica when the leader no longer has the entries that this
+ * replica needs. It asks the leader first, and rotates through the other members on later attempts.
  *
- * <p>It is the leader's offer, made again with each heartbeat, that begins another attempt where
- * one has failed, or where the leader's log goes on behind what it has brought.
+ * <p>The leader repeats its snapshot offer with every heartbeat. An offer starts a new attempt if
+ * the last one failed, or if the leader's log now starts after the state that was fetched.
  */
 final class StateTransfer {
   private static final System.Logger LOG = System.getLogger(StateTransfer.class.getName());
@@ -30,8 +30,8 @@ final class StateTransfer {
   private final Replica replica;
   private final AtomicBoolean inFlight = new AtomicBoolean();
 
-  /** Up to where the state was last asked for. */
-  private volatile long wanted;
+  /** The index of the leader's latest snapshot offer. */
+  private volatile long offeredIndex;
 
   private int attempts;
   private @Nullable SnapshotInstall install;
@@ -48,12 +48,12 @@ final class StateTransfer {
   }
 
   /**
-   * Returns whether the engine durably has all entries up to {@code index}. If it lacks some, an
-   * attempt to bring them begins, unless one is under way; what was applied just now is synced soon
-   * anyway. Does not block.
+   * Returns whether the engine has durably applied all entries up to {@code index}. If they are not
+   * even applied, starts a transfer unless one is running. Applied entries only need the next
+   * periodic sync. Does not block.
    */
-  boolean reaches(long index) {
-    wanted = index;
+  boolean ensureState(long index) {
+    offeredIndex = index;
     if (replica.durableIndex() >= index) {
       return true;
     }
@@ -63,12 +63,12 @@ final class StateTransfer {
     return false;
   }
 
-  /** Returns whether the replica waits for the state of another one. */
+  /** Returns whether the replica is waiting for a snapshot. */
   boolean isInFlight() {
-    return replica.appliedIndex() < wanted;
+    return replica.appliedIndex() < offeredIndex;
   }
 
-  /** Ends it. Blocks until nothing of it touches the replica's directory any more. */
+  /** Cancels any transfer, and blocks until it no longer accesses the replica's directory. */
   void stop() {
     SnapshotInstall last;
     synchronized (this) {
@@ -80,13 +80,13 @@ final class StateTransfer {
     }
   }
 
-  /** Keeps an attempt so that it can be given up; returns false if there is to be none any more. */
-  private synchronized boolean keep(SnapshotInstall attempt) {
+  /** Records an attempt so that {@link #stop} can cancel it. Returns false if already stopped. */
+  private synchronized boolean register(SnapshotInstall attempt) {
     install = attempt;
     return !stopped;
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then does not fail.
+  @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
   private void attempt(long index) {
     List<NodeId> from = others();
     if (from.isEmpty()) {
@@ -102,14 +102,14 @@ final class StateTransfer {
             scheduler,
             parts.snapshots(),
             index);
-    if (keep(attempt)) {
+    if (register(attempt)) {
       attempt.begin().whenComplete((applied, failure) -> ended(peer, applied, failure));
     }
   }
 
   /**
-   * Returns whom to ask: who leads first, who has surely applied enough. He may be no member that
-   * this replica knows of, if it missed how he became one.
+   * Returns the nodes to ask, starting with the leader, which is sure to be recent enough. The
+   * leader may be missing from the local member list if this replica missed its addition.
    */
   private List<NodeId> others() {
     List<NodeId> others = new ArrayList<>(member.members());
@@ -129,7 +129,7 @@ final class StateTransfer {
     if (applied != null) {
       LOG.log(
           System.Logger.Level.INFO,
-          "group {0} takes over the state of {1}, up to entry {2}",
+          "group {0}: installing a snapshot from {1} that covers entries up to {2}",
           Long.toString(spec.number()),
           peer,
           String.valueOf(applied));
@@ -137,7 +137,7 @@ final class StateTransfer {
     } else {
       LOG.log(
           System.Logger.Level.WARNING,
-          "group {0}: the state of {1} could not be taken over, and is asked for again: {2}",
+          "group {0}: could not fetch a snapshot from {1}, will retry: {2}",
           Long.toString(spec.number()),
           peer,
           failure == null ? "" : failure.getMessage());

@@ -1,8 +1,8 @@
 /**
- * One group's replica on this node, put together from its parts.
+ * Assembles this node's replica of a group from Raft, the shared log and an engine.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.group.GroupMember}, which is what Raft knows of it. May
- * use everything in this module but {@code consensus.cluster}.
+ * <p>Start at {@link dev.quoin.kv.consensus.group.GroupMember}, the Raft side of a replica. May use
+ * everything in this module except {@code consensus.cluster}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.group;

@@ -12,28 +12,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one group keeps in the shared log: its entries, and its {@link GroupState}. Thread-safe.
+ * One group's part of the shared log: its entries and its {@link GroupState}. Thread-safe.
  *
- * <p><b>Durability.</b> What a method wrote survives the end of the process when it returns, and
- * power loss when a {@link SharedLog#sync} that was called after it has returned. What is durable
- * is always all that was written up to some moment, by all groups, and nothing of what followed.
+ * <p><b>Durability.</b> A write survives a process crash once its method returns, and a power loss
+ * once a later {@link SharedLog#sync} returns. The durable records are always a prefix of the
+ * writes of all groups.
  *
- * <p><b>Errors.</b> After a write that failed, of whichever group, all further ones are refused
- * with the same code. A write against the rules (a gap between entries, a term that goes back, a
- * second vote in a term) is INTERNAL and counts as failed: what this replica knows cannot be
- * trusted then.
+ * <p><b>Errors.</b> After a write of any group fails, all later writes fail with the same code. A
+ * write that violates a Raft invariant (a gap between entries, a decreasing term, a second vote in
+ * a term) fails with INTERNAL and has the same effect, because the replica's state can no longer be
+ * trusted.
  */
 public final class GroupLog {
   private final long group;
   private final PhysicalLog log;
-  private final Appends appends;
-  private final EntryRun run;
+  private final LogAppender appender;
+  private final EntryIndex entryIndex;
   private GroupState state;
 
-  /** Where the state is, or 0 if none was ever written. */
+  /** The position of the latest state record, or 0 if none was written. */
   private long statePosition;
 
-  /** The first entry that somebody in this process may read again, whatever the state says. */
+  /** The first entry that must stay readable in this process, even if a snapshot covers it. */
   private long retained = Long.MAX_VALUE;
 
   private boolean forgotten;
@@ -41,83 +41,87 @@ public final class GroupLog {
   GroupLog(
       long group,
       PhysicalLog log,
-      Appends appends,
+      LogAppender appender,
       GroupState state,
       long statePosition,
-      EntryRun run) {
+      EntryIndex entryIndex) {
     this.group = group;
     this.log = log;
-    this.appends = appends;
+    this.appender = appender;
     this.state = state;
     this.statePosition = statePosition;
-    this.run = run;
+    this.entryIndex = entryIndex;
   }
 
-  /** Returns the number of the group. */
+  /** Returns the group number. */
   public long group() {
     return group;
   }
 
-  /** Returns what the group keeps besides its entries. */
+  /** Returns the group's persistent state other than its entries. */
   public synchronized GroupState state() {
     return state;
   }
 
-  /** Returns whether nothing was ever written. */
+  /** Returns whether the group has never written anything. */
   public synchronized boolean isFresh() {
-    return statePosition == 0 && run.next() == 1;
+    return statePosition == 0 && entryIndex.next() == 1;
   }
 
-  /** Returns the index of the first entry that is there, or the one after the last if none is. */
+  /** Returns the index of the first retained entry, or {@code lastIndex() + 1} if there is none. */
   public synchronized long firstIndex() {
-    return run.first();
+    return entryIndex.first();
   }
 
-  /** Returns the index of the last entry, or that of the trim mark if none is after it. */
+  /** Returns the index of the last entry, or the snapshot index if no entry follows it. */
   public synchronized long lastIndex() {
-    return run.next() - 1;
+    return entryIndex.next() - 1;
   }
 
-  /** Adds the entry that follows the last. */
+  /** Appends an entry, whose index must be {@code lastIndex() + 1}. */
   public synchronized void append(long index, int term, int kind, Bytes data) {
     checkWritable();
-    if (index != run.next()) {
-      throw appends.refuse(at("entry " + index, "entry " + run.next()));
+    if (index != entryIndex.next()) {
+      throw appender.violation(
+          inGroup(
+              "cannot append entry " + index + " because the next index is " + entryIndex.next()));
     }
     ByteBuffer record = LogRecord.entry(group, new LoggedEntry(index, term, kind, data));
     int bytes = record.remaining();
-    run.add(appends.append(record), term, bytes);
+    entryIndex.add(appender.append(record), term, bytes);
   }
 
-  /** Makes void the entries from {@code index} on, which is after the trim mark. */
+  /** Deletes the entries from {@code index} on. The index must be after the snapshot. */
   public synchronized void truncateFrom(long index) {
     checkWritable();
     if (index <= state.trimMark().index()) {
-      throw appends.refuse(
-          at("truncation from " + index, "after the trim mark " + state.trimMark().index()));
+      throw appender.violation(
+          inGroup(
+              "cannot truncate from entry %s because the snapshot covers entries up to %s"
+                  .formatted(index, state.trimMark().index())));
     }
-    if (index < run.next()) {
-      appends.append(LogRecord.truncation(group, index));
-      run.truncateFrom(index);
+    if (index < entryIndex.next()) {
+      appender.append(LogRecord.truncation(group, index));
+      entryIndex.truncateFrom(index);
     }
   }
 
-  /** Keeps the term and for whom this replica voted in it. */
+  /** Saves the current term and this replica's vote in that term. */
   public synchronized void saveTerm(int term, @Nullable Bytes vote) {
     checkWritable();
     boolean same = term == state.term();
     if (term < state.term() || (same && state.vote() != null && !state.vote().equals(vote))) {
-      throw appends.refuse(
-          at(
-              "term " + term + ", vote " + vote,
-              "a term >= " + state.term() + " and one vote, now " + state.vote()));
+      throw appender.violation(
+          inGroup(
+              "term %s with vote %s conflicts with the saved term %s and vote %s"
+                  .formatted(term, vote, state.term(), state.vote())));
     }
     if (!same || !Objects.equals(vote, state.vote())) {
       write(state.withTerm(term, vote));
     }
   }
 
-  /** Keeps who this replica is. */
+  /** Saves this replica's identity. */
   public synchronized void saveIdentity(Bytes identity) {
     checkWritable();
     if (!identity.equals(state.identity())) {
@@ -125,7 +129,7 @@ public final class GroupLog {
     }
   }
 
-  /** Keeps who the group's first members were. */
+  /** Saves the group's initial members. */
   public synchronized void saveMembers(Bytes members) {
     checkWritable();
     if (!members.equals(state.members())) {
@@ -134,23 +138,27 @@ public final class GroupLog {
   }
 
   /**
-   * Keeps a trim mark. If the log does not have the very entry it names, the snapshot came from
-   * elsewhere: what is here up to there may be another history, and is void.
+   * Saves a snapshot's metadata. If the log has no entry with the snapshot's index and term, the
+   * snapshot came from another replica, and the entries up to its index are discarded because they
+   * may have diverged.
    */
-  public synchronized void saveSnapshotMetadata(SnapshotMetadata mark) {
+  public synchronized void saveSnapshotMetadata(SnapshotMetadata snapshot) {
     checkWritable();
     long last = state.trimMark().index();
-    if (mark.index() <= last) {
-      throw appends.refuse(at("trim mark " + mark.index(), "> " + last));
+    if (snapshot.index() <= last) {
+      throw appender.violation(
+          inGroup("snapshot index: " + snapshot.index() + " (expected: > " + last + ")"));
     }
-    boolean ours = run.contains(mark.index()) && run.term(mark.index()) == mark.term();
-    write(state.withSnapshotMetadata(mark, ours ? state.discarded() : mark.index()));
+    boolean isLocal =
+        entryIndex.contains(snapshot.index())
+            && entryIndex.term(snapshot.index()) == snapshot.term();
+    write(state.withSnapshotMetadata(snapshot, isLocal ? state.discarded() : snapshot.index()));
   }
 
   /**
-   * Says that the group's engine durably holds the effects of all entries up to {@code index},
-   * which may be ahead of what the log has after a crash. Entries are let go of below both this and
-   * the trim mark. A lower index than before says nothing new.
+   * Records that the group's engine has durably applied all entries up to {@code index}, which may
+   * be past the end of the log after a crash. An entry is released once both this index and the
+   * snapshot cover it. An index lower than an earlier one is ignored.
    */
   public synchronized void appliedDurably(long index) {
     checkWritable();
@@ -160,9 +168,10 @@ public final class GroupLog {
   }
 
   /**
-   * Returns one entry.
+   * Reads an entry.
    *
-   * @throws KvException NOT_FOUND if it is not there: let go of, void, or not yet appended; DAMAGED
+   * @throws KvException NOT_FOUND if the entry was released, truncated or never appended; DAMAGED
+   *     if it cannot be read
    */
   public LoggedEntry entry(long index) {
     while (true) {
@@ -172,7 +181,7 @@ public final class GroupLog {
         record = log.read(position);
       } catch (KvException e) {
         if (e.code() == ErrorCode.NOT_FOUND && position != positionOf(index)) {
-          // It was carried forward between the two steps, and its old place dropped.
+          // Compaction moved the entry between the lookup and the read.
           continue;
         }
         throw damaged(index, position, e);
@@ -182,8 +191,8 @@ public final class GroupLog {
   }
 
   /**
-   * Returns the entries from {@code from} to {@code to}, both inclusive, read as they are asked
-   * for, with the errors of {@link #entry}.
+   * Returns the entries from {@code from} to {@code to}, inclusive. The stream reads them lazily
+   * and fails like {@link #entry}.
    */
   public Stream<LoggedEntry> entries(long from, long to) {
     return LongStream.rangeClosed(from, to).mapToObj(this::entry);
@@ -192,20 +201,22 @@ public final class GroupLog {
   /**
    * Returns the term of an entry.
    *
-   * @throws KvException NOT_FOUND as in {@link #entry}
+   * @throws KvException NOT_FOUND if the log does not have the entry
    */
   public synchronized int term(long index) {
     positionOf(index);
-    return run.term(index);
+    return entryIndex.term(index);
   }
 
   private synchronized long positionOf(long index) {
-    if (!run.contains(index)) {
+    if (!entryIndex.contains(index)) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          at("entry " + index, "from " + run.first() + " to " + (run.next() - 1)));
+          inGroup(
+              "entry %s is not in the log, which has entries %s to %s"
+                  .formatted(index, entryIndex.first(), entryIndex.next() - 1)));
     }
-    return run.position(index);
+    return entryIndex.position(index);
   }
 
   private LoggedEntry decode(long index, long position, Bytes record) {
@@ -230,126 +241,128 @@ public final class GroupLog {
     return new KvException(
         ErrorCode.DAMAGED,
         Outcome.NOT_APPLIED,
-        "group %s: entry %s cannot be read at position %s of the log: %s"
+        "group %s: cannot read entry %s at position %s of the shared log: %s"
             .formatted(
-                group, index, position, cause == null ? "it is not there" : cause.getMessage()),
+                group,
+                index,
+                position,
+                cause == null ? "found a different record" : cause.getMessage()),
         cause);
   }
 
   private void write(GroupState next) {
-    statePosition = appends.append(LogRecord.state(group, next.checked()));
+    statePosition = appender.append(LogRecord.state(group, next.checked()));
     state = next;
-    letGo();
+    releaseEntries();
   }
 
   /**
-   * Says from which entry on consensus may read entries again, though a snapshot stands for them.
-   * Not written down: it is for this process.
+   * Keeps the entries from {@code index} on readable even if a snapshot covers them. The setting is
+   * not persisted.
    */
   public synchronized void retainFrom(long index) {
     retained = index;
-    letGo();
+    releaseEntries();
   }
 
-  /** What another history may have written is never read again. */
-  private void letGo() {
+  /** Releases entries that are no longer needed. Discarded entries are never retained. */
+  private void releaseEntries() {
     long needed = Math.min(state.base() + 1, retained);
-    run.startAt(Math.max(state.discarded() + 1, needed));
+    entryIndex.startAt(Math.max(state.discarded() + 1, needed));
   }
 
   private void checkWritable() {
-    appends.check(Outcome.NOT_APPLIED);
+    appender.check(Outcome.NOT_APPLIED);
     if (forgotten) {
-      throw KvException.notApplied(ErrorCode.CLOSED, "group " + group + " was forgotten");
+      throw KvException.notApplied(
+          ErrorCode.CLOSED, "group " + group + " was removed from the shared log");
     }
   }
 
-  private String at(String found, String expected) {
-    return "group %s: %s (expected: %s)".formatted(group, found, expected);
+  private String inGroup(String message) {
+    return "group " + group + ": " + message;
   }
 
-  /** Makes void all that was written. Later writes are refused: CLOSED. */
+  /** Deletes all of the group's records. Later writes fail with CLOSED. */
   synchronized void forget() {
     checkWritable();
-    appends.append(LogRecord.forgotten(group));
+    appender.append(LogRecord.forgotten(group));
     forgotten = true;
-    run.startAt(run.next());
+    entryIndex.startAt(entryIndex.next());
   }
 
-  /**
-   * Returns the lowest position at which something is that is still needed, at most {@code end}.
-   */
+  /** Returns the lowest position of this group's live records, at most {@code end}. */
   synchronized long lowestPosition(long end) {
     long lowest = end;
     if (!forgotten) {
       lowest = statePosition == 0 ? end : Math.min(end, statePosition);
-      for (long index = run.first(); index < run.next(); index++) {
-        lowest = Math.min(lowest, run.position(index));
+      for (long index = entryIndex.first(); index < entryIndex.next(); index++) {
+        lowest = Math.min(lowest, entryIndex.position(index));
       }
     }
     return lowest;
   }
 
-  /** Returns the last entry that is needed and before a position, or 0. */
+  /** Returns the index of the last live entry stored before {@code position}, or 0. */
   synchronized long lastIndexBefore(long position) {
-    for (long index = run.next() - 1; position > 0 && index >= run.first(); index--) {
-      if (run.position(index) < position) {
+    for (long index = entryIndex.next() - 1; position > 0 && index >= entryIndex.first(); index--) {
+      if (entryIndex.position(index) < position) {
         return index;
       }
     }
     return 0;
   }
 
-  /** Returns about how many bytes are needed and before {@code cut}. */
+  /** Returns the approximate size of the live records before position {@code cut}. */
   synchronized long bytesBefore(long cut) {
-    boolean stateIs = !forgotten && statePosition != 0 && statePosition < cut;
-    long bytes = stateIs ? LogRecord.state(group, state).remaining() : 0;
-    for (long index = run.first(); index < run.next(); index++) {
-      bytes += run.position(index) < cut ? run.bytes(index) : 0;
+    boolean includesState = !forgotten && statePosition != 0 && statePosition < cut;
+    long bytes = includesState ? LogRecord.state(group, state).remaining() : 0;
+    for (long index = entryIndex.first(); index < entryIndex.next(); index++) {
+      bytes += entryIndex.position(index) < cut ? entryIndex.bytes(index) : 0;
     }
     return bytes;
   }
 
   /**
-   * Writes again what is needed and before {@code cut}, entries up to about {@code quota} bytes.
+   * Copies live records from before {@code cut} to the end of the log, up to about {@code quota}
+   * bytes.
    *
-   * @return how many bytes; if fewer than the quota, nothing that is needed is before the cut any
-   *     more
+   * @return the bytes copied; if less than the quota, no live record remains before the cut
    */
-  long carry(long cut, long quota) {
-    long carried = carryState(cut);
-    for (long index = firstIndex(); carried < quota && index <= lastIndex(); index++) {
-      carried += carryEntry(index, cut);
+  long copyForward(long cut, long quota) {
+    long copied = copyState(cut);
+    for (long index = firstIndex(); copied < quota && index <= lastIndex(); index++) {
+      copied += copyEntry(index, cut);
     }
-    return carried;
+    return copied;
   }
 
-  private synchronized long carryState(long cut) {
+  private synchronized long copyState(long cut) {
     if (forgotten || statePosition == 0 || statePosition >= cut) {
       return 0;
     }
     ByteBuffer record = LogRecord.state(group, state);
     int bytes = record.remaining();
-    statePosition = appends.append(record);
+    statePosition = appender.append(record);
     return bytes;
   }
 
-  private long carryEntry(long index, long cut) {
+  private long copyEntry(long index, long cut) {
     long position;
     synchronized (this) {
-      if (!run.contains(index) || run.position(index) >= cut) {
+      if (!entryIndex.contains(index) || entryIndex.position(index) >= cut) {
         return 0;
       }
-      position = run.position(index);
+      position = entryIndex.position(index);
     }
     Bytes record = log.read(position);
     decode(index, position, record);
     synchronized (this) {
-      // Meanwhile it may have become void, or another entry may have taken its index.
-      if (forgotten || !run.contains(index) || run.position(index) != position) {
+      // The entry may have been released, truncated or replaced during the read.
+      if (forgotten || !entryIndex.contains(index) || entryIndex.position(index) != position) {
         return 0;
       }
-      run.move(index, appends.append(record.asByteBuffer()));
+      entryIndex.move(index, appender.append(record.asByteBuffer()));
       return record.length();
     }
   }

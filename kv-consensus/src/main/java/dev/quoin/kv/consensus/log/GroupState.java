@@ -7,17 +7,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a group keeps besides its entries. Written in full whenever a part of it changes, so
- * that the latest record of it is all there is to carry forward.
+ * A group's persistent state other than its entries. Every change writes the whole state, so
+ * compaction only has to keep the latest record.
  *
- * @param term the latest term the group knows of
- * @param vote for whom this replica voted in that term
- * @param identity who this replica is
- * @param members who the group's first members were
- * @param trimMark up to where consensus has no use for entries
- * @param discarded up to where entries are void: a snapshot came from elsewhere, and what this
- *     replica had before it may be another history
- * @param applied up to where the group's engine holds the effects of entries durably
+ * @param term the latest term that this replica has seen
+ * @param vote the candidate that this replica voted for in that term
+ * @param identity this replica's identity
+ * @param members the group's initial members
+ * @param trimMark the latest snapshot; Raft no longer needs the entries that it covers
+ * @param discarded the index of the last snapshot received from another replica; local entries up
+ *     to it may have diverged and must not be used
+ * @param applied the last index that the group's engine has durably applied
  */
 public record GroupState(
     int term,
@@ -29,41 +29,41 @@ public record GroupState(
     long applied) {
   static final GroupState EMPTY = new GroupState(0, null, null, null, SnapshotMetadata.NONE, 0, 0);
 
-  /** Returns up to where nobody needs the entries. It never goes back. */
+  /** Returns the index up to which entries are no longer needed. It never decreases. */
   long base() {
     return Math.max(discarded, Math.min(trimMark.index(), applied));
   }
 
-  /** Refuses what could not be read again: TOO_LARGE. */
+  /** Returns this state, or throws TOO_LARGE if a field is too long to be decoded again. */
   GroupState checked() {
     for (@Nullable Bytes field : Arrays.asList(vote, identity, members, trimMark.members())) {
       if (field != null && field.length() > LogRecord.MAX_FIELD_BYTES) {
         throw KvException.notApplied(
             ErrorCode.TOO_LARGE,
-            "vote, identity or members of a group: %s bytes (expected: <= %s)"
+            "size of a group's vote, identity or member list: %s bytes (expected: <= %s)"
                 .formatted(field.length(), LogRecord.MAX_FIELD_BYTES));
       }
     }
     return this;
   }
 
-  GroupState withTerm(int other, @Nullable Bytes otherVote) {
-    return new GroupState(other, otherVote, identity, members, trimMark, discarded, applied);
+  GroupState withTerm(int value, @Nullable Bytes newVote) {
+    return new GroupState(value, newVote, identity, members, trimMark, discarded, applied);
   }
 
-  GroupState withIdentity(Bytes other) {
-    return new GroupState(term, vote, other, members, trimMark, discarded, applied);
+  GroupState withIdentity(Bytes value) {
+    return new GroupState(term, vote, value, members, trimMark, discarded, applied);
   }
 
-  GroupState withMembers(Bytes other) {
-    return new GroupState(term, vote, identity, other, trimMark, discarded, applied);
+  GroupState withMembers(Bytes value) {
+    return new GroupState(term, vote, identity, value, trimMark, discarded, applied);
   }
 
-  GroupState withSnapshotMetadata(SnapshotMetadata other, long otherDiscarded) {
-    return new GroupState(term, vote, identity, members, other, otherDiscarded, applied);
+  GroupState withSnapshotMetadata(SnapshotMetadata value, long newDiscarded) {
+    return new GroupState(term, vote, identity, members, value, newDiscarded, applied);
   }
 
-  GroupState withApplied(long other) {
-    return new GroupState(term, vote, identity, members, trimMark, discarded, other);
+  GroupState withApplied(long value) {
+    return new GroupState(term, vote, identity, members, trimMark, discarded, value);
   }
 }

@@ -5,113 +5,113 @@ import dev.quoin.kv.spi.log.PhysicalLog;
 import java.util.Collection;
 
 /**
- * Keeps the physical log bounded. What is void at its beginning is dropped as it is. Where
- * something that is needed stands in the way, it is written again at the end, if that is worth it:
- * no more than half of what is then dropped. So the log is at most about the target, or three times
- * what is needed, whichever is more.
+ * Bounds the size of the physical log by dropping obsolete records from its start. Live records in
+ * the way are first copied to the end, provided that they make up at most half of the bytes to be
+ * dropped. The log therefore stays within about the target size or three times the live data,
+ * whichever is larger.
  */
 final class LogCompactor {
-  /** How much a step writes, so that whoever drives it has turns for other things. */
+  /** The bytes copied per step, limited so that the calling thread can do other work in between. */
   private static final long STEP_BYTES = 1 << 20;
 
   private final PhysicalLog log;
-  private final Appends appends;
-  private final Extent extent;
+  private final LogAppender appender;
+  private final SizeEstimator sizes;
   private final Collection<GroupLog> groups;
   private final long targetBytes;
   private final SharedLogListener listener;
 
-  /** All that is needed and before this is being carried, or 0. */
+  /** The position before which live records are being copied, or 0 if no compaction is running. */
   private long cut;
 
-  private long carried;
+  private long copied;
 
   LogCompactor(
       PhysicalLog log,
-      Appends appends,
-      Extent extent,
+      LogAppender appender,
+      SizeEstimator sizes,
       Collection<GroupLog> groups,
       long targetBytes,
       SharedLogListener listener) {
     this.log = log;
-    this.appends = appends;
-    this.extent = extent;
+    this.appender = appender;
+    this.sizes = sizes;
     this.groups = groups;
     this.targetBytes = targetBytes;
     this.listener = listener;
   }
 
   long bytes() {
-    return extent.bytes();
+    return sizes.bytes();
   }
 
-  /** Returns the position before which entries should go, a little ahead of the next cut; or 0. */
-  long crowdedBefore() {
-    return extent.leaving(targetBytes / 8 * 3);
+  /** Returns the position before which groups should release entries to avoid copying, or 0. */
+  long releaseBefore() {
+    return sizes.positionFollowedBy(targetBytes / 8 * 3);
   }
 
   synchronized boolean step() {
-    appends.check(Outcome.NOT_APPLIED);
+    appender.check(Outcome.NOT_APPLIED);
     try {
       if (cut == 0) {
-        dropVoid();
+        dropObsolete();
         cut = worthwhileCut();
       }
-      return cut != 0 && carryOn();
+      return cut != 0 && copyStep();
     } catch (RuntimeException | Error e) {
-      throw appends.fail(e);
+      throw appender.fail(e);
     }
   }
 
   synchronized void drop() {
-    appends.check(Outcome.NOT_APPLIED);
+    appender.check(Outcome.NOT_APPLIED);
     try {
-      dropVoid();
+      dropObsolete();
     } catch (RuntimeException | Error e) {
-      throw appends.fail(e);
+      throw appender.fail(e);
     }
   }
 
-  private boolean carryOn() {
+  private boolean copyStep() {
     long quota = STEP_BYTES;
     for (GroupLog group : groups) {
-      quota -= group.carry(cut, quota);
+      quota -= group.copyForward(cut, quota);
       if (quota <= 0) {
-        carried += STEP_BYTES - quota;
+        copied += STEP_BYTES - quota;
         return true;
       }
     }
-    carried += STEP_BYTES - quota;
-    dropVoid();
+    copied += STEP_BYTES - quota;
+    dropObsolete();
     cut = 0;
-    carried = 0;
+    copied = 0;
     return worthwhileCut() != 0;
   }
 
-  /** Drops what is before everything that is needed. */
-  private void dropVoid() {
-    // Asked for first: whatever is written from now on is at or after it.
+  /** Drops the records before the first live record of any group. */
+  private void dropObsolete() {
+    // Read the end first, so that concurrent appends are at or after this position.
     long lowest = log.endPosition();
     for (GroupLog group : groups) {
       lowest = group.lowestPosition(lowest);
     }
-    long bytes = extent.bytesBefore(lowest);
+    long bytes = sizes.bytesBefore(lowest);
     if (bytes > 0) {
-      // What made the rest void, and what was carried, must not be lost after it is gone.
-      appends.sync();
+      // The copies and the superseding records must be durable before the old records go.
+      appender.sync();
       log.dropBefore(lowest);
-      extent.dropBefore(lowest);
-      listener.dropped(carried, bytes);
+      sizes.dropBefore(lowest);
+      listener.dropped(copied, bytes);
     }
   }
 
   private long worthwhileCut() {
-    if (extent.bytes() <= targetBytes) {
+    if (sizes.bytes() <= targetBytes) {
       return 0;
     }
-    long candidate = extent.leaving(targetBytes / 2);
-    long gained = extent.bytesBefore(candidate);
-    long needed = groups.stream().mapToLong(group -> group.bytesBefore(candidate)).sum();
-    return gained > 0 && needed * 2 <= gained ? candidate : 0;
+    long candidate = sizes.positionFollowedBy(targetBytes / 2);
+    long reclaimed = sizes.bytesBefore(candidate);
+    long live = groups.stream().mapToLong(group -> group.bytesBefore(candidate)).sum();
+    return reclaimed > 0 && live * 2 <= reclaimed ? candidate : 0;
   }
 }

@@ -11,27 +11,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one record of the physical log says of one group. A record takes effect on what the records
- * before it made, whether or not the oldest of them were dropped; {@code docs/replication-log.md}
- * says why that is sound.
+ * A record of the physical log, belonging to one group. Replay gives the same result whether or not
+ * the oldest records were dropped; {@code docs/replication-log.md} explains why.
  */
 sealed interface LogRecord {
-  /** Returns the group it is about. */
   long group();
 
   /**
-   * An entry: appended, or written again. It voids nothing, as an entry follows the last one when
-   * it is appended, and only what is needed is written again.
+   * An entry, either newly appended or copied by compaction. It never supersedes another entry,
+   * because appends only extend the log and compaction only copies live entries.
    */
   record Entry(long group, LoggedEntry entry) implements LogRecord {}
 
-  /** All entries from an index on are void. */
+  /** Deletes the group's entries from index {@code from} on. */
   record Truncation(long group, long from) implements LogRecord {}
 
-  /** The state as it is from now on. */
+  /** Replaces the group's state. */
   record State(long group, GroupState state) implements LogRecord {}
 
-  /** All before this is void. */
+  /** Deletes all earlier records of the group. */
   record Forgotten(long group) implements LogRecord {}
 
   int ENTRY = 1;
@@ -39,10 +37,9 @@ sealed interface LogRecord {
   int STATE = 3;
   int FORGOTTEN = 4;
 
-  /** How many bytes a field of the state may have: endpoints and lists of them. */
+  /** The maximum size of a state field, which holds an endpoint or a list of endpoints. */
   int MAX_FIELD_BYTES = 64 << 10;
 
-  /** Returns the binary form of an entry. */
   static ByteBuffer entry(long group, LoggedEntry entry) {
     Bytes header =
         new BinaryWriter()
@@ -67,7 +64,7 @@ sealed interface LogRecord {
   }
 
   static ByteBuffer state(long group, GroupState state) {
-    SnapshotMetadata mark = state.trimMark();
+    SnapshotMetadata snapshot = state.trimMark();
     BinaryWriter out =
         new BinaryWriter()
             .octet(STATE)
@@ -76,11 +73,11 @@ sealed interface LogRecord {
             .optional(state.vote())
             .optional(state.identity())
             .optional(state.members())
-            .number(mark.index())
-            .number(mark.term())
-            .bytes(mark.members())
-            .number(mark.chunks().size());
-    mark.chunks().forEach(out::bytes);
+            .number(snapshot.index())
+            .number(snapshot.term())
+            .bytes(snapshot.members())
+            .number(snapshot.chunks().size());
+    snapshot.chunks().forEach(out::bytes);
     return buffer(out.number(state.discarded()).number(state.applied()));
   }
 
@@ -89,9 +86,9 @@ sealed interface LogRecord {
   }
 
   /**
-   * Returns what a record says; data are views of it.
+   * Decodes a record. Byte strings in the result are views of the input.
    *
-   * @throws KvException INVALID_ARGUMENT if it says nothing; FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT if it is malformed; FORMAT_TOO_NEW if its type is unknown
    */
   static LogRecord decode(Bytes record) {
     BinaryReader in = new BinaryReader(record, "record");
@@ -99,7 +96,7 @@ sealed interface LogRecord {
     if (type > FORGOTTEN) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
-          "record of type %s (expected: <= %s); open the log with a newer version"
+          "log record type: %s (expected: <= %s); open the log with a newer version of Quoin"
               .formatted(type, FORGOTTEN));
     }
     long group = in.number();
@@ -126,22 +123,23 @@ sealed interface LogRecord {
     Bytes vote = in.optional("vote", MAX_FIELD_BYTES);
     Bytes identity = in.optional("identity", MAX_FIELD_BYTES);
     Bytes members = in.optional("members", MAX_FIELD_BYTES);
-    long markIndex = index(in, 0);
-    int markTerm = term(in);
-    Bytes markMembers = in.bytes("members of the mark", MAX_FIELD_BYTES);
+    long snapshotIndex = index(in, 0);
+    int snapshotTerm = term(in);
+    Bytes snapshotMembers = in.bytes("snapshot members", MAX_FIELD_BYTES);
     int count = in.number("chunks", 0, SnapshotMetadata.MAX_CHUNKS);
     List<Bytes> chunks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       chunks.add(in.bytes("chunk", SnapshotMetadata.MAX_CHUNKS_BYTES));
     }
-    SnapshotMetadata mark = new SnapshotMetadata(markIndex, markTerm, markMembers, chunks);
-    return new GroupState(term, vote, identity, members, mark, index(in, 0), index(in, 0));
+    SnapshotMetadata snapshot =
+        new SnapshotMetadata(snapshotIndex, snapshotTerm, snapshotMembers, chunks);
+    return new GroupState(term, vote, identity, members, snapshot, index(in, 0), index(in, 0));
   }
 
-  private static long index(BinaryReader in, long least) {
+  private static long index(BinaryReader in, long min) {
     long index = in.number();
-    if (index < least) {
-      throw in.malformed("index: " + index + " (expected: >= " + least + ")");
+    if (index < min) {
+      throw in.malformed("index: " + index + " (expected: >= " + min + ")");
     }
     return index;
   }

@@ -10,24 +10,24 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads the physical log through and finds what each group had in it. */
+/** Replays the physical log to rebuild each group's log. */
 final class Recovery {
-  private record Place(long position, int term, int bytes) {}
+  private record Location(long position, int term, int bytes) {}
 
-  /** A group while the records are read: there may be holes, as the oldest records may be gone. */
-  private static final class Found {
+  /** A group during replay. Its entries may have gaps until the replay reaches their copies. */
+  private static final class ReplayedGroup {
     GroupState state = GroupState.EMPTY;
     long statePosition;
-    final TreeMap<Long, Place> entries = new TreeMap<>();
+    final TreeMap<Long, Location> entries = new TreeMap<>();
 
-    void add(LogRecord.Entry entry, Place place) {
+    void add(LogRecord.Entry entry, Location location) {
       long index = entry.entry().index();
       if (index > state.base()) {
-        entries.put(index, place);
+        entries.put(index, location);
       }
     }
 
-    void become(GroupState next, long position) {
+    void setState(GroupState next, long position) {
       state = next;
       statePosition = position;
       entries.headMap(next.base(), true).clear();
@@ -35,31 +35,27 @@ final class Recovery {
   }
 
   private final PhysicalLog log;
-  private final Appends appends;
-  private final Extent extent;
-  private final Map<Long, Found> groups = new HashMap<>();
+  private final LogAppender appender;
+  private final SizeEstimator sizes;
+  private final Map<Long, ReplayedGroup> groups = new HashMap<>();
 
-  Recovery(PhysicalLog log, Appends appends, Extent extent) {
+  Recovery(PhysicalLog log, LogAppender appender, SizeEstimator sizes) {
     this.log = log;
-    this.appends = appends;
-    this.extent = extent;
+    this.appender = appender;
+    this.sizes = sizes;
   }
 
-  /**
-   * Returns the groups by number.
-   *
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW
-   */
+  /** Returns the group logs by group number, or throws DAMAGED or FORMAT_TOO_NEW. */
   Map<Long, GroupLog> run() {
     try (LogCursor cursor = log.cursor(0)) {
       while (cursor.next()) {
         Bytes record = cursor.record();
-        extent.appended(cursor.position(), record.length());
-        take(decode(cursor.position(), record), cursor.position(), record.length());
+        sizes.appended(cursor.position(), record.length());
+        replay(decode(cursor.position(), record), cursor.position(), record.length());
       }
     }
     Map<Long, GroupLog> logs = new HashMap<>();
-    groups.forEach((group, found) -> logs.put(group, whole(group, found)));
+    groups.forEach((group, replayed) -> logs.put(group, toGroupLog(group, replayed)));
     return logs;
   }
 
@@ -70,45 +66,48 @@ final class Recovery {
       throw new KvException(
           e.code() == ErrorCode.FORMAT_TOO_NEW ? ErrorCode.FORMAT_TOO_NEW : ErrorCode.DAMAGED,
           Outcome.NOT_APPLIED,
-          "shared log at position " + position + ": " + e.getMessage(),
+          "cannot decode the record at position "
+              + position
+              + " of the shared log: "
+              + e.getMessage(),
           e);
     }
   }
 
-  private void take(LogRecord record, long position, int bytes) {
+  private void replay(LogRecord record, long position, int bytes) {
     if (record instanceof LogRecord.Forgotten) {
       groups.remove(record.group());
       return;
     }
-    Found found = groups.computeIfAbsent(record.group(), group -> new Found());
+    ReplayedGroup replayed = groups.computeIfAbsent(record.group(), group -> new ReplayedGroup());
     if (record instanceof LogRecord.Entry entry) {
-      found.add(entry, new Place(position, entry.entry().term(), bytes));
+      replayed.add(entry, new Location(position, entry.entry().term(), bytes));
     } else if (record instanceof LogRecord.Truncation truncation) {
-      found.entries.tailMap(truncation.from(), true).clear();
+      replayed.entries.tailMap(truncation.from(), true).clear();
     } else if (record instanceof LogRecord.State state) {
-      found.become(state.state(), position);
+      replayed.setState(state.state(), position);
     }
   }
 
-  private GroupLog whole(long group, Found found) {
-    GroupState state = found.state;
-    EntryRun run = new EntryRun(state.base() + 1);
-    found.entries.forEach(
-        (index, place) -> {
+  private GroupLog toGroupLog(long group, ReplayedGroup replayed) {
+    GroupState state = replayed.state;
+    EntryIndex run = new EntryIndex(state.base() + 1);
+    replayed.entries.forEach(
+        (index, location) -> {
           if (index != run.next()) {
-            throw hole(group, run.next(), "the next one is " + index);
+            throw missingEntry(group, run.next(), "the next entry found is " + index);
           }
-          run.add(place.position(), place.term(), place.bytes());
+          run.add(location.position(), location.term(), location.bytes());
         });
     if (run.next() <= state.trimMark().index()) {
-      throw hole(group, run.next(), "the trim mark is " + state.trimMark().index());
+      throw missingEntry(group, run.next(), "the snapshot index is " + state.trimMark().index());
     }
-    return new GroupLog(group, log, appends, state, found.statePosition, run);
+    return new GroupLog(group, log, appender, state, replayed.statePosition, run);
   }
 
-  private static KvException hole(long group, long missing, String why) {
+  private static KvException missingEntry(long group, long missing, String detail) {
     return KvException.notApplied(
         ErrorCode.DAMAGED,
-        "group %s: entry %s is missing from the shared log, as %s".formatted(group, missing, why));
+        "group %s: entry %s is missing from the shared log (%s)".formatted(group, missing, detail));
   }
 }

@@ -10,59 +10,59 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The write-ahead log of a node: the logs of all of its groups in one physical log. Thread-safe,
- * and owns no thread; the physical log is closed by whoever opened it.
+ * A node's write-ahead log, which stores the logs of all its groups in one physical log.
+ * Thread-safe. It starts no threads, and the caller closes the physical log.
  *
- * <p>Groups write at any time, and one {@link #sync} makes durable what all of them wrote before
- * it. What is on disk is the last state of each group, its entries from the first one that is
- * needed on, and as much that is void as {@link #carryForward} leaves there.
+ * <p>Groups write at any time, and one {@link #sync} makes all earlier writes durable. The disk
+ * holds each group's latest state and live entries, plus the obsolete records that {@link
+ * #carryForward} has not dropped yet.
  */
 public final class SharedLog {
-  /** The smallest target of {@link #open}. */
-  public static final long LEAST_TARGET_BYTES = 16 << 10;
+  /** The smallest target size that {@link #open} accepts. */
+  public static final long MIN_TARGET_BYTES = 16 << 10;
 
   private final PhysicalLog log;
-  private final Appends appends;
-  private final LogCompactor carrier;
+  private final LogAppender appender;
+  private final LogCompactor compactor;
   private final Map<Long, GroupLog> groups;
 
   private SharedLog(
       PhysicalLog log,
-      Appends appends,
-      Extent extent,
+      LogAppender appender,
+      SizeEstimator sizes,
       long targetBytes,
       SharedLogListener listener) {
     this.log = log;
-    this.appends = appends;
-    this.groups = new ConcurrentHashMap<>(new Recovery(log, appends, extent).run());
-    this.carrier = new LogCompactor(log, appends, extent, groups.values(), targetBytes, listener);
+    this.appender = appender;
+    this.groups = new ConcurrentHashMap<>(new Recovery(log, appender, sizes).run());
+    this.compactor = new LogCompactor(log, appender, sizes, groups.values(), targetBytes, listener);
   }
 
   /**
-   * Reads a physical log through, which belongs to the result alone as long as it is used.
+   * Opens the shared log by replaying {@code log}, which it then uses exclusively.
    *
-   * @param targetBytes about how long the physical log may become before what is needed of its
-   *     oldest part is written again and the rest dropped
-   * @throws KvException DAMAGED if a record makes no sense or an entry is missing; FORMAT_TOO_NEW
+   * @param targetBytes the approximate size of the physical log at which compaction starts
+   * @throws KvException DAMAGED if a record is malformed or an entry is missing; FORMAT_TOO_NEW
    */
   public static SharedLog open(PhysicalLog log, long targetBytes, SharedLogListener listener) {
-    if (targetBytes < LEAST_TARGET_BYTES) {
+    if (targetBytes < MIN_TARGET_BYTES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "targetBytes: %s (expected: >= %s)".formatted(targetBytes, LEAST_TARGET_BYTES));
+          "targetBytes: %s (expected: >= %s)".formatted(targetBytes, MIN_TARGET_BYTES));
     }
-    Extent extent = new Extent(targetBytes / 16);
-    Appends appends = new Appends(log, extent, listener);
-    return new SharedLog(log, appends, extent, targetBytes, listener);
+    SizeEstimator sizes = new SizeEstimator(targetBytes / 16);
+    LogAppender appender = new LogAppender(log, sizes, listener);
+    return new SharedLog(log, appender, sizes, targetBytes, listener);
   }
 
-  /** Returns the log of a group, which is empty if there was none. Writes nothing. */
+  /** Returns a group's log, which is empty for a new group. Writes nothing. */
   public GroupLog group(long group) {
     return groups.computeIfAbsent(
-        group, number -> new GroupLog(number, log, appends, GroupState.EMPTY, 0, new EntryRun(1)));
+        group,
+        number -> new GroupLog(number, log, appender, GroupState.EMPTY, 0, new EntryIndex(1)));
   }
 
-  /** Returns the numbers of the groups that have something in the log. */
+  /** Returns the numbers of the groups that have records in the log. */
   public Set<Long> groups() {
     Map<Long, GroupLog> written = new TreeMap<>(groups);
     written.values().removeIf(GroupLog::isFresh);
@@ -70,8 +70,8 @@ public final class SharedLog {
   }
 
   /**
-   * Makes void all that a group wrote; a later {@link #group} of that number begins anew. The old
-   * one refuses writes from now on: CLOSED.
+   * Deletes all records of a group. Its {@link GroupLog} then rejects writes with CLOSED, and
+   * {@link #group} returns a new, empty log.
    */
   public void forget(long group) {
     groups.computeIfPresent(
@@ -83,59 +83,58 @@ public final class SharedLog {
   }
 
   /**
-   * Returns how much was written so far, in a unit that grows with every record: nothing needs a
-   * sync that was written before an earlier one, when this said the same. Never blocks.
+   * Returns a counter that increases with every record. If it has not changed since the last sync
+   * began, there is nothing to sync. Never blocks.
    *
-   * @throws KvException IN_DOUBT if something failed before: the node has to stop
+   * @throws KvException IN_DOUBT if an earlier write failed; the node must stop
    */
   public long written() {
-    appends.check(Outcome.IN_DOUBT);
+    appender.check(Outcome.IN_DOUBT);
     return log.endPosition();
   }
 
   /**
-   * Makes durable all that was written before this call, by whatever group. Blocks; callers at the
-   * same time share one sync of the device.
+   * Blocks until the earlier writes of all groups are durable. Concurrent callers share one sync.
    *
-   * @throws KvException IN_DOUBT if it failed, or something failed before: nothing that was not
-   *     durable yet may be counted on, and the node has to stop
+   * @throws KvException IN_DOUBT if this sync or an earlier write failed; unsynced writes may be
+   *     lost, and the node must stop
    */
   public void sync() {
-    appends.sync();
+    appender.sync();
   }
 
   /**
-   * Does a step of making room: writes again, at the end, a part of what is still needed of the
-   * oldest records; once all of that is written and durable, the oldest records are dropped. Long
-   * entries that nobody has applied are not written again before the log is a multiple of their
-   * size. For one thread at a time, beside those that write; blocks in reads, writes and syncs.
+   * Runs one compaction step, which copies some of the oldest live records to the end of the log.
+   * Once all copies are durable, the oldest records are dropped. Large unapplied entries are not
+   * copied until the log is several times their size. Blocks on I/O. Call it from one thread at a
+   * time; groups may write concurrently.
    *
-   * @return whether another step would find something to do at once
-   * @throws KvException if something failed; the node has to stop then, as after a failed write
+   * @return whether more compaction work is ready
+   * @throws KvException if the step fails; the node must stop, as after a failed write
    */
   public boolean carryForward() {
-    return carrier.step();
+    return compactor.step();
   }
 
   /**
-   * Returns up to which entry a group should cut its log, so that this one keeps to its target and
-   * nothing has to be carried forward; 0 if there is no need.
+   * Returns the index up to which a group should release its entries so that the log stays within
+   * its target size without copying, or 0 if there is no need.
    */
   public long surplus(long group) {
-    GroupLog its = groups.get(group);
-    return its == null ? 0 : its.lastIndexBefore(carrier.crowdedBefore());
+    GroupLog groupLog = groups.get(group);
+    return groupLog == null ? 0 : groupLog.lastIndexBefore(compactor.releaseBefore());
   }
 
   /**
-   * Drops what is void at the beginning, and writes nothing: all that can be done about the length
-   * of the log on a full disk. As {@link #carryForward} otherwise.
+   * Drops obsolete records from the start of the log without copying any, so it also works on a
+   * full disk. Otherwise behaves like {@link #carryForward}.
    */
   public void dropVoid() {
-    carrier.drop();
+    compactor.drop();
   }
 
-  /** Returns about how many bytes of records the physical log holds. */
+  /** Returns the approximate size of the records in the physical log. */
   public long bytes() {
-    return carrier.bytes();
+    return compactor.bytes();
   }
 }

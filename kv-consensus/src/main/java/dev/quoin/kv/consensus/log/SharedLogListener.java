@@ -3,25 +3,24 @@ package dev.quoin.kv.consensus.log;
 import dev.quoin.kv.KvException;
 
 /**
- * Is told what happens to a shared log. Called on the thread that did it, perhaps while a group's
- * log is locked: an implementation is fast, never blocks, never throws and never calls the log. All
- * methods do nothing unless overridden.
+ * Receives events from a shared log. Methods run on the thread that caused the event, possibly
+ * while a group's log is locked, so they must not block, throw or call the log.
  */
 public interface SharedLogListener {
-  /** Listens to nothing. */
+  /** A listener that ignores all events. */
   SharedLogListener NONE = new SharedLogListener() {};
 
   /**
-   * Nothing is appended or synced any more until the log is opened again. Told once, before the
-   * call that failed returns: the node has to stop.
+   * Called once when a write fails, before the failing call returns. The log rejects appends and
+   * syncs until it is reopened, so the node must stop.
    */
   default void failed(KvException failure) {}
 
   /**
-   * Room was made.
+   * Called after old records were dropped.
    *
-   * @param carriedBytes about how much was written again for it
-   * @param droppedBytes about how much was before the place that is now the first
+   * @param copiedBytes the approximate size of the live records that were copied first
+   * @param droppedBytes the approximate size of the dropped records
    */
-  default void dropped(long carriedBytes, long droppedBytes) {}
+  default void dropped(long copiedBytes, long droppedBytes) {}
 }

@@ -6,34 +6,34 @@ import dev.quoin.kv.KvException;
 import java.util.List;
 
 /**
- * Up to where a group's consensus has no use for entries any more, as a snapshot stands for them.
+ * Describes a Raft snapshot, which replaces a group's entries up to an index.
  *
- * @param index the index of the last entry the snapshot stands for
- * @param term that entry's term
- * @param members who was a member at that index
- * @param chunks what the snapshot is made of: handles, not data
+ * @param index the index of the last entry that the snapshot covers
+ * @param term the term of that entry
+ * @param members the group's members at that index
+ * @param chunks the snapshot's chunks, which are normally markers rather than data
  */
 public record SnapshotMetadata(long index, int term, Bytes members, List<Bytes> chunks) {
-  /** The mark of a group that never took a snapshot. */
+  /** The metadata of a group that has no snapshot. */
   public static final SnapshotMetadata NONE = new SnapshotMetadata(0, 0, Bytes.EMPTY, List.of());
 
   /**
-   * The most bytes the chunks may have together. They are rewritten with each change of a term, so
-   * they should be few: a group's engine holds its data, and only the catalog's are data.
+   * The maximum total size of the chunks. They are rewritten on every term change, so they should
+   * be small. Only the catalog stores data in them; other groups keep it in their engine.
    */
   public static final int MAX_CHUNKS_BYTES = 4 << 20;
 
-  /** The most chunks. */
+  /** The maximum number of chunks. */
   public static final int MAX_CHUNKS = 1 << 10;
 
-  /** Checks the sizes. */
+  /** Validates the number and size of the chunks. */
   public SnapshotMetadata {
     chunks = List.copyOf(chunks);
     int bytes = chunks.stream().mapToInt(Bytes::length).sum();
     if (bytes > MAX_CHUNKS_BYTES || chunks.size() > MAX_CHUNKS) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "handles of a snapshot: %s of %s bytes (expected: <= %s of <= %s)"
+          "snapshot is too large: %s chunks totaling %s bytes (expected: <= %s chunks and <= %s bytes)"
               .formatted(chunks.size(), bytes, MAX_CHUNKS, MAX_CHUNKS_BYTES));
     }
   }

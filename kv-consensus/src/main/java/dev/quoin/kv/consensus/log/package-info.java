@@ -1,10 +1,10 @@
 /**
- * The write-ahead log of a node, shared by all of its groups: one physical log, one sync for all
- * that waits. It knows nothing of how replicas agree; votes, members and commands are bytes to it.
+ * A node's write-ahead log. All groups share one physical log, so one sync covers all pending
+ * writes. The package is independent of Raft and treats votes, members and commands as bytes.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.log.SharedLog}; {@link
- * dev.quoin.kv.consensus.log.GroupLog} is what one group sees. May use {@code spi.log} and {@code
- * spi.codec}. {@code docs/replication-log.md} has the records and the reasons.
+ * dev.quoin.kv.consensus.log.GroupLog} is one group's view. May use {@code spi.log} and {@code
+ * spi.codec}. {@code docs/replication-log.md} describes the record format and the design.
  */
 @NullMarked
 package dev.quoin.kv.consensus.log;

@@ -10,34 +10,34 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
 /**
- * One message of a link: a request, what became of it, or a sign of life.
+ * A message between nodes: a request, a response, a failure or a liveness probe.
  *
  * <pre>
- *   format (1 byte) | what (1 byte) | id | kind, of a request only | payload to the end
+ *   format (1 byte) | type (1 byte) | id | kind (requests only) | payload to the end
  * </pre>
  *
- * The payload of a failure is a {@link Result.Refused} in its binary form.
+ * The payload of a failure is an encoded {@link Result.Refused}.
  *
- * @param what one of the numbers below
- * @param id tells the requests of a node apart; of a sign of life, the processes of one name
- * @param kind one of {@link Kind}, or 0
- * @param payload the request, the answer or the failure; a view of the message
+ * @param type one of the constants below
+ * @param id the request id; for a probe or its ack, the sender's random process id
+ * @param kind the {@link Kind} of a request, otherwise 0
+ * @param payload the request, response or failure; a view of the decoded bytes
  */
-record CallMessage(int what, long id, int kind, Bytes payload) {
+record CallMessage(int type, long id, int kind, Bytes payload) {
   static final int REQUEST = 1;
-  static final int ANSWER = 2;
+  static final int RESPONSE = 2;
   static final int FAILURE = 3;
 
-  /** Asks whether the node is there; {@link #PRESENT} comes back. */
+  /** Checks that a node is alive. The node replies with {@link #PROBE_ACK}. */
   static final int PROBE = 4;
 
-  static final int PRESENT = 5;
+  static final int PROBE_ACK = 5;
 
   private static final int FORMAT = 1;
 
-  /** Returns a sign of life of a process that has drawn this number. */
-  static CallMessage sign(int what, long life) {
-    return new CallMessage(what, life, 0, Bytes.EMPTY);
+  /** Returns a probe or probe ack from the given process. */
+  static CallMessage liveness(int type, long processId) {
+    return new CallMessage(type, processId, 0, Bytes.EMPTY);
   }
 
   static CallMessage failure(long id, KvException why) {
@@ -46,42 +46,44 @@ record CallMessage(int what, long id, int kind, Bytes payload) {
     return new CallMessage(FAILURE, id, 0, ResultCodec.encode(refused));
   }
 
-  /** Copies the payload once, which may be long. */
+  /** Encodes this message, copying the possibly large payload only once. */
   Bytes encode() {
-    BinaryWriter head = new BinaryWriter().octet(FORMAT).octet(what).number(id);
-    if (what == REQUEST) {
+    BinaryWriter head = new BinaryWriter().octet(FORMAT).octet(type).number(id);
+    if (type == REQUEST) {
       head.number(kind);
     }
     return head.finish().concat(payload);
   }
 
   /**
-   * Returns the message of these bytes.
+   * Decodes a message.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if they are none, FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT if the input is malformed; FORMAT_TOO_NEW
    */
   static CallMessage decode(Bytes bytes) {
-    BinaryReader in = new BinaryReader(bytes, "message between nodes");
+    BinaryReader in = new BinaryReader(bytes, "peer message");
     in.format(FORMAT);
-    int what = in.octet();
-    if (what < REQUEST || what > PRESENT) {
-      throw in.malformed("what: " + what + " (expected: 1 to 5)");
+    int type = in.octet();
+    if (type < REQUEST || type > PROBE_ACK) {
+      throw in.malformed("type: " + type + " (expected: 1 to 5)");
     }
     long id = in.number();
-    int kind = what == REQUEST ? in.number("kind", 1, Integer.MAX_VALUE) : 0;
+    int kind = type == REQUEST ? in.number("kind", 1, Integer.MAX_VALUE) : 0;
     return new CallMessage(
-        what, id, kind, bytes.slice(bytes.length() - in.remaining(), bytes.length()));
+        type, id, kind, bytes.slice(bytes.length() - in.remaining(), bytes.length()));
   }
 
-  /** Returns the exception that a failure tells of. */
+  /** Returns the exception that a failure message carries. */
   KvException toException() {
     try {
       if (ResultCodec.decode(payload) instanceof Result.Refused refused) {
         return new KvException(refused.code(), refused.outcome(), refused.message());
       }
     } catch (KvException e) {
-      return KvException.inDoubt(e.code(), "a failure that cannot be read: " + e.getMessage(), e);
+      return KvException.inDoubt(
+          e.code(), "cannot decode the peer's error response: " + e.getMessage(), e);
     }
-    return new KvException(ErrorCode.INTERNAL, Outcome.IN_DOUBT, "a failure that is none");
+    return new KvException(
+        ErrorCode.INTERNAL, Outcome.IN_DOUBT, "the peer's error response contains no error");
   }
 }

@@ -9,26 +9,27 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.List;
 
 /**
- * A write for a replica of an eventual shard. Of two writes of a key, the greater stamp wins.
+ * A write to a replica of an eventual shard. For each key, the highest timestamp wins.
  *
- * @param after the replica's stamp must be greater than this; for {@link Mode#STAMPED}, the stamp
- * @param until the greatest stamp allowed: a replica rejects a copy that arrives too late for it
+ * @param after the exclusive lower bound of the timestamp that the replica assigns; for {@link
+ *     Mode#STAMPED}, the timestamp itself
+ * @param until the highest allowed timestamp; a replica rejects a copy that arrives after it
  */
 public record EventualWrite(Command command, Mode mode, long after, long until) {
-  /** A mode's position here is its number in peer messages. */
+  /** A mode's position in this list is its number in peer messages. */
   private static final List<Mode> MODES = List.of(Mode.FAST, Mode.STRONG, Mode.STAMPED);
 
-  /** Who stamps the write, and when it is acknowledged. */
+  /** Determines which node assigns the timestamp, and when the write is acknowledged. */
   public enum Mode {
-    /** The replica stamps it and acknowledges it alone. */
+    /** The replica assigns the timestamp and acknowledges without waiting for other replicas. */
     FAST,
-    /** The replica stamps it, and a majority stores it. */
+    /** The replica assigns the timestamp and acknowledges once a majority has stored the write. */
     STRONG,
-    /** The sender has stamped it, so all copies are the same write. Needs feature level 6. */
+    /** The sender assigns the timestamp, so all copies are identical. Needs feature level 6. */
     STAMPED
   }
 
-  /** Returns a fast write whose place in the order of its key is fixed. */
+  /** Returns a fast write with a fixed timestamp. */
   public static EventualWrite stamped(Command command, long stamp) {
     return new EventualWrite(command, Mode.STAMPED, stamp, stamp);
   }
@@ -43,7 +44,7 @@ public record EventualWrite(Command command, Mode mode, long after, long until) 
   }
 
   static EventualWrite decode(Bytes input) {
-    BinaryReader in = new BinaryReader(input, "write of a shard");
+    BinaryReader in = new BinaryReader(input, "eventual write");
     Mode mode = MODES.get(in.number("mode", 0, MODES.size() - 1));
     long after = in.number();
     long until = in.number();

@@ -6,24 +6,24 @@ import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.core.history.HistoryPage;
 import java.util.concurrent.CompletableFuture;
 
-/** What the replicas of a group ask of each other beside Raft. Nodes go by their names. */
+/** The calls between a group's replicas that are not part of Raft. Nodes are addressed by name. */
 public interface GroupPeers {
   /**
-   * Asks a node that is thought to lead a group for an index by which a read is linearizable.
+   * Requests a read index from the presumed leader of a group.
    *
-   * @return as {@link LocalShard#readIndex}; a failure is a KvException, NOT_APPLIED
+   * @return see {@link LocalShard#readIndex}; fails with a NOT_APPLIED KvException
    */
   CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos);
 
-  /** Tells another replica of the traces of an entry, which may come to nothing. */
+  /** Sends an entry's trace contexts to another replica, on a best-effort basis. */
   default void traced(String node, long group, TracedEntry entry) {}
 
-  /** Asks a node for its last changes up to a position, as {@link LocalShard#history}. */
+  /** Fetches a node's most recent changes up to a position. See {@link LocalShard#history}. */
   default CompletableFuture<HistoryPage> history(
       String node, long group, long position, long deadlineNanos) {
     return CompletableFuture.completedFuture(new HistoryPage(position, position, Bytes.EMPTY));
   }
 
-  /** Returns the way to the state of a group's replica on another node. */
+  /** Returns a client for fetching snapshots from the group's replica on another node. */
   SnapshotPeer snapshots(String node, long group);
 }

@@ -12,46 +12,46 @@ import dev.quoin.kv.core.history.HistoryPage;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This node's replica of a shard, as other nodes use it: what it cannot do itself it refuses, and
- * never hands on. Thread-safe; nothing blocks. Deadlines are on the platform's clock, and futures
- * fail with {@link dev.quoin.kv.KvException}s.
+ * This node's replica of a shard, as exposed to other nodes. It rejects requests that it cannot
+ * serve and never forwards them. Thread-safe and non-blocking. Deadlines use the platform's clock,
+ * and futures fail with {@link dev.quoin.kv.KvException}.
  */
 public interface LocalShard {
-  /** Has a command carried out if this replica leads; UNAVAILABLE and NOT_APPLIED otherwise. */
+  /** Executes a command. Fails with UNAVAILABLE (NOT_APPLIED) if this replica is not the leader. */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos);
 
   /**
-   * Has a command carried out by this replica of an eventual shard.
+   * Executes a write on this replica of an eventual shard.
    *
-   * @return its result and, as the index, its hybrid time
+   * @return the result, with the write's hybrid timestamp as the index
    */
   default CompletableFuture<Applied> write(EventualWrite write, long deadlineNanos) {
     return submit(Submission.of(write.command()), deadlineNanos);
   }
 
   /**
-   * Reads here.
+   * Reads from this replica.
    *
-   * @param consistency LINEARIZABLE, SEQUENTIAL or EVENTUAL; of an eventual shard LOCAL or QUORUM
-   * @param seen the index up to which a SEQUENTIAL read must have come at least
+   * @param consistency LINEARIZABLE, SEQUENTIAL or EVENTUAL; LOCAL or QUORUM for an eventual shard
+   * @param seen the minimum index that a SEQUENTIAL read must observe
    */
   CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos);
 
   /**
-   * Returns, if this replica leads, an index by which a read is linearizable that began before this
-   * call, wherever it is done; UNAVAILABLE otherwise.
+   * Returns a read index: a read that began before this call is linearizable on any replica that
+   * has applied that index. Fails with UNAVAILABLE if this replica is not the leader.
    */
   CompletableFuture<Long> readIndex();
 
-  /** Takes note that an entry which is yet to come is part of traces. */
+  /** Records the trace contexts of an entry that has not arrived yet. */
   default void traced(TracedEntry entry) {}
 
-  /** Returns the last changes up to a position, as {@code ChangeHistory.before}. */
+  /** Returns the most recent changes up to a position. See {@code ChangeHistory.before}. */
   default CompletableFuture<HistoryPage> history(long position) {
     return CompletableFuture.completedFuture(new HistoryPage(position, position, Bytes.EMPTY));
   }
 
-  /** Returns the way to this replica's state. */
+  /** Returns the source of this replica's snapshots. */
   SnapshotPeer snapshots();
 }

@@ -23,32 +23,32 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests between nodes and their answers, over links whose messages may be lost. Nothing is sent
- * twice: a request is served once or never.
+ * Request-response calls between nodes, over links that may lose messages. Nothing is resent, so a
+ * request is served at most once.
  *
- * <p>Thread-safe; nothing blocks. Each message goes over a link at once, and links let those that
- * come together leave together. Futures complete on threads of the transport, which must not be
- * held up, or on that of {@link #tick}.
+ * <p>Thread-safe and non-blocking. Messages go to their link immediately, and the link batches
+ * them. Futures complete on transport threads or in {@link #tick}, so their callbacks must not
+ * block.
  */
 public final class PeerCalls implements PeerHandler, AutoCloseable {
-  /** The most bytes of a request or an answer: they fit into a message of every transport. */
+  /** The maximum size of a request or response, which fits in a message of every transport. */
   public static final int MAX_BYTES = 19 << 20;
 
-  /** How many calls of this node may be under way, and how many of others. */
+  /** The maximum number of in-flight calls, counted separately for outgoing and incoming calls. */
   static final int MAX_CALLS = 1 << 14;
 
-  /** From how many bytes on a message would hold up small ones behind it. */
+  /** The size at which a message uses the bulk link, so that it does not delay small messages. */
   private static final int BULK_BYTES = 16 << 10;
 
   private static final System.Logger LOG = System.getLogger(PeerCalls.class.getName());
 
-  /** After how long a node that owes answers is asked whether it is there, and still the same. */
+  /** How long a call may be pending before its node is probed to detect a failure or restart. */
   private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /** After how long without a word it is taken to be gone, and its answers with it. */
+  /** How long a node may be silent before its pending calls fail. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-  /** The kinds that may travel through a third node: their services ignore who the sender is. */
+  /** The request kinds that a third node may relay, because their services ignore the sender. */
   private static final Set<Integer> RELAYED =
       Set.of(
           Kind.SUBMIT,
@@ -63,7 +63,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
 
   private static final int MAX_NAME_BYTES = 255;
 
-  /** Another node. */
+  /** The links to another node, and its liveness. */
   private static final class Peer {
     final String node;
     final PeerLink urgent;
@@ -71,8 +71,8 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     volatile long heardAtNanos;
     volatile long probedAtNanos;
 
-    /** Tells its process from the one that had its name before; 0 until it has said so. */
-    volatile long life;
+    /** The node's random process id, which changes when it restarts, or 0 if not yet known. */
+    volatile long processId;
 
     Peer(String node, PeerLink urgent, PeerLink bulk, long nowNanos) {
       this.node = node;
@@ -84,19 +84,19 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   }
 
   private record Call(
-      Peer peer, long sentAtNanos, long deadlineNanos, CompletableFuture<Bytes> answer) {
-    /** Returns for how long the node could have said something and has not. */
+      Peer peer, long sentAtNanos, long deadlineNanos, CompletableFuture<Bytes> response) {
+    /** Returns how long the node has been silent since this call was sent. */
     long silence(long nowNanos) {
       return Math.min(nowNanos - peer.heardAtNanos, nowNanos - sentAtNanos);
     }
 
     void fail(ErrorCode code, Outcome outcome, String why) {
-      answer.completeExceptionally(new KvException(code, outcome, why));
+      response.completeExceptionally(new KvException(code, outcome, why));
     }
   }
 
   private final String self;
-  private final long life;
+  private final long processId;
   private final long channel;
   private final Clock clock;
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
@@ -108,38 +108,38 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private volatile Function<String, @Nullable String> detours = node -> null;
 
   /**
-   * Makes a node's calls, without links and services.
+   * Creates an instance with no links or services.
    *
    * @param self the name of this node
-   * @param channel the group number of {@link PeerLink#send} that all messages go under
+   * @param channel the group number to pass to {@link PeerLink#send} for all messages
    */
   public PeerCalls(String self, long channel, Platform platform) {
     this.self = self;
     this.channel = channel;
     this.clock = platform.clock();
-    // An answer to who had this name before must not meet a call of ours.
+    // Start at a random id, so that responses meant for an earlier process match no call.
     this.ids = new AtomicLong(platform.random().nextLong() >>> 8);
-    this.life = platform.random().nextLong() >>> 8 | 1;
-    services.put(Kind.RELAY, (from, request) -> passOn(request));
+    this.processId = platform.random().nextLong() >>> 8 | 1;
+    services.put(Kind.RELAY, (from, request) -> relay(request));
   }
 
   /**
-   * Uses these links to a node from now on. They stay the caller's, who closes them.
+   * Sets the links to a node. The caller remains responsible for closing them.
    *
-   * @param urgent for what is small
-   * @param bulk for what is not
+   * @param urgent carries small messages
+   * @param bulk carries large messages
    */
   public void connect(String node, PeerLink urgent, PeerLink bulk) {
     peers.put(node, new Peer(node, urgent, bulk, clock.nanos()));
   }
 
-  /** Sends nothing more to a node; what it was asked and has not answered fails IN_DOUBT. */
+  /** Stops sending to a node, and fails its pending calls as IN_DOUBT. */
   public void disconnect(String node) {
     peers.remove(node);
-    end(
+    failCalls(
         call -> call.peer().node.equals(node),
         ErrorCode.UNAVAILABLE,
-        "node " + node + " was given up before it answered");
+        "node " + node + " was disconnected before it responded");
   }
 
   /**
@@ -151,25 +151,25 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     detours = via;
   }
 
-  /** Returns how many requests of other nodes are being served. */
+  /** Returns the number of incoming requests in progress. */
   public int serving() {
     return serving.get();
   }
 
-  /** Has requests of a kind served from now on, instead of refused as UNSUPPORTED. */
+  /** Registers the service for a request kind. Unregistered kinds fail with UNSUPPORTED. */
   public void serve(int kind, PeerService service) {
     services.put(kind, service);
   }
 
   /**
-   * Asks a node.
+   * Sends a request to a node.
    *
    * @param kind one of {@link Kind}
-   * @param deadlineNanos when its time is up, on the platform's clock; the other node is not told
-   * @return the answer, or a KvException: that of the service, with UNAVAILABLE for its CLOSED;
-   *     NOT_APPLIED if the request certainly did not leave (UNAVAILABLE, OVERLOADED, TOO_LARGE,
-   *     DEADLINE_EXCEEDED, CLOSED); IN_DOUBT if it left and no answer came, in time or from a node
-   *     that has fallen silent
+   * @param deadlineNanos the deadline on the platform's clock; it is not sent to the other node
+   * @return the response. Fails with the service's KvException (CLOSED becomes UNAVAILABLE); as
+   *     NOT_APPLIED if the request was not sent (UNAVAILABLE, OVERLOADED, TOO_LARGE,
+   *     DEADLINE_EXCEEDED, CLOSED); or as IN_DOUBT if it was sent and then the deadline passed or
+   *     the node fell silent
    */
   public CompletableFuture<Bytes> call(String node, int kind, Bytes request, long deadlineNanos) {
     String via = detours.apply(node);
@@ -178,7 +178,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
         : callVia(via, node, kind, request, deadlineNanos);
   }
 
-  /** As {@link #call}, through a third node. */
+  /** Like {@link #call}, but relayed through node {@code via}. */
   public CompletableFuture<Bytes> callVia(
       String via, String node, int kind, Bytes request, long deadlineNanos) {
     long timeoutNanos = Math.max(0, deadlineNanos - clock.nanos());
@@ -186,48 +186,51 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     return callDirectly(via, Kind.RELAY, head.concat(request), deadlineNanos);
   }
 
-  private CompletableFuture<Bytes> passOn(Bytes input) {
+  private CompletableFuture<Bytes> relay(Bytes input) {
     BinaryReader in = new BinaryReader(input, "relayed request");
     String node = in.text("node", MAX_NAME_BYTES);
     int kind = in.number("kind", 1, Integer.MAX_VALUE);
     long deadlineNanos = clock.nanos() + in.number();
     if (!RELAYED.contains(kind)) {
-      throw in.malformed("kind " + kind + " cannot be relayed");
+      throw in.malformed("requests of kind " + kind + " cannot be relayed");
     }
     return callDirectly(
         node, kind, input.slice(input.length() - in.remaining(), input.length()), deadlineNanos);
   }
 
-  /** As {@link #call}, on the direct link even if there is a detour. */
+  /** Like {@link #call}, but uses the direct link even if a relay is configured. */
   private CompletableFuture<Bytes> callDirectly(
       String node, int kind, Bytes request, long deadlineNanos) {
     Peer peer = peers.get(node);
     long now = clock.nanos();
     if (closed) {
-      return refused(ErrorCode.CLOSED, "node " + self + " is closed");
+      return rejected(ErrorCode.CLOSED, "node " + self + " is closed");
     } else if (peer == null) {
-      return refused(ErrorCode.UNAVAILABLE, "node " + self + " knows no way to node " + node);
+      return rejected(ErrorCode.UNAVAILABLE, "node " + self + " has no link to node " + node);
     } else if (request.length() > MAX_BYTES) {
-      return refused(
+      return rejected(
           ErrorCode.TOO_LARGE,
-          "a request of %s bytes (expected: <= %s)".formatted(request.length(), MAX_BYTES));
+          "request size: %s bytes (expected: <= %s)".formatted(request.length(), MAX_BYTES));
     } else if (deadlineNanos - now <= 0) {
-      return refused(ErrorCode.DEADLINE_EXCEEDED, "the time was up before node " + node + " knew");
+      return rejected(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "the deadline passed before the request was sent to node " + node);
     } else if (calls.size() >= MAX_CALLS) {
-      return refused(
-          ErrorCode.OVERLOADED, "more than " + MAX_CALLS + " calls to other nodes are under way");
+      return rejected(
+          ErrorCode.OVERLOADED,
+          "too many calls to other nodes are in flight (limit: " + MAX_CALLS + ")");
     }
     long id = ids.incrementAndGet();
     Call call = new Call(peer, now, deadlineNanos, new CompletableFuture<>());
     calls.put(id, call);
     if (closed || !send(peer, new CallMessage(CallMessage.REQUEST, id, kind, request))) {
       calls.remove(id);
-      call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "node " + node + " is not reached");
+      call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "node " + node + " is unreachable");
     }
-    return call.answer();
+    return call.response();
   }
 
-  private static CompletableFuture<Bytes> refused(ErrorCode code, String why) {
+  private static CompletableFuture<Bytes> rejected(ErrorCode code, String why) {
     return CompletableFuture.failedFuture(KvException.notApplied(code, why));
   }
 
@@ -236,18 +239,18 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     return link.send(channel, message.encode());
   }
 
-  /** Ends the calls whose time is up, or whose node is gone. Call it every 10-50 ms. */
+  /** Fails calls that have timed out or whose node is silent. Call it every 10 to 50 ms. */
   public void tick() {
     long now = clock.nanos();
-    end(
-        call -> call.answer().isDone() || call.deadlineNanos() - now <= 0,
+    failCalls(
+        call -> call.response().isDone() || call.deadlineNanos() - now <= 0,
         ErrorCode.DEADLINE_EXCEEDED,
-        "the time was up before the answer came");
-    end(
+        "the deadline passed before the peer responded");
+    failCalls(
         call -> call.silence(now) >= SILENCE_NANOS,
         ErrorCode.UNAVAILABLE,
-        "the node has not said a word for " + TimeUnit.NANOSECONDS.toMillis(SILENCE_NANOS) + " ms");
-    peers.values().stream().filter(peer -> peer.life == 0).forEach(peer -> probe(peer, now));
+        "the peer has been silent for " + TimeUnit.NANOSECONDS.toMillis(SILENCE_NANOS) + " ms");
+    peers.values().stream().filter(peer -> peer.processId == 0).forEach(peer -> probe(peer, now));
     calls.values().stream()
         .filter(call -> now - call.sentAtNanos() >= PROBE_NANOS)
         .map(Call::peer)
@@ -257,23 +260,23 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private void probe(Peer peer, long now) {
     if (now - peer.probedAtNanos >= PROBE_NANOS) {
       peer.probedAtNanos = now;
-      send(peer, CallMessage.sign(CallMessage.PROBE, life));
+      send(peer, CallMessage.liveness(CallMessage.PROBE, processId));
     }
   }
 
-  /** Whoever was killed and is back soon is never silent for long, and knows of no call. */
-  private void present(Peer peer, long itsLife) {
-    long before = peer.life;
-    peer.life = itsLife;
-    if (before != 0 && before != itsLife) {
-      end(
+  /** Fails the pending calls to a node that has restarted, too quickly for the silence check. */
+  private void checkRestart(Peer peer, long peerProcessId) {
+    long before = peer.processId;
+    peer.processId = peerProcessId;
+    if (before != 0 && before != peerProcessId) {
+      failCalls(
           call -> call.peer() == peer,
           ErrorCode.UNAVAILABLE,
-          "node " + peer.node + " has begun anew before it answered");
+          "node " + peer.node + " restarted before it responded");
     }
   }
 
-  private void end(Predicate<Call> which, ErrorCode code, String why) {
+  private void failCalls(Predicate<Call> which, ErrorCode code, String why) {
     calls.forEach(
         (id, call) -> {
           if (which.test(call) && calls.remove(id, call)) {
@@ -288,21 +291,21 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     try {
       message = CallMessage.decode(payload);
     } catch (KvException e) {
-      LOG.log(System.Logger.Level.WARNING, "a message of {0} is dropped: {1}", node, e);
+      LOG.log(System.Logger.Level.WARNING, "dropping an unreadable message from {0}: {1}", node, e);
       return;
     }
     Peer peer = peers.get(node);
     if (peer != null) {
       peer.heardAtNanos = clock.nanos();
     }
-    if (message.what() == CallMessage.REQUEST) {
+    if (message.type() == CallMessage.REQUEST) {
       serve(node, message);
       return;
-    } else if (message.what() == CallMessage.PROBE || message.what() == CallMessage.PRESENT) {
+    } else if (message.type() == CallMessage.PROBE || message.type() == CallMessage.PROBE_ACK) {
       if (peer != null) {
-        present(peer, message.id());
-        if (message.what() == CallMessage.PROBE) {
-          send(peer, CallMessage.sign(CallMessage.PRESENT, life));
+        checkRestart(peer, message.id());
+        if (message.type() == CallMessage.PROBE) {
+          send(peer, CallMessage.liveness(CallMessage.PROBE_ACK, processId));
         }
       }
       return;
@@ -311,16 +314,14 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     if (call == null) {
       return;
     }
-    if (message.what() == CallMessage.ANSWER) {
-      call.answer().complete(message.payload());
+    if (message.type() == CallMessage.RESPONSE) {
+      call.response().complete(message.payload());
     } else {
-      call.answer().completeExceptionally(remoteFailure(node, message.toException()));
+      call.response().completeExceptionally(remoteFailure(node, message.toException()));
     }
   }
 
-  /**
-   * CLOSED would tell the caller to give up, but another node can serve what a stopping one cannot.
-   */
+  /** Maps a peer's CLOSED to UNAVAILABLE, so that the caller tries another node. */
   private static KvException remoteFailure(String node, KvException failure) {
     return failure.code() == ErrorCode.CLOSED
         ? new KvException(
@@ -331,7 +332,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
         : failure;
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then has nobody to tell.
+  @SuppressWarnings("FutureReturnValueIgnored") // the callback has no caller to report a failure to
   private void serve(String node, CallMessage request) {
     PeerService service = services.get(request.kind());
     if (closed || service == null) {
@@ -340,19 +341,20 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
       reply(node, request.id(), null, KvException.notApplied(code, why));
     } else if (serving.incrementAndGet() > MAX_CALLS) {
       serving.decrementAndGet();
-      String why = "node " + self + " serves more than " + MAX_CALLS + " requests of other nodes";
+      String why =
+          "node " + self + " has too many peer requests in progress (limit: " + MAX_CALLS + ")";
       reply(node, request.id(), null, KvException.notApplied(ErrorCode.OVERLOADED, why));
     } else {
-      answer(service, node, request.payload())
+      invoke(service, node, request.payload())
           .whenComplete(
-              (answer, failure) -> {
+              (response, failure) -> {
                 serving.decrementAndGet();
-                reply(node, request.id(), answer, failure);
+                reply(node, request.id(), response, failure);
               });
     }
   }
 
-  private static CompletableFuture<Bytes> answer(PeerService service, String from, Bytes request) {
+  private static CompletableFuture<Bytes> invoke(PeerService service, String from, Bytes request) {
     try {
       return service.serve(from, request);
     } catch (RuntimeException e) {
@@ -360,21 +362,23 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     }
   }
 
-  /** Says what became of a request; if that is lost, the caller waits until his time is up. */
-  private void reply(String node, long id, @Nullable Bytes answer, @Nullable Throwable failure) {
+  /** Sends a response or failure. If the message is lost, the caller waits until its deadline. */
+  private void reply(String node, long id, @Nullable Bytes response, @Nullable Throwable failure) {
     CallMessage message;
-    if (answer == null) {
+    if (response == null) {
       message = CallMessage.failure(id, known(failure));
-    } else if (answer.length() > MAX_BYTES) {
-      String why = "an answer of %s bytes (expected: <= %s)".formatted(answer.length(), MAX_BYTES);
+    } else if (response.length() > MAX_BYTES) {
+      String why =
+          "response size: %s bytes (expected: <= %s)".formatted(response.length(), MAX_BYTES);
       message =
           CallMessage.failure(id, new KvException(ErrorCode.TOO_LARGE, Outcome.IN_DOUBT, why));
     } else {
-      message = new CallMessage(CallMessage.ANSWER, id, 0, answer);
+      message = new CallMessage(CallMessage.RESPONSE, id, 0, response);
     }
     Peer peer = peers.get(node);
     if (peer == null || !send(peer, message)) {
-      LOG.log(System.Logger.Level.DEBUG, "an answer to node {0} is dropped", node);
+      LOG.log(
+          System.Logger.Level.DEBUG, "dropping a response to node {0}, which is unreachable", node);
     }
   }
 
@@ -385,14 +389,15 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
         : new KvException(
             ErrorCode.INTERNAL,
             Outcome.IN_DOUBT,
-            "a defect in a service of node " + self + ": " + cause,
+            "node " + self + " failed unexpectedly while serving a peer request: " + cause,
             cause);
   }
 
-  /** Ends all calls, IN_DOUBT, and serves nobody any more. May be called twice. */
+  /** Fails all pending calls as IN_DOUBT and rejects further requests. Idempotent. */
   @Override
   public void close() {
     closed = true;
-    end(call -> true, ErrorCode.CLOSED, "node " + self + " was closed before the answer came");
+    failCalls(
+        call -> true, ErrorCode.CLOSED, "node " + self + " was closed before the response arrived");
   }
 }

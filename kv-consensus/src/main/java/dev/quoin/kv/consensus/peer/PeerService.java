@@ -3,16 +3,16 @@ package dev.quoin.kv.consensus.peer;
 import dev.quoin.kv.Bytes;
 import java.util.concurrent.CompletableFuture;
 
-/** What a node does for others. Thread-safe. */
+/** Handles one kind of request from other nodes. Implementations must be thread-safe. */
 @FunctionalInterface
 public interface PeerService {
   /**
-   * Serves a request, on a thread of the transport, which it must not block.
+   * Serves a request. Called on a transport thread, so it must not block.
    *
-   * @param from the name of the node that asks
-   * @param request what it asks; belongs to the service
-   * @return the answer; a failure should be a {@link dev.quoin.kv.KvException}, which then is the
-   *     caller's, and is INTERNAL and IN_DOUBT otherwise
+   * @param from the name of the calling node
+   * @param request the request, which the service may retain
+   * @return the response. A {@link dev.quoin.kv.KvException} is passed on to the caller; any other
+   *     failure is reported as INTERNAL and IN_DOUBT
    */
   CompletableFuture<Bytes> serve(String from, Bytes request);
 }

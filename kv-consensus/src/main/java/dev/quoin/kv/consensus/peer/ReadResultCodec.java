@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of a reading: a byte of format, the index, a byte of kind, and what was found, as
- * {@link BinaryWriter} puts it. Only what answers a query has one.
+ * Encodes a {@link ReadResult} as a format byte, the index, a kind byte and the fields of the
+ * response. Supports only responses to queries.
  */
 final class ReadResultCodec {
   private static final int FORMAT = 1;
@@ -26,9 +26,9 @@ final class ReadResultCodec {
 
   private ReadResultCodec() {}
 
-  static Bytes encode(ReadResult reading) {
-    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(reading.index());
-    Response response = reading.response();
+  static Bytes encode(ReadResult result) {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(result.index());
+    Response response = result.response();
     if (response instanceof Response.Found found) {
       if (found.entry() == null) {
         out.octet(NOTHING);
@@ -46,14 +46,15 @@ final class ReadResultCodec {
     } else if (response instanceof Response.Changes changes) {
       put(changes, out.octet(CHANGES));
     } else {
-      throw new IllegalArgumentException("response: " + response + " (expected: of a query)");
+      throw new IllegalArgumentException(
+          "response: " + response + " (expected: a response to a query)");
     }
     return out.finish();
   }
 
-  /** Returns the reading of a binary form, whose byte strings are views of it. */
+  /** Decodes a read result. Its byte strings are views of the input. */
   static ReadResult decode(Bytes input) {
-    BinaryReader in = new BinaryReader(input, "reading");
+    BinaryReader in = new BinaryReader(input, "read result");
     in.format(FORMAT);
     long index = in.number();
     int kind = in.octet();
@@ -124,7 +125,7 @@ final class ReadResultCodec {
   }
 
   private static List<Entry> entries(BinaryReader in) {
-    // An entry takes four bytes at least: no list is made for more than can be there.
+    // An entry takes at least four bytes, which bounds the allocation for corrupt input.
     int count = in.number("entries", 0, in.remaining() / 4);
     List<Entry> entries = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

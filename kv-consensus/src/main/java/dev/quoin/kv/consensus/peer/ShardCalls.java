@@ -30,71 +30,71 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The shards of other nodes, as this node uses them: each call goes to the node that is named, and
- * ends there. Thread-safe; nothing blocks. Futures fail with {@link KvException}s.
+ * A client for the shards on other nodes. Each call is served by the named node and never
+ * forwarded. Thread-safe and non-blocking. Futures fail with {@link KvException}.
  */
 public final class ShardCalls implements GroupPeers {
-  /** A checkpoint may be a copy of all data; whoever asks again later is given it. */
+  /** The timeout for opening a snapshot, which may copy all data. A retry reuses the copy. */
   private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private static final long PART_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** By then an entry is applied, or its trace goes without. */
+  /** The timeout for sending trace contexts, which are useless once their entry is applied. */
   private static final long TRACED_ENTRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final PeerCalls calls;
   private final Clock clock;
 
-  /** Makes calls on this node's links. */
+  /** Creates a client that sends its requests through {@code calls}. */
   public ShardCalls(PeerCalls calls, Clock clock) {
     this.calls = calls;
     this.clock = clock;
   }
 
-  /** Has a command carried out, as {@link LocalShard#submit} of that node. */
+  /** Calls {@link LocalShard#submit} on a node. */
   public CompletableFuture<Applied> submit(
       String node, long group, Submission submission, long deadlineNanos) {
-    Bytes subject = CommandCodec.encode(submission);
+    Bytes body = CommandCodec.encode(submission);
     if (!(submission.command() instanceof Command.Traced traced)) {
-      return submit(node, Kind.SUBMIT, group, subject, deadlineNanos);
+      return submit(node, Kind.SUBMIT, group, body, deadlineNanos);
     }
-    Bytes both = new BinaryWriter().text(traced.trace()).finish().concat(subject);
+    Bytes both = new BinaryWriter().text(traced.trace()).finish().concat(body);
     return submit(node, Kind.SUBMIT_TRACED, group, both, deadlineNanos)
         .exceptionallyCompose(
             failure ->
                 failure instanceof KvException why
                         && why.code() == ErrorCode.UNSUPPORTED
                         && why.outcome() == Outcome.NOT_APPLIED
-                    // A node of an earlier build, which knows nothing of traces.
-                    ? submit(node, Kind.SUBMIT, group, subject, deadlineNanos)
+                    // The node runs an older release that does not support tracing.
+                    ? submit(node, Kind.SUBMIT, group, body, deadlineNanos)
                     : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<Applied> submit(
-      String node, int kind, long group, Bytes subject, long deadlineNanos) {
+      String node, int kind, long group, Bytes body, long deadlineNanos) {
     return call(
         node,
         kind,
-        ShardRequest.of(group, deadlineNanos - clock.nanos(), subject),
+        ShardRequest.of(group, deadlineNanos - clock.nanos(), body),
         deadlineNanos,
         Outcome.IN_DOUBT,
         ShardCalls::applied);
   }
 
-  /** Has a command carried out on an eventual shard, as {@link LocalShard#write} of that node. */
+  /** Calls {@link LocalShard#write} on a node. */
   public CompletableFuture<Applied> write(
       String node, long group, EventualWrite write, long deadlineNanos) {
     return submit(node, Kind.WRITE, group, write.encode(), deadlineNanos);
   }
 
-  /** Whoever does not know of traces refuses this, which changes nothing. */
+  /** Ignores the result, because nodes of older releases reject this call. */
   @Override
   public void traced(String node, long group, TracedEntry entry) {
     Bytes request = ShardRequest.of(group, 0, entry.encode()).encode();
     var unused = calls.call(node, Kind.TRACED_ENTRY, request, clock.nanos() + TRACED_ENTRY_NANOS);
   }
 
-  /** Reads, as {@link LocalShard#read} of that node; a failure is NOT_APPLIED. */
+  /** Calls {@link LocalShard#read} on a node. Every failure is NOT_APPLIED. */
   public CompletableFuture<ReadResult> read(
       String node,
       long group,
@@ -140,29 +140,30 @@ public final class ShardCalls implements GroupPeers {
     return new SnapshotPeer() {
       @Override
       public CompletableFuture<SnapshotManifest> open(long index) {
-        return ask(Kind.SNAPSHOT_OPEN, number(index), OPEN_NANOS, SnapshotCodec::manifest);
+        return callSnapshot(Kind.SNAPSHOT_OPEN, number(index), OPEN_NANOS, SnapshotCodec::manifest);
       }
 
       @Override
-      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
-        Bytes subject = SnapshotCodec.encode(place);
-        return ask(Kind.SNAPSHOT_READ, subject, PART_NANOS, SnapshotCodec::chunk);
+      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
+        Bytes body = SnapshotCodec.encode(location);
+        return callSnapshot(Kind.SNAPSHOT_READ, body, PART_NANOS, SnapshotCodec::chunk);
       }
 
       @Override
       public CompletableFuture<Difference> compare(long index) {
-        return ask(Kind.DIFFERENCE_OPEN, number(index), PART_NANOS, DifferenceCodec::difference);
+        return callSnapshot(
+            Kind.DIFFERENCE_OPEN, number(index), PART_NANOS, DifferenceCodec::difference);
       }
 
       @Override
-      public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
-        Bytes subject = DifferenceCodec.encode(place);
-        return ask(Kind.DIFFERENCE_PAGE, subject, PART_NANOS, DifferenceCodec::page);
+      public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
+        Bytes body = DifferenceCodec.encode(location);
+        return callSnapshot(Kind.DIFFERENCE_PAGE, body, PART_NANOS, DifferenceCodec::page);
       }
 
-      private <T> CompletableFuture<T> ask(
-          int kind, Bytes subject, long timeoutNanos, Function<Bytes, T> decode) {
-        ShardRequest request = ShardRequest.of(group, timeoutNanos, subject);
+      private <T> CompletableFuture<T> callSnapshot(
+          int kind, Bytes body, long timeoutNanos, Function<Bytes, T> decode) {
+        ShardRequest request = ShardRequest.of(group, timeoutNanos, body);
         long deadlineNanos = clock.nanos() + timeoutNanos;
         return call(node, kind, request, deadlineNanos, Outcome.NOT_APPLIED, decode);
       }
@@ -170,9 +171,9 @@ public final class ShardCalls implements GroupPeers {
   }
 
   /**
-   * Asks a node.
+   * Sends a request to a node and decodes the response.
    *
-   * @param worst what a failure can have done at most: NOT_APPLIED where nothing is written
+   * @param worst the worst possible outcome of a failure: NOT_APPLIED for read-only requests
    */
   private <T> CompletableFuture<T> call(
       String node,
@@ -181,24 +182,28 @@ public final class ShardCalls implements GroupPeers {
       long deadlineNanos,
       Outcome worst,
       Function<Bytes, T> decode) {
-    CompletableFuture<T> answered = new CompletableFuture<>();
+    CompletableFuture<T> future = new CompletableFuture<>();
     var unused =
         calls
             .call(node, kind, request.encode(), deadlineNanos)
             .whenComplete(
-                (answer, failure) -> {
+                (response, failure) -> {
                   try {
                     if (failure == null) {
-                      answered.complete(decode.apply(answer));
+                      future.complete(decode.apply(response));
                     } else {
-                      answered.completeExceptionally(atWorst(worst, (KvException) failure));
+                      future.completeExceptionally(atWorst(worst, (KvException) failure));
                     }
                   } catch (KvException e) {
-                    answered.completeExceptionally(
-                        new KvException(e.code(), worst, "answer of " + node + ": " + e, e));
+                    future.completeExceptionally(
+                        new KvException(
+                            e.code(),
+                            worst,
+                            "cannot decode the response from node " + node + ": " + e,
+                            e));
                   }
                 });
-    return answered;
+    return future;
   }
 
   private static KvException atWorst(Outcome worst, KvException why) {
@@ -211,10 +216,10 @@ public final class ShardCalls implements GroupPeers {
     return number(applied.index()).concat(ResultCodec.encode(applied.result()));
   }
 
-  private static Applied applied(Bytes answer) {
-    BinaryReader in = new BinaryReader(answer, "result of a shard");
+  private static Applied applied(Bytes response) {
+    BinaryReader in = new BinaryReader(response, "command result");
     long index = in.number();
-    Bytes result = answer.slice(answer.length() - in.remaining(), answer.length());
+    Bytes result = response.slice(response.length() - in.remaining(), response.length());
     return new Applied(index, ResultCodec.decode(result));
   }
 

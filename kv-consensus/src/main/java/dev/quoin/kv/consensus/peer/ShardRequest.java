@@ -8,21 +8,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What is asked of a shard: a byte of format, the group, how many microseconds are left, for a read
- * consistency and index, and what is asked to the end, in a form of its own. Time travels as what
- * is left of it, as clocks of two nodes have nothing in common.
+ * A request to a shard, encoded as a format byte followed by these fields. It carries the remaining
+ * time instead of a deadline, because the clocks of two nodes are unrelated.
  *
- * @param group the number of the group
- * @param leftMicros how much time is left; 0 where that says nothing
- * @param consistency of a read
- * @param seen of a read: the index up to which a SEQUENTIAL one must have come at least
- * @param subject the submission, the query, the place; may be empty
+ * @param group the group number
+ * @param remainingMicros the time until the deadline, or 0 if the request has none
+ * @param consistency the consistency level of a read
+ * @param seen the minimum index that a SEQUENTIAL read must observe
+ * @param body the encoded submission, query or snapshot location; may be empty
  */
 record ShardRequest(
-    long group, long leftMicros, Consistency consistency, long seen, Bytes subject) {
+    long group, long remainingMicros, Consistency consistency, long seen, Bytes body) {
   private static final int FORMAT = 1;
 
-  /** A level's place is its number. */
+  /** A level's position in this list is its number in peer messages. */
   private static final List<Consistency> LEVELS =
       List.of(
           Consistency.LINEARIZABLE,
@@ -31,37 +30,37 @@ record ShardRequest(
           Consistency.LOCAL,
           Consistency.QUORUM);
 
-  /** Makes a request that reads nothing. */
-  static ShardRequest of(long group, long leftNanos, Bytes subject) {
-    return read(group, leftNanos, Consistency.LINEARIZABLE, 0, subject);
+  /** Creates a request other than a read. */
+  static ShardRequest of(long group, long remainingNanos, Bytes body) {
+    return read(group, remainingNanos, Consistency.LINEARIZABLE, 0, body);
   }
 
   static ShardRequest read(
-      long group, long leftNanos, Consistency consistency, long seen, Bytes subject) {
-    long micros = TimeUnit.NANOSECONDS.toMicros(Math.max(0, leftNanos));
-    return new ShardRequest(group, micros, consistency, seen, subject);
+      long group, long remainingNanos, Consistency consistency, long seen, Bytes body) {
+    long micros = TimeUnit.NANOSECONDS.toMicros(Math.max(0, remainingNanos));
+    return new ShardRequest(group, micros, consistency, seen, body);
   }
 
-  /** Returns when the time is up, by the clock of whoever serves it. */
+  /** Returns the deadline on the serving node's clock. */
   long deadline(long nowNanos) {
-    return nowNanos + TimeUnit.MICROSECONDS.toNanos(leftMicros);
+    return nowNanos + TimeUnit.MICROSECONDS.toNanos(remainingMicros);
   }
 
   Bytes encode() {
     int level = LEVELS.indexOf(consistency);
-    BinaryWriter head = new BinaryWriter().octet(FORMAT).number(group).number(leftMicros);
-    return head.octet(level).number(seen).finish().concat(subject);
+    BinaryWriter head = new BinaryWriter().octet(FORMAT).number(group).number(remainingMicros);
+    return head.octet(level).number(seen).finish().concat(body);
   }
 
-  /** Returns the request of a binary form; its subject is a view of that. */
+  /** Decodes a request. Its body is a view of the input. */
   static ShardRequest decode(Bytes input) {
-    BinaryReader in = new BinaryReader(input, "request to a shard");
+    BinaryReader in = new BinaryReader(input, "shard request");
     in.format(FORMAT);
     long group = in.number();
     long micros = in.number();
     int level = in.number("consistency", 0, LEVELS.size() - 1);
     long seen = in.number();
-    Bytes subject = input.slice(input.length() - in.remaining(), input.length());
-    return new ShardRequest(group, micros, LEVELS.get(level), seen, subject);
+    Bytes body = input.slice(input.length() - in.remaining(), input.length());
+    return new ShardRequest(group, micros, LEVELS.get(level), seen, body);
   }
 }

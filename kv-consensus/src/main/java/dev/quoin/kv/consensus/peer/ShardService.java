@@ -19,18 +19,18 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What serves {@link ShardCalls} of other nodes by the replicas that are here. A request ends here:
- * one that only another node could serve is refused.
+ * Serves other nodes' {@link ShardCalls} from the local replicas. Requests that only another node
+ * could serve are rejected, not forwarded.
  */
 public final class ShardService {
-  /** Serves a request by the replica it is for. */
-  private interface Verb {
+  /** Serves a request on the replica that it addresses. */
+  private interface Handler {
     CompletableFuture<Bytes> serve(LocalShard shard, ShardRequest request);
   }
 
-  /** Tells of the state of a replica. */
-  private interface StateVerb {
-    CompletableFuture<Bytes> serve(SnapshotPeer state, Bytes subject);
+  /** Serves a request for a replica's snapshot. */
+  private interface SnapshotHandler {
+    CompletableFuture<Bytes> serve(SnapshotPeer state, Bytes body);
   }
 
   private final PeerCalls calls;
@@ -42,15 +42,15 @@ public final class ShardService {
   }
 
   /**
-   * Has requests to shards served from now on.
+   * Registers the shard services with {@code calls}.
    *
-   * @param shards finds the replica of a group on this node, or null; called by any thread
+   * @param shards returns the local replica of a group, or null; must be thread-safe
    */
   public static void start(
       PeerCalls calls, Clock clock, LongFunction<@Nullable LocalShard> shards) {
     ShardService service = new ShardService(calls, shards);
     service.serveCommands(clock);
-    service.serveStates();
+    service.serveSnapshots();
   }
 
   private void serveCommands(Clock clock) {
@@ -58,24 +58,24 @@ public final class ShardService {
         Kind.SUBMIT,
         (shard, request) ->
             shard
-                .submit(CommandCodec.decode(request.subject()), request.deadline(clock.nanos()))
+                .submit(CommandCodec.decode(request.body()), request.deadline(clock.nanos()))
                 .thenApply(ShardCalls::encode));
     serve(
         Kind.WRITE,
         (shard, request) ->
             shard
-                .write(EventualWrite.decode(request.subject()), request.deadline(clock.nanos()))
+                .write(EventualWrite.decode(request.body()), request.deadline(clock.nanos()))
                 .thenApply(ShardCalls::encode));
     serve(
         Kind.SUBMIT_TRACED,
         (shard, request) ->
             shard
-                .submit(traced(request.subject()), request.deadline(clock.nanos()))
+                .submit(traced(request.body()), request.deadline(clock.nanos()))
                 .thenApply(ShardCalls::encode));
     serve(
         Kind.TRACED_ENTRY,
         (shard, request) -> {
-          shard.traced(TracedEntry.decode(request.subject()));
+          shard.traced(TracedEntry.decode(request.body()));
           return CompletableFuture.completedFuture(Bytes.EMPTY);
         });
     serve(
@@ -83,7 +83,7 @@ public final class ShardService {
         (shard, request) ->
             shard
                 .read(
-                    QueryCodec.decode(request.subject()),
+                    QueryCodec.decode(request.body()),
                     request.consistency(),
                     request.seen(),
                     request.deadline(clock.nanos()))
@@ -91,7 +91,7 @@ public final class ShardService {
     serve(
         Kind.HISTORY,
         (shard, request) ->
-            shard.history(ShardCalls.number(request.subject())).thenApply(HistoryPage::encode));
+            shard.history(ShardCalls.number(request.body())).thenApply(HistoryPage::encode));
     serve(Kind.READ_INDEX, (shard, request) -> shard.readIndex().thenApply(ShardCalls::number));
   }
 
@@ -107,28 +107,29 @@ public final class ShardService {
         new Command.Traced(plain.command(), trace));
   }
 
-  private void serveStates() {
-    serveState(
+  private void serveSnapshots() {
+    serveSnapshot(
         Kind.SNAPSHOT_OPEN,
         (state, index) -> state.open(ShardCalls.number(index)).thenApply(SnapshotCodec::encode));
-    serveState(
+    serveSnapshot(
         Kind.SNAPSHOT_READ,
-        (state, place) -> state.read(SnapshotCodec.place(place)).thenApply(SnapshotCodec::encode));
-    serveState(
+        (state, location) ->
+            state.read(SnapshotCodec.location(location)).thenApply(SnapshotCodec::encode));
+    serveSnapshot(
         Kind.DIFFERENCE_OPEN,
         (state, index) ->
             state.compare(ShardCalls.number(index)).thenApply(DifferenceCodec::encode));
-    serveState(
+    serveSnapshot(
         Kind.DIFFERENCE_PAGE,
-        (state, place) ->
-            state.page(DifferenceCodec.place(place)).thenApply(DifferenceCodec::encode));
+        (state, location) ->
+            state.page(DifferenceCodec.location(location)).thenApply(DifferenceCodec::encode));
   }
 
-  private void serveState(int kind, StateVerb verb) {
-    serve(kind, (shard, request) -> verb.serve(shard.snapshots(), request.subject()));
+  private void serveSnapshot(int kind, SnapshotHandler handler) {
+    serve(kind, (shard, request) -> handler.serve(shard.snapshots(), request.body()));
   }
 
-  private void serve(int kind, Verb verb) {
+  private void serve(int kind, Handler handler) {
     calls.serve(
         kind,
         (from, input) -> {
@@ -136,9 +137,9 @@ public final class ShardService {
           LocalShard shard = shards.apply(request.group());
           if (shard == null) {
             throw KvException.notApplied(
-                ErrorCode.UNAVAILABLE, "there is no replica of group " + request.group() + " here");
+                ErrorCode.UNAVAILABLE, "this node has no replica of group " + request.group());
           }
-          return verb.serve(shard, request);
+          return handler.serve(shard, request);
         });
   }
 }

@@ -3,10 +3,10 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.core.command.Result;
 
 /**
- * What became of a command that was carried out.
+ * The outcome of an applied command.
  *
- * @param index how far into the group's log one must have seen to see it: its entry, or if it was
- *     answered by what became of an earlier attempt, a later one
- * @param result its result
+ * @param index a log index at which the command's effect is visible: that of its entry, or a later
+ *     one if the result of an earlier attempt was returned
+ * @param result the command's result
  */
 public record Applied(long index, Result result) {}

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who wait until a replica has applied an entry. Thread-safe. A wait that fails is
- * NOT_APPLIED, as those who wait want to read.
+ * The reads that are waiting for a replica to apply a given index. Thread-safe. Failures are
+ * NOT_APPLIED, because reads change nothing.
  */
 final class AppliedWaiters {
   private record Waiter(long index, long deadlineNanos, CompletableFuture<Long> reached) {}
@@ -24,11 +24,11 @@ final class AppliedWaiters {
   private @Nullable KvException stopped;
 
   /**
-   * Makes the waiters of a replica.
+   * Creates an empty set of waiters.
    *
-   * @param applied the last entry that was applied
-   * @param limit how many may wait
-   * @param onWait runs whenever somebody begins to wait
+   * @param applied the current applied index
+   * @param limit the maximum number of waiters
+   * @param onWait runs whenever a read starts to wait
    */
   AppliedWaiters(long applied, int limit, Runnable onWait) {
     this.applied = applied;
@@ -37,10 +37,10 @@ final class AppliedWaiters {
   }
 
   /**
-   * Completes {@code reached} with the last applied index once that is at least {@code index}, on
-   * the thread that applies, or at once.
+   * Completes {@code reached} with the applied index once that is at least {@code index}, either
+   * immediately or on the apply thread.
    *
-   * @param deadlineNanos when {@link #expire} fails it with DEADLINE_EXCEEDED
+   * @param deadlineNanos when {@link #expire} fails the future with DEADLINE_EXCEEDED
    */
   void await(long index, long deadlineNanos, CompletableFuture<Long> reached) {
     if (applied < index) {
@@ -62,7 +62,8 @@ final class AppliedWaiters {
     }
     if (waiters.size() >= limit) {
       return KvException.notApplied(
-          ErrorCode.OVERLOADED, "more than " + limit + " reads wait for entries to be applied");
+          ErrorCode.OVERLOADED,
+          "too many reads are waiting for entries to be applied (limit: " + limit + ")");
     }
     if (applied < waiter.index()) {
       waiters.add(waiter);
@@ -70,7 +71,7 @@ final class AppliedWaiters {
     return null;
   }
 
-  /** Takes note that every entry up to {@code index} was applied. */
+  /** Advances the applied index and completes the waiters that it satisfies. */
   void reached(long index) {
     List<Waiter> served = new ArrayList<>();
     synchronized (this) {
@@ -84,7 +85,7 @@ final class AppliedWaiters {
     served.forEach(waiter -> waiter.reached().complete(index));
   }
 
-  /** Fails those whose time is up. */
+  /** Fails the waiters whose deadline has passed. */
   void expire(long nowNanos) {
     List<Waiter> late = new ArrayList<>();
     synchronized (this) {
@@ -96,12 +97,12 @@ final class AppliedWaiters {
           .completeExceptionally(
               KvException.notApplied(
                   ErrorCode.DEADLINE_EXCEEDED,
-                  "the time was up before the replica had applied entry %s (applied: %s)"
+                  "the deadline passed before the replica applied entry %s (applied index: %s)"
                       .formatted(waiter.index(), applied)));
     }
   }
 
-  /** Fails all who wait, and those who come. */
+  /** Fails all current and future waiters. */
   void stop(KvException why) {
     KvException refusal = Failures.notApplied(why);
     List<Waiter> all;

@@ -25,23 +25,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What carries committed entries into the engine, apart from the consensus loop: in turns on a
- * scheduler, each of as many entries as make a good batch. The engine's writes are not synced one
- * by one, as the log has them: now and then everything applied is synced and the log told.
+ * Applies committed entries to the engine in batches, off the Raft loop. Batches are not synced
+ * individually, because the log can replay them. Instead, the engine is synced periodically and the
+ * durable index is reported to the log.
  *
- * <p>Any failure ends it for good, as what the engine holds is then not known. Thread-safe.
+ * <p>Any failure other than a full disk stops the applier permanently, because the engine's
+ * contents are then unknown. Thread-safe.
  */
 final class Applier {
-  /** What one turn applies at most, so that results are not held back for long. */
-  private static final int TURN_ENTRIES = 256;
+  /** The maximum number of entries per batch, which bounds the delay of their results. */
+  private static final int MAX_BATCH_ENTRIES = 256;
 
-  private static final long TURN_BYTES = 4L << 20;
+  private static final long MAX_BATCH_BYTES = 4L << 20;
 
   /**
-   * How many entries that nobody here waits for may be left to the next {@link #tick}: a follower
-   * applies many at once, where the leader has to answer for each.
+   * The number of entries that may accumulate until the next {@link #tick} if no local caller is
+   * waiting. This lets followers apply larger batches than the leader.
    */
-  private static final int UNHURRIED_ENTRIES = 128;
+  private static final int MAX_DEFERRED_ENTRIES = 128;
 
   private record Replacement(
       long index, Supplier<KeyspaceStateMachine> other, CompletableFuture<Void> done) {}
@@ -49,7 +50,7 @@ final class Applier {
   private final ReplicaLog log;
   private final AppliedWaiters waiters;
   private final ChangeHistory history;
-  private final HybridLogicalClock stamps;
+  private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final ReplicaOptions options;
   private final ReplicaListener listener;
@@ -59,10 +60,10 @@ final class Applier {
   private final SerialTask syncs;
   private final AtomicReference<@Nullable Replacement> replacement = new AtomicReference<>();
   private final AtomicLong unsyncedBytes = new AtomicLong();
-  private final StalledEntries held = new StalledEntries();
+  private final StalledEntries stalled = new StalledEntries();
   private final EntryTraces traces;
 
-  /** Held while the engine is synced or replaced. */
+  /** Held while the engine is being synced or replaced. */
   private final Object engineLock = new Object();
 
   private volatile @Nullable KeyspaceStateMachine machine;
@@ -72,21 +73,21 @@ final class Applier {
   private volatile boolean stopped;
 
   /**
-   * Makes what goes on where {@code machine} was left.
+   * Creates an applier that resumes at the applied index of {@code machine}.
    *
-   * @param history is told what is changed
-   * @param stamps learns the time of what is applied
-   * @param applying runs turns of applying, never in line
-   * @param scheduler runs what waits for the device
-   * @param traces records the entries that are part of one
-   * @param onFailure runs once, if applying fails
+   * @param history receives the applied changes
+   * @param hybridClock is advanced to the timestamps of applied entries
+   * @param applying runs apply tasks, never inline
+   * @param scheduler runs engine syncs
+   * @param traces records spans for traced entries
+   * @param onFailure runs once if applying fails
    */
   Applier(
       KeyspaceStateMachine machine,
       ReplicaLog log,
       AppliedWaiters waiters,
       ChangeHistory history,
-      HybridLogicalClock stamps,
+      HybridLogicalClock hybridClock,
       Executor applying,
       Scheduler scheduler,
       Clock clock,
@@ -98,7 +99,7 @@ final class Applier {
     this.log = log;
     this.waiters = waiters;
     this.history = history;
-    this.stamps = stamps;
+    this.hybridClock = hybridClock;
     this.clock = clock;
     this.options = options;
     this.listener = listener;
@@ -111,7 +112,7 @@ final class Applier {
     this.syncedAtNanos = clock.nanos();
   }
 
-  /** Queues a committed entry; the ones before it that were not queued are read from the log. */
+  /** Queues a committed entry. Earlier entries that were never queued are read from the log. */
   void committed(long index, Bytes payload, @Nullable PendingEntry local) {
     if (local != null) {
       local.committed(index);
@@ -121,34 +122,33 @@ final class Applier {
       local.applied(List.of());
     }
     if (stopped) {
-      abandon();
+      failPending();
     } else if (added && (local != null || isUrgent(index))) {
       turns.run();
     }
   }
 
   private boolean isUrgent(long index) {
-    return index - applied >= UNHURRIED_ENTRIES || waiters.size() > 0;
+    return index - applied >= MAX_DEFERRED_ENTRIES || waiters.size() > 0;
   }
 
-  /** Applies what is committed now, as somebody waits for it. */
-  void hurry() {
+  /** Starts applying the committed entries now, because a read is waiting. */
+  void applyNow() {
     turns.run();
   }
 
-  /** Lets the log be applied up to {@code index}. */
+  /** Advances the commit index and starts applying entries up to it. */
   void committedTo(long index) {
-    queue.reaches(index);
+    queue.advanceTo(index);
     turns.run();
   }
 
   /**
-   * Puts another state in the place of this one, on the thread that applies, between two batches,
-   * unless this one has reached it meanwhile.
+   * Replaces the state between two batches, unless {@code index} has been applied by then.
    *
-   * @param index the last entry that the other one holds
-   * @param other closes the engine and opens the other one
-   * @return is completed when everything up to {@code index} is applied; never after {@link #stop}
+   * @param index the applied index of the new state
+   * @param other closes the engine and opens the new state; runs on the apply thread
+   * @return a future that completes once {@code index} is applied, or never after {@link #stop}
    */
   CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -157,13 +157,13 @@ final class Applier {
     return done;
   }
 
-  /** Returns the state, or null while it is replaced. */
+  /** Returns the state machine, or null while it is being replaced and after {@link #stop}. */
   @Nullable KeyspaceStateMachine machine() {
     return machine;
   }
 
-  /** Returns the last entry that was handed over or passed by. */
-  long handed() {
+  /** Returns the highest index that was reported as committed. */
+  long commitIndex() {
     return queue.last();
   }
 
@@ -175,7 +175,7 @@ final class Applier {
     return durable;
   }
 
-  /** Applies what nobody waits for, and has the engine synced if it is time. */
+  /** Applies the entries that no caller is waiting for, and starts an engine sync if one is due. */
   void tick(long nowNanos) {
     if (queue.last() > applied) {
       turns.run();
@@ -185,20 +185,21 @@ final class Applier {
     }
   }
 
-  /** Applies nothing more; those who wait for entries are in doubt. The engine may be closed. */
+  /** Stops applying, and fails waiting writes as IN_DOUBT. The engine may then be closed. */
   void stop() {
     stopped = true;
     synchronized (engineLock) {
       machine = null;
     }
     history.close();
-    abandon();
+    failPending();
   }
 
-  private void abandon() {
+  private void failPending() {
     KvException why =
-        KvException.notApplied(ErrorCode.CLOSED, "the replica ended before the write was applied");
-    held.takeFrom(Long.MAX_VALUE);
+        KvException.notApplied(
+            ErrorCode.CLOSED, "the replica stopped before the write was applied");
+    stalled.takeFrom(Long.MAX_VALUE);
     for (Committed entry : queue.drain()) {
       if (entry.local() != null) {
         entry.local().inDoubt(why);
@@ -224,7 +225,7 @@ final class Applier {
     }
   }
 
-  /** Applies the next batch; returns whether there is more. */
+  /** Applies the next batch, and returns whether more entries are ready. */
   private boolean apply(KeyspaceStateMachine target) {
     List<Committed> batch = next(applied + 1);
     if (batch.isEmpty()) {
@@ -249,14 +250,14 @@ final class Applier {
       EntryTraces.end(spans, null);
     } catch (RuntimeException | Error e) {
       EntryTraces.end(spans, e);
-      if (StalledEntries.isFull(e)) {
-        hold(target, batch);
+      if (StalledEntries.isDiskFull(e)) {
+        stall(target, batch);
         return false;
       }
       batch.forEach(Applier::inDoubt);
       throw e;
     }
-    stamps.observe(target.appliedTimestamp());
+    hybridClock.observe(target.appliedTimestamp());
     applied = target.appliedIndex();
     history.add(target.changes(), StoredChange.endOf(applied));
     for (int i = 0; i < batch.size(); i++) {
@@ -275,34 +276,35 @@ final class Applier {
   }
 
   /**
-   * Keeps what the engine has no room for, until it has: entries are never passed over. The state
-   * machine counts them as done in part, and gives way to one that knows only what was written.
+   * Keeps a batch that failed on a full disk for a retry, because entries must never be skipped.
+   * The state machine may have applied part of the batch in memory, so it is reopened from the
+   * engine.
    */
-  private void hold(KeyspaceStateMachine refused, List<Committed> batch) {
+  private void stall(KeyspaceStateMachine failedMachine, List<Committed> batch) {
     synchronized (engineLock) {
       if (stopped) {
         batch.forEach(Applier::inDoubt);
         return;
       }
-      KeyspaceStateMachine fresh = refused.reopened();
+      KeyspaceStateMachine fresh = failedMachine.reopened();
       if (fresh.appliedIndex() > applied) {
-        history.add(refused.changes(), StoredChange.endOf(fresh.appliedIndex()));
+        history.add(failedMachine.changes(), StoredChange.endOf(fresh.appliedIndex()));
       }
       applied = fresh.appliedIndex();
       machine = fresh;
     }
-    held.hold(batch, clock.nanos());
+    stalled.stall(batch, clock.nanos());
   }
 
-  /** Returns whether committed entries wait for room on the disk. */
-  boolean isHeld() {
-    return !held.isEmpty();
+  /** Returns whether committed entries are waiting for disk space. */
+  boolean isStalled() {
+    return !stalled.isEmpty();
   }
 
   private List<Committed> next(long from) {
-    if (isHeld()) {
-      List<Committed> again = held.isDue(clock.nanos()) ? held.takeFrom(from) : List.of();
-      if (isHeld() || !again.isEmpty()) {
+    if (isStalled()) {
+      List<Committed> again = stalled.isDue(clock.nanos()) ? stalled.takeFrom(from) : List.of();
+      if (isStalled() || !again.isEmpty()) {
         return again;
       }
     }
@@ -311,7 +313,7 @@ final class Applier {
     long last = queue.last();
     long bytes = 0;
     for (long index = from;
-        index <= last && batch.size() < TURN_ENTRIES && bytes < TURN_BYTES;
+        index <= last && batch.size() < MAX_BATCH_ENTRIES && bytes < MAX_BATCH_BYTES;
         index++) {
       Committed entry = queue.take(index, skipped);
       if (entry == null || entry.payload() == null) {
@@ -334,7 +336,8 @@ final class Applier {
           .local()
           .inDoubt(
               KvException.notApplied(
-                  ErrorCode.UNAVAILABLE, "the write is replicated but could not be applied here"));
+                  ErrorCode.UNAVAILABLE,
+                  "the write was committed, but this replica failed to apply it"));
     }
   }
 
@@ -354,10 +357,10 @@ final class Applier {
   private void adopt(Supplier<KeyspaceStateMachine> other) {
     machine = null;
     KeyspaceStateMachine fresh = other.get();
-    stamps.observe(fresh.appliedTimestamp());
+    hybridClock.observe(fresh.appliedTimestamp());
     applied = fresh.appliedIndex();
     history.restart(StoredChange.endOf(applied));
-    queue.reaches(applied);
+    queue.advanceTo(applied);
     durable = fresh.sync();
     log.appliedDurably(durable);
     machine = fresh;
@@ -380,7 +383,7 @@ final class Applier {
         listener.synced(index, ended - began);
       }
     } catch (RuntimeException | Error e) {
-      if (StalledEntries.isFull(e)) {
+      if (StalledEntries.isDiskFull(e)) {
         syncedAtNanos = clock.nanos();
       } else {
         fail(e);

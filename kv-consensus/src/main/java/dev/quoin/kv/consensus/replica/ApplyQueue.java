@@ -7,16 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is committed and not applied yet, as a position up to which the log may be applied, and of
- * the entries no more in memory than a bound allows: the rest is read from the log again. So a
- * replica that has fallen behind takes no more memory than one that has not. Thread-safe.
+ * The committed entries that are not yet applied. Payloads are kept in memory up to a limit, and
+ * the rest are reread from the log, so a lagging replica needs no extra memory. Thread-safe.
  */
 final class ApplyQueue {
   /**
    * A committed entry.
    *
-   * @param payload what was proposed, or null if it is to be read from the log
-   * @param local those who wait for it in this process
+   * @param payload the proposed bytes, or null if they must be read from the log
+   * @param local the callers in this process that are waiting for the entry
    */
   record Committed(long index, @Nullable Bytes payload, @Nullable PendingEntry local) {
     int length() {
@@ -29,18 +28,13 @@ final class ApplyQueue {
   private long bytes;
   private long last;
 
-  /**
-   * Makes an empty queue.
-   *
-   * @param last the last entry that was applied
-   * @param limitBytes how many bytes of entries are kept
-   */
+  /** Creates an empty queue after applied index {@code last}. */
   ApplyQueue(long last, long limitBytes) {
     this.last = last;
     this.limitBytes = limitBytes;
   }
 
-  /** Adds an entry that is at or behind the last one not at all, as it was added before. */
+  /** Adds an entry. Returns false, and does nothing, if its index is already covered. */
   synchronized boolean add(long index, Bytes payload, @Nullable PendingEntry local) {
     if (index <= last) {
       return false;
@@ -54,21 +48,20 @@ final class ApplyQueue {
     return true;
   }
 
-  /** Takes note that the log may be applied up to {@code index}. */
-  synchronized void reaches(long index) {
+  /** Advances the commit index to {@code index}, unless it is already higher. */
+  synchronized void advanceTo(long index) {
     last = Math.max(last, index);
   }
 
-  /** Returns the position up to which the log may be applied. */
+  /** Returns the commit index, up to which entries may be applied. */
   synchronized long last() {
     return last;
   }
 
   /**
-   * Takes the entry of an index out.
+   * Removes and returns the entry at {@code index}, or returns null if it is not in memory.
    *
-   * @param skipped gets those before it, which are not to be applied any more
-   * @return the entry, or null if there is nothing in memory of it
+   * @param skipped receives the earlier entries, which no longer need to be applied
    */
   synchronized @Nullable Committed take(long index, List<Committed> skipped) {
     Committed head = entries.peek();
@@ -84,7 +77,7 @@ final class ApplyQueue {
     return head;
   }
 
-  /** Takes out everything in memory. */
+  /** Removes and returns all entries in memory. */
   synchronized List<Committed> drain() {
     List<Committed> all = new ArrayList<>(entries);
     entries.clear();

@@ -12,28 +12,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of what one log entry carries: commands that were combined, and the hybrid time
- * at which their leader stamped them. Big-endian:
+ * Encodes the payload of a log entry: a batch of commands and the hybrid timestamp that the leader
+ * assigned to them. Big-endian:
  *
  * <pre>
- *  0        1                 9         13
- *  +--------+-----------------+---------+----------+-----------------+----
- *  | format | hybrid time     | count   | length   | command, as by  | …
- *  | 1      | 8               | 4       | 4        | CommandCodec    |
- *  +--------+-----------------+---------+----------+-----------------+----
+ * 0        1                 9         13
+ * +--------+-----------------+---------+----------+-----------------+----
+ * | format | hybrid time     | count   | length   | command, as by  | …
+ * | 1      | 8               | 4       | 4        | CommandCodec    |
+ * +--------+-----------------+---------+----------+-----------------+----
  * </pre>
  *
- * An entry has at most {@link #MAX_ENTRY_BYTES}, unless it is of one command, which may have {@link
- * #MAX_COMMAND_BYTES}.
+ * An entry is limited to {@link #MAX_ENTRY_BYTES}, except that a single command may have up to
+ * {@link #MAX_COMMAND_BYTES}.
  */
 public final class EntryCodec {
-  /** What commands that were combined may have together, with their lengths. */
+  /** The maximum size of an entry with several commands, including headers. */
   static final int MAX_ENTRY_BYTES = 4 << 20;
 
-  /** The longest command: a value of 16 MiB and room for all that stands beside it. */
+  /** The maximum size of a command: a 16 MiB value plus its key and other fields. */
   static final int MAX_COMMAND_BYTES = (16 << 20) + (64 << 10);
 
-  /** The most commands of one entry, so that what they are answered stays small as well. */
+  /** The maximum number of commands per entry, which also bounds the size of their results. */
   static final int MAX_COMMANDS = 4096;
 
   private static final int FORMAT = 1;
@@ -42,14 +42,14 @@ public final class EntryCodec {
 
   private EntryCodec() {}
 
-  /** Returns whether a command of so many bytes may join {@code count} others of {@code bytes}. */
+  /** Returns whether an entry with {@code count} commands has space for another command. */
   static boolean fits(int count, long bytes, int command) {
     return count == 0
         || (count < MAX_COMMANDS
             && HEAD_BYTES + bytes + command + (count + 1L) * COMMAND_HEAD_BYTES <= MAX_ENTRY_BYTES);
   }
 
-  /** Returns the entry of commands in their binary form, as many as {@link #fits} lets in. */
+  /** Builds an entry from encoded commands, which must satisfy {@link #fits}. */
   static Bytes encode(long timestamp, List<Bytes> commands) {
     int bytes = HEAD_BYTES;
     for (Bytes command : commands) {
@@ -66,21 +66,21 @@ public final class EntryCodec {
     return UnsafeBytes.wrap(entry);
   }
 
-  /** Returns the hybrid time of an entry that was made here. */
+  /** Returns the hybrid timestamp of a locally encoded entry, without validating the entry. */
   static long timestamp(Bytes payload) {
     return payload.asByteBuffer().getLong(1);
   }
 
   /**
-   * Returns the entry of a binary form; its byte strings are views of {@code payload}.
+   * Decodes the entry at log index {@code index}. Its byte strings are views of {@code payload}.
    *
-   * @param index the entry's position in the log
-   * @throws KvException DAMAGED with the place if it is not one, FORMAT_TOO_NEW
+   * @throws KvException DAMAGED if the payload is malformed; FORMAT_TOO_NEW
    */
   public static LogEntry decode(long index, Bytes payload) {
     ByteBuffer in = payload.asByteBuffer();
     if (in.remaining() < HEAD_BYTES) {
-      throw damaged(index, "it has " + in.remaining() + " bytes (expected: >= " + HEAD_BYTES + ")");
+      throw damaged(
+          index, "length: " + in.remaining() + " bytes (expected: >= " + HEAD_BYTES + ")");
     }
     int format = in.get() & 0xFF;
     if (format != FORMAT) {
@@ -91,14 +91,15 @@ public final class EntryCodec {
     long timestamp = in.getLong();
     int count = in.getInt();
     if (count < 0 || count > MAX_COMMANDS) {
-      throw damaged(index, count + " commands (expected: 0 to " + MAX_COMMANDS + ")");
+      throw damaged(index, "command count: " + count + " (expected: 0 to " + MAX_COMMANDS + ")");
     }
     List<Submission> commands = new ArrayList<>(Math.min(count, in.remaining() / 4));
     for (int i = 0; i < count; i++) {
       int left = in.remaining() - COMMAND_HEAD_BYTES;
       int length = left < 0 ? -1 : in.getInt();
       if (length < 0 || length > left) {
-        throw damaged(index, "command %s of %s does not fit into it".formatted(i, count));
+        throw damaged(
+            index, "command %s of %s extends past the end of the entry".formatted(i, count));
       }
       int from = in.position();
       in.position(from + length);
@@ -108,17 +109,17 @@ public final class EntryCodec {
         throw new KvException(
             e.code() == ErrorCode.FORMAT_TOO_NEW ? e.code() : ErrorCode.DAMAGED,
             e.outcome(),
-            "log entry %s, command %s: %s".formatted(index, i, e.getMessage()),
+            "log entry %s: cannot decode command %s: %s".formatted(index, i, e.getMessage()),
             e);
       }
     }
     if (in.hasRemaining()) {
-      throw damaged(index, in.remaining() + " bytes follow its end");
+      throw damaged(index, in.remaining() + " unexpected bytes follow the last command");
     }
     return new LogEntry(index, timestamp, commands);
   }
 
   private static KvException damaged(long index, String why) {
-    return KvException.notApplied(ErrorCode.DAMAGED, "log entry " + index + ": " + why);
+    return KvException.notApplied(ErrorCode.DAMAGED, "log entry " + index + " is damaged: " + why);
   }
 }

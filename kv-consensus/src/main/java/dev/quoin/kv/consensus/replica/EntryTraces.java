@@ -13,12 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The traces of entries that are yet to be applied here. Each traced command gets a span of its
- * own, as long as the batch of the engine that it is written in. Thread-safe.
+ * The trace contexts of entries that this replica has not applied yet. Each traced command gets a
+ * span that covers the engine batch in which it is written. Thread-safe.
  */
 final class EntryTraces {
-  /** How many traces are kept of entries that may never come; the oldest go first. */
-  private static final int MAX = 1 << 14;
+  /** The maximum number of contexts kept, as some entries never arrive. The oldest are evicted. */
+  private static final int MAX_TRACES = 1 << 14;
 
   private final Tracer tracer;
   private final Map<Long, List<String>> expected = new LinkedHashMap<>();
@@ -36,13 +36,13 @@ final class EntryTraces {
       count += entry.traces().size();
     }
     Iterator<List<String>> oldest = expected.values().iterator();
-    while (count > MAX) {
+    while (count > MAX_TRACES) {
       count -= oldest.next().size();
       oldest.remove();
     }
   }
 
-  /** Begins the spans of entries that are applied from now on; mostly there are none. */
+  /** Starts the spans for a batch that is about to be applied. Usually there are none. */
   List<Span> begin(List<LogEntry> entries) {
     return count == 0 ? List.of() : beginExpected(entries);
   }

@@ -11,54 +11,54 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What gives the space of expired entries back, at a group's leader: by commands through the log, a
- * bounded number of entries each, so that nobody waits long behind them. Thread-safe.
+ * Reclaims the space of expired entries. The leader proposes commands that each remove a bounded
+ * number of entries, so that other writes are not delayed for long. Thread-safe.
  */
 final class ExpiryKeeper {
-  /** How often it is looked for expired entries while there are none. */
+  /** The interval between checks while no entries have expired. */
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** How much later a record may come than its time says. */
-  private static final long LATE_MILLIS = 60_000;
+  /** How long after its expiry time a record may still be added to the expiry index. */
+  private static final long LOOKBACK_MILLIS = 60_000;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final System.Logger LOG = System.getLogger(ExpiryKeeper.class.getName());
 
   private final Proposals proposals;
-  private final HybridLogicalClock stamps;
+  private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private volatile long pauseUntilNanos;
 
-  /** Up to which millisecond since 1970 nothing is left that has expired. */
+  /** The time, in epoch milliseconds, before which all expired entries have been removed. */
   private volatile long doneMillis;
 
-  ExpiryKeeper(Proposals proposals, HybridLogicalClock stamps, Clock clock) {
+  ExpiryKeeper(Proposals proposals, HybridLogicalClock hybridClock, Clock clock) {
     this.proposals = proposals;
-    this.stamps = stamps;
+    this.hybridClock = hybridClock;
     this.clock = clock;
     this.pauseUntilNanos = clock.nanos();
   }
 
-  /** Returns where the next entry is that has expired. */
+  /** Returns the time at which removal should start, or {@code NOTHING_EXPIRED}. */
   private long first(KeyspaceStateMachine machine) {
-    long now = HybridLogicalClock.millis(stamps.now());
-    // Records of a moment ago may still be written while this looks.
-    long from = Math.max(0, doneMillis - LATE_MILLIS);
+    long now = HybridLogicalClock.millis(hybridClock.now());
+    // Rescan the recent past, because its index records may have been written late.
+    long from = Math.max(0, doneMillis - LOOKBACK_MILLIS);
     try {
       long first = machine.firstExpired(from, now);
       doneMillis = first == KeyspaceStateMachine.NOTHING_EXPIRED ? now : first;
       return first;
     } catch (KvException e) {
-      // The engine may be closed by now, as another state takes its place.
-      LOG.log(System.Logger.Level.DEBUG, "expired entries are looked for again", e);
+      // The engine may have been closed to install a snapshot.
+      LOG.log(System.Logger.Level.DEBUG, "could not scan for expired entries, will retry", e);
       return KeyspaceStateMachine.NOTHING_EXPIRED;
     }
   }
 
-  /** Removes the next entries, if some have expired. To be called now and then, at the leader. */
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then does not fail.
+  /** Proposes removing a batch of expired entries, if any. Call it regularly on the leader. */
+  @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
   void tick(KeyspaceStateMachine machine) {
     long now = clock.nanos();
     if (now - pauseUntilNanos < 0 || !inFlight.compareAndSet(false, true)) {

@@ -4,7 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 
-/** Failures as those who wait are told of them. */
+/** Creates the exceptions that are reported to waiting callers. */
 final class Failures {
   private Failures() {}
 
@@ -20,9 +20,9 @@ final class Failures {
     return new KvException(code, Outcome.IN_DOUBT, message);
   }
 
-  /** Returns what is told of what meets a transaction that is not decided: it may be repeated. */
+  /** Returns the retryable failure for keys that an undecided transaction has locked. */
   static KvException held() {
     return KvException.notApplied(
-        ErrorCode.CONFLICT, "a transaction that is under way holds the same keys");
+        ErrorCode.CONFLICT, "a key is locked by a transaction in progress; retry the operation");
   }
 }

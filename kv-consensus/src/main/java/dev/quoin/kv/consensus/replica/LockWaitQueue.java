@@ -20,65 +20,64 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that have met a transaction that holds their keys. They wait here, and are submitted
- * again when a transaction lets go of something. Whoever is to hold such keys as well gets in line
- * behind them: one who wants many keys at once would have to wait for ever otherwise, while others
- * take them in turns. Thread-safe.
+ * Queues commands whose keys are locked by a transaction, and resubmits them when locks are
+ * released. A new prepare for the same keys waits behind them; otherwise a transaction that needs
+ * many keys could starve while smaller ones take turns locking them. Thread-safe.
  */
 final class LockWaitQueue {
-  /** How long one waits before its caller is told, who may look for another leader. */
+  /** How long a command waits before it fails, so that its caller can check for a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final BiFunction<Submission, Long, CompletableFuture<Applied>> order;
+  private final BiFunction<Submission, Long, CompletableFuture<Applied>> submitter;
   private final Clock clock;
   private final Runnable flush;
   private final Supplier<@Nullable KeyspaceStateMachine> leaderState;
 
-  /** What fails at once must not submit the next from within itself. */
+  /** Runs resubmissions serially, so that a command that fails immediately does not recurse. */
   private final SerialTask turns = new SerialTask(this::turn);
 
   /** Guarded by itself. */
-  private final List<Waiting> line = new ArrayList<>();
+  private final List<Waiter> queue = new ArrayList<>();
 
   private volatile boolean isEmpty = true;
 
-  /** How often something was let go. */
+  /** The number of lock releases so far, used to detect a release during a submission. */
   private volatile long released;
 
-  private final class Waiting {
+  private final class Waiter {
     final Submission submission;
     final long deadlineNanos;
     final long endNanos;
     final Command command;
     final ReadWriteSet footprint;
-    final CompletableFuture<Applied> answer;
+    final CompletableFuture<Applied> result;
     boolean isInFlight;
 
-    Waiting(Submission submission, long deadlineNanos, CompletableFuture<Applied> answer) {
+    Waiter(Submission submission, long deadlineNanos, CompletableFuture<Applied> result) {
       this.submission = submission;
-      this.answer = answer;
+      this.result = result;
       this.deadlineNanos = deadlineNanos;
       this.command = untraced(submission);
       this.footprint = ReadWriteSet.of(command);
       long now = clock.nanos();
-      // The answer has to reach the caller in time.
+      // Give up early enough for the response to reach the caller before its deadline.
       this.endNanos = now + Math.min(TIMEOUT.toNanos(), (deadlineNanos - now) / 8 * 7);
     }
   }
 
   /**
-   * Makes a line in which nobody waits.
+   * Creates an empty queue.
    *
-   * @param order submits a command until a deadline
-   * @param flush proposes deferred commands, such as those that release keys
-   * @param leaderState the applied state while this replica leads, else null
+   * @param submitter submits a command with a deadline
+   * @param flush proposes deferred commands, such as those that release locks
+   * @param leaderState returns the state machine while this replica is the leader, otherwise null
    */
   LockWaitQueue(
-      BiFunction<Submission, Long, CompletableFuture<Applied>> order,
+      BiFunction<Submission, Long, CompletableFuture<Applied>> submitter,
       Runnable flush,
       Supplier<@Nullable KeyspaceStateMachine> leaderState,
       Clock clock) {
-    this.order = order;
+    this.submitter = submitter;
     this.flush = flush;
     this.leaderState = leaderState;
     this.clock = clock;
@@ -90,84 +89,87 @@ final class LockWaitQueue {
         : submission.command();
   }
 
-  /** Submits a command; it waits while a transaction holds its keys, though not for long. */
+  /** Submits a command, which waits for a limited time if a transaction has locked its keys. */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
     Command command = untraced(submission);
     if (command instanceof Command.Resolve resolve) {
-      end(
+      failMatching(
           each ->
               each.command instanceof Command.Prepare prepare && prepare.id().equals(resolve.id()));
-      CompletableFuture<Applied> resolved = order.apply(submission, deadlineNanos);
+      CompletableFuture<Applied> resolved = submitter.apply(submission, deadlineNanos);
       if (!isEmpty) {
         flush.run();
       }
       return resolved.whenComplete((applied, failure) -> release());
     }
     if (!isEmpty && command instanceof Command.Prepare) {
-      Waiting last = new Waiting(submission, deadlineNanos, new CompletableFuture<>());
-      synchronized (line) {
+      Waiter last = new Waiter(submission, deadlineNanos, new CompletableFuture<>());
+      synchronized (queue) {
         if (isBehindOthers(last)) {
-          line.add(last);
-          return last.answer;
+          queue.add(last);
+          return last.result;
         }
       }
     }
     long before = released;
-    Answer answer = new Answer(order.apply(submission, deadlineNanos));
+    CancellableResult result = new CancellableResult(submitter.apply(submission, deadlineNanos));
     var unused =
-        answer.ordered.whenComplete(
+        result.submitted.whenComplete(
             (applied, failure) -> {
               if (failure == null) {
-                answer.complete(applied);
-              } else if (isHeld(failure)) {
-                await(new Waiting(submission, deadlineNanos, answer), before);
+                result.complete(applied);
+              } else if (isLockConflict(failure)) {
+                await(new Waiter(submission, deadlineNanos, result), before);
               } else {
-                answer.completeExceptionally(failure);
+                result.completeExceptionally(failure);
               }
             });
-    return answer;
+    return result;
   }
 
-  private void await(Waiting last, long before) {
-    synchronized (line) {
-      line.add(last);
+  private void await(Waiter last, long before) {
+    synchronized (queue) {
+      queue.add(last);
       isEmpty = false;
     }
     flush.run();
     if (released != before) {
-      goOn();
+      resubmit();
     }
   }
 
-  /** What a caller gives up is given up where it is. */
-  private static final class Answer extends CompletableFuture<Applied> {
-    private final CompletableFuture<Applied> ordered;
+  /** A future that propagates cancellation to the command's first submission. */
+  private static final class CancellableResult extends CompletableFuture<Applied> {
+    private final CompletableFuture<Applied> submitted;
 
-    Answer(CompletableFuture<Applied> ordered) {
-      this.ordered = ordered;
+    CancellableResult(CompletableFuture<Applied> submitted) {
+      this.submitted = submitted;
     }
 
     @Override
     public boolean cancel(boolean mayInterrupt) {
-      ordered.cancel(mayInterrupt);
+      submitted.cancel(mayInterrupt);
       return super.cancel(mayInterrupt);
     }
   }
 
-  private static boolean isHeld(Throwable failure) {
+  private static boolean isLockConflict(Throwable failure) {
     Throwable cause = Futures.unwrap(failure);
     return cause instanceof KvException why
         && why.code() == ErrorCode.CONFLICT
         && why.outcome() == Outcome.NOT_APPLIED;
   }
 
-  /** Only who is to hold keys gives way to those in front: all others are over at once. */
-  private boolean isBehindOthers(Waiting one) {
-    if (one.command instanceof Command.Prepare && !isPrepared(one)) {
-      for (Waiting other : line) {
-        if (other == one) {
+  /**
+   * Returns whether a prepare must wait for an earlier waiter with conflicting keys. Other commands
+   * keep no locks, so they may overtake.
+   */
+  private boolean isBehindOthers(Waiter waiter) {
+    if (waiter.command instanceof Command.Prepare && !isPrepared(waiter)) {
+      for (Waiter other : queue) {
+        if (other == waiter) {
           return false;
-        } else if (other.footprint.meets(one.footprint)) {
+        } else if (other.footprint.meets(waiter.footprint)) {
           return true;
         }
       }
@@ -175,102 +177,102 @@ final class LockWaitQueue {
     return false;
   }
 
-  /** A repeated prepare must not queue behind those who wait for its own keys. */
-  private boolean isPrepared(Waiting one) {
+  /** Detects a retried prepare, which must not queue behind commands waiting for its locks. */
+  private boolean isPrepared(Waiter waiter) {
     KeyspaceStateMachine state = leaderState.get();
     return state != null
-        && one.command instanceof Command.Prepare prepare
+        && waiter.command instanceof Command.Prepare prepare
         && state.isPrepared(prepare.id());
   }
 
-  /** Spares the log a command that would only meet the lock again. */
-  private boolean isStillHeld(Waiting one) {
+  /** Checks the locks on the leader, to avoid logging a command that would be blocked again. */
+  private boolean isStillLocked(Waiter waiter) {
     KeyspaceStateMachine state = leaderState.get();
-    return state != null && state.isHeld(one.footprint) && !isPrepared(one);
+    return state != null && state.isHeld(waiter.footprint) && !isPrepared(waiter);
   }
 
   private void release() {
-    synchronized (line) {
+    synchronized (queue) {
       released++;
     }
-    goOn();
+    resubmit();
   }
 
-  /** Submits again whoever has nobody in front of him. */
-  private void goOn() {
+  /** Resubmits the commands that are no longer blocked. */
+  private void resubmit() {
     if (!isEmpty) {
       turns.run();
     }
   }
 
   private void turn() {
-    List<Waiting> next = new ArrayList<>();
-    synchronized (line) {
-      for (Waiting each : line) {
-        if (!each.isInFlight && !isStillHeld(each) && !isBehindOthers(each)) {
+    List<Waiter> next = new ArrayList<>();
+    synchronized (queue) {
+      for (Waiter each : queue) {
+        if (!each.isInFlight && !isStillLocked(each) && !isBehindOthers(each)) {
           each.isInFlight = true;
           next.add(each);
         }
       }
     }
-    for (Waiting each : next) {
+    for (Waiter each : next) {
       long before = released;
       var unused =
-          order
+          submitter
               .apply(each.submission, each.deadlineNanos)
               .whenComplete((applied, failure) -> ended(each, before, applied, failure));
     }
   }
 
   private void ended(
-      Waiting one, long before, @Nullable Applied applied, @Nullable Throwable failure) {
-    if (failure != null && isHeld(failure) && one.endNanos - clock.nanos() > 0) {
-      synchronized (line) {
-        one.isInFlight = false;
+      Waiter waiter, long before, @Nullable Applied applied, @Nullable Throwable failure) {
+    if (failure != null && isLockConflict(failure) && waiter.endNanos - clock.nanos() > 0) {
+      synchronized (queue) {
+        waiter.isInFlight = false;
       }
       if (released != before) {
-        goOn();
+        resubmit();
       }
       return;
     }
-    synchronized (line) {
-      line.remove(one);
-      isEmpty = line.isEmpty();
+    synchronized (queue) {
+      queue.remove(waiter);
+      isEmpty = queue.isEmpty();
     }
     if (failure == null) {
-      one.answer.complete(applied);
+      waiter.result.complete(applied);
     } else {
-      one.answer.completeExceptionally(failure);
+      waiter.result.completeExceptionally(failure);
     }
-    goOn();
+    resubmit();
   }
 
-  /** Tells those to whom it applies, and who are not submitted now, that their keys are held. */
-  private void end(Predicate<Waiting> which) {
+  /** Fails the matching waiters with CONFLICT, except those that are being resubmitted. */
+  private void failMatching(Predicate<Waiter> which) {
     if (isEmpty) {
       return;
     }
-    List<Waiting> over = new ArrayList<>();
-    synchronized (line) {
-      for (Waiting each : line) {
+    List<Waiter> failed = new ArrayList<>();
+    synchronized (queue) {
+      for (Waiter each : queue) {
         if (!each.isInFlight && which.test(each)) {
-          over.add(each);
+          failed.add(each);
         }
       }
-      line.removeAll(over);
-      isEmpty = line.isEmpty();
+      queue.removeAll(failed);
+      isEmpty = queue.isEmpty();
     }
-    over.forEach(each -> each.answer.completeExceptionally(Failures.held()));
+    failed.forEach(each -> each.result.completeExceptionally(Failures.held()));
   }
 
   /**
-   * Ends the waiting of those whose time is up, and has the others try again: what another leader
-   * has let go was not told here. Call it every 10 to 50 ms, and once the replica is closed.
+   * Fails expired waiters and retries the rest, because this queue does not see locks released by
+   * another leader. Call it every 10 to 50 ms, and once after the replica closes.
    */
   void tick() {
     long now = clock.nanos();
 
-    end(each -> each.endNanos - now <= 0);
-    goOn();
+    failMatching(each -> each.endNanos - now <= 0);
+    resubmit();
   }
 }

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who wait for one proposed entry, at the replica that proposed it. Thread-safe; whatever
- * ends it first counts.
+ * The callers that are waiting for one proposed entry, on the replica that proposed it.
+ * Thread-safe; the first outcome reported wins.
  */
 public final class PendingEntry {
   private final List<PendingCommand> commands;
@@ -23,10 +23,10 @@ public final class PendingEntry {
   private volatile long index;
 
   /**
-   * Makes one that is under way.
+   * Creates an in-flight entry.
    *
-   * @param onDecided runs once, when it is known whether the entry is in the log
-   * @param onEnded runs once, when nobody waits any more
+   * @param onDecided runs once, when the entry commits or fails
+   * @param onEnded runs once, just before the commands are completed
    */
   PendingEntry(
       List<PendingCommand> commands, Runnable onDecided, Consumer<List<PendingCommand>> onEnded) {
@@ -35,21 +35,19 @@ public final class PendingEntry {
     this.onEnded = onEnded;
   }
 
-  /** The entry was not appended, and never will be: all its commands are NOT_APPLIED. */
+  /** Fails all commands as NOT_APPLIED, because the entry was not appended and never will be. */
   public void rejected(KvException why) {
     end(null, Failures.notApplied(why));
   }
 
-  /**
-   * The entry may be in the log or may not, or may get there yet: all its commands are IN_DOUBT.
-   */
+  /** Fails all commands as IN_DOUBT, because the entry may or may not commit. */
   public void inDoubt(KvException why) {
     end(null, Failures.inDoubt(why));
   }
 
-  /** The entry is committed, at this place in the log: the next one may be proposed. */
-  void committed(long place) {
-    index = place;
+  /** Records the index at which the entry committed, which allows the next proposal. */
+  void committed(long commitIndex) {
+    index = commitIndex;
     decided();
   }
 
@@ -60,10 +58,10 @@ public final class PendingEntry {
   }
 
   /**
-   * The entry was applied.
+   * Completes the commands after the entry was applied.
    *
-   * @param results a result for each command, or none if it was not applied here but by another
-   *     replica whose state was taken over
+   * @param results one result per command, or none if the results are unknown, as when a snapshot
+   *     covered the entry
    */
   void applied(List<Result> results) {
     if (results.size() == commands.size()) {
@@ -72,11 +70,13 @@ public final class PendingEntry {
       end(
           null,
           Failures.inDoubt(
-              ErrorCode.UNAVAILABLE, "the replica took over a state that may hold this write"));
+              ErrorCode.UNAVAILABLE,
+              "the outcome of the write is unknown because the replica's state was reloaded or"
+                  + " replaced by a snapshot"));
     }
   }
 
-  /** Returns the traces of those commands that are part of one. */
+  /** Returns the trace contexts of the traced commands. */
   List<String> traces() {
     List<String> traces = List.of();
     for (int i = 0; i < commands.size(); i++) {
@@ -92,7 +92,7 @@ public final class PendingEntry {
     return ended.get();
   }
 
-  /** Tells those whose time is up that they will not learn of it; the entry goes on. */
+  /** Fails the commands whose deadline has passed as IN_DOUBT. The entry stays in flight. */
   void expire(long nowNanos) {
     for (PendingCommand command : commands) {
       if (command.isLateAt(nowNanos)) {
@@ -101,7 +101,7 @@ public final class PendingEntry {
             .completeExceptionally(
                 Failures.inDoubt(
                     ErrorCode.DEADLINE_EXCEEDED,
-                    "the time was up before the write was known to be replicated"));
+                    "the deadline passed while the write was being replicated"));
       }
     }
   }

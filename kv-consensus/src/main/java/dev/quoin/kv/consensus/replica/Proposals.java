@@ -21,28 +21,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of commands into entries of a group's log: those that come together become one entry, and
- * each has a result of its own. While as many entries are under way as may be, what comes waits and
- * is combined, so that entries grow with the load.
+ * Batches commands into log entries and proposes them. Each command gets its own result. While the
+ * maximum number of entries is in flight, new commands accumulate, so batches grow with the load.
  *
- * <p>{@link #submit}, {@link #flush}, {@link #tick} and {@link #stop} are for any thread; the rest
- * happens on the consensus loop. Futures complete on the loop, on the thread that applies, or on
- * the caller's.
+ * <p>{@link #submit}, {@link #flush}, {@link #tick} and {@link #stop} are thread-safe; everything
+ * else runs on the Raft loop. Futures complete on the loop, the apply thread or the caller's
+ * thread.
  *
- * <p><b>What a failure means.</b> Turned away, late or given up before it was proposed:
- * NOT_APPLIED. After that nothing takes a command back: it has a result, or is IN_DOUBT.
+ * <p><b>Failures.</b> A command that is rejected, times out or is cancelled before it is proposed
+ * is NOT_APPLIED. A proposed command cannot be withdrawn: it gets a result or is IN_DOUBT.
  */
 final class Proposals {
-  /**
-   * With its own bytes, so that what an entry changes stays within what an engine takes at once.
-   */
+  /** The maximum existing data that one entry may rewrite, so that it fits in an engine batch. */
   private static final long MAX_REWRITTEN_BYTES = 18L << 20;
 
-  /** All groups of a node propose their deferred commands at the same moments, to share a sync. */
-  private static final long BEAT_NANOS = 25_000_000;
+  /** The period at which all groups flush deferred commands together, to share a sync. */
+  private static final long FLUSH_PERIOD_NANOS = 25_000_000;
 
   private final Proposer proposer;
-  private final HybridLogicalClock stamps;
+  private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final ReplicaOptions options;
   private final ReplicaListener listener;
@@ -54,29 +51,29 @@ final class Proposals {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger inFlight = new AtomicInteger();
   private volatile boolean expiring;
-  private volatile long beat;
+  private volatile long flushPeriod;
   private volatile @Nullable KvException stopped;
 
-  /** Both are of the loop. */
+  /** This queue and {@link #proposed} are confined to the Raft loop. */
   private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
 
   private final ArrayDeque<PendingEntry> proposed = new ArrayDeque<>();
 
   /**
-   * Makes a way that is open.
+   * Creates an instance that accepts commands.
    *
-   * @param loop runs tasks on the consensus loop of the group, never in line
-   * @param stamps gives entries their time
+   * @param loop runs tasks on the group's Raft loop, never inline
+   * @param hybridClock assigns the timestamps of entries
    */
   Proposals(
       Proposer proposer,
       Executor loop,
-      HybridLogicalClock stamps,
+      HybridLogicalClock hybridClock,
       Clock clock,
       ReplicaOptions options,
       ReplicaListener listener) {
     this.proposer = proposer;
-    this.stamps = stamps;
+    this.hybridClock = hybridClock;
     this.clock = clock;
     this.options = options;
     this.listener = listener;
@@ -84,23 +81,22 @@ final class Proposals {
   }
 
   /**
-   * Lets a command in.
+   * Admits a command. It is dropped if its deadline passes, or the caller completes its future,
+   * before it is proposed.
    *
-   * @param deadlineNanos when its time is up; a command whose future is completed by its caller
-   *     before it is proposed is dropped as well
-   * @return its result; or INVALID_ARGUMENT, TOO_LARGE, OVERLOADED, CLOSED, and what the consensus
-   *     says, such as UNAVAILABLE where this replica does not lead
+   * @return the result; fails with INVALID_ARGUMENT, TOO_LARGE, OVERLOADED, CLOSED or a Raft
+   *     failure, such as UNAVAILABLE if this replica is not the leader
    */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
     if (count.incrementAndGet() > options.commands()) {
       count.decrementAndGet();
-      return refused(
+      return rejected(
           ErrorCode.OVERLOADED,
-          "more than " + options.commands() + " commands are waiting or under way");
+          "too many commands are queued or in flight (limit: " + options.commands() + ")");
     }
     Bytes encoded;
     try {
-      encoded = checked(submission);
+      encoded = encodeChecked(submission);
     } catch (KvException e) {
       count.decrementAndGet();
       return CompletableFuture.failedFuture(e);
@@ -108,9 +104,9 @@ final class Proposals {
     if (bytes.addAndGet(encoded.length()) > options.commandBytes()) {
       count.decrementAndGet();
       bytes.addAndGet(-encoded.length());
-      return refused(
+      return rejected(
           ErrorCode.OVERLOADED,
-          "the commands waiting or under way have more than %s bytes"
+          "queued and in-flight commands exceed the limit of %s bytes"
               .formatted(options.commandBytes()));
     }
     PendingCommand command =
@@ -129,8 +125,8 @@ final class Proposals {
   }
 
   /**
-   * No client waits for the cleanup after a transaction, so it joins the next entry: one of its own
-   * would cost a sync that the next write has to wait for.
+   * Returns whether a command cleans up after a transaction. No client waits for it, so it joins
+   * the next entry instead of costing a sync that would delay the next write.
    */
   private static boolean isDeferred(Command command) {
     return command instanceof Command.Resolve || command instanceof Command.Forget;
@@ -150,24 +146,24 @@ final class Proposals {
     }
   }
 
-  /** What cannot be applied must not get into the log: there it would stop every replica. */
-  private static Bytes checked(Submission submission) {
+  /** Encodes a command and checks that it decodes, since a bad entry would stop every replica. */
+  private static Bytes encodeChecked(Submission submission) {
     Bytes encoded = CommandCodec.encode(submission);
     if (encoded.length() > EntryCodec.MAX_COMMAND_BYTES) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "command of %s bytes (expected: <= %s)"
+          "command size: %s bytes (expected: <= %s)"
               .formatted(encoded.length(), EntryCodec.MAX_COMMAND_BYTES));
     }
     CommandCodec.decode(encoded);
     return encoded;
   }
 
-  /** Proposes deferred commands and ends those whose time is up. Call it every 10 to 50 ms. */
+  /** Proposes deferred commands and fails expired ones. Call it every 10 to 50 ms. */
   void tick(long now) {
-    long next = Math.floorDiv(now, BEAT_NANOS);
-    if (next != beat) {
-      beat = next;
+    long next = Math.floorDiv(now, FLUSH_PERIOD_NANOS);
+    if (next != flushPeriod) {
+      flushPeriod = next;
       flush();
     }
     if (count.get() > 0) {
@@ -177,8 +173,8 @@ final class Proposals {
   }
 
   /**
-   * Lets nothing in any more. What was not proposed is NOT_APPLIED, what was is IN_DOUBT. The loop
-   * has to run once more.
+   * Rejects further commands. The next loop turn fails queued commands as NOT_APPLIED and proposed
+   * ones as IN_DOUBT, so the loop must still be running.
    */
   void stop(KvException why) {
     stopped = why;
@@ -186,7 +182,7 @@ final class Proposals {
     turns.run();
   }
 
-  /** Returns how many commands are waiting or under way. */
+  /** Returns the number of commands that are queued or in flight. */
   int pending() {
     return count.get();
   }
@@ -220,7 +216,7 @@ final class Proposals {
     long rewritten = 0;
     while (!waiting.isEmpty()) {
       PendingCommand next = waiting.element();
-      if (isDropped(next, now)) {
+      if (dropIfDone(next, now)) {
         waiting.remove();
         continue;
       }
@@ -237,7 +233,7 @@ final class Proposals {
     if (commands.isEmpty()) {
       return;
     }
-    Bytes payload = EntryCodec.encode(stamps.next(), encoded);
+    Bytes payload = EntryCodec.encode(hybridClock.next(), encoded);
     PendingEntry entry = new PendingEntry(commands, this::decided, this::release);
     inFlight.incrementAndGet();
     proposed.add(entry);
@@ -250,14 +246,15 @@ final class Proposals {
     turns.run();
   }
 
-  /** Returns whether a command is not to be proposed, having ended it. */
-  private boolean isDropped(PendingCommand command, long now) {
+  /** Releases a command that has expired or was cancelled, and returns whether it did. */
+  private boolean dropIfDone(PendingCommand command, long now) {
     if (command.isLateAt(now)) {
       command
           .result()
           .completeExceptionally(
               KvException.notApplied(
-                  ErrorCode.DEADLINE_EXCEEDED, "the time was up before the write was proposed"));
+                  ErrorCode.DEADLINE_EXCEEDED,
+                  "the deadline passed before the write was proposed"));
     }
     if (!command.result().isDone()) {
       return false;
@@ -269,7 +266,7 @@ final class Proposals {
   private void expireNow() {
     long now = clock.nanos();
     for (Iterator<PendingCommand> all = waiting.iterator(); all.hasNext(); ) {
-      if (isDropped(all.next(), now)) {
+      if (dropIfDone(all.next(), now)) {
         all.remove();
       }
     }
@@ -297,7 +294,7 @@ final class Proposals {
     }
   }
 
-  private static CompletableFuture<Applied> refused(ErrorCode code, String message) {
+  private static CompletableFuture<Applied> rejected(ErrorCode code, String message) {
     return CompletableFuture.failedFuture(KvException.notApplied(code, message));
   }
 }

@@ -2,20 +2,20 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.Bytes;
 
-/** The way of an entry into the log of its group. */
+/** Proposes entries to a group's log. */
 @FunctionalInterface
 public interface Proposer {
   /**
-   * Has an entry appended to the group's log, if this replica leads. Called on the consensus loop;
-   * neither blocks nor throws.
+   * Appends an entry to the group's log if this replica is the leader. Called on the Raft loop;
+   * must not block or throw.
    *
-   * <p>Of {@code pending} it calls {@link PendingEntry#rejected} if it is certain that the entry is
-   * in no log and never will be, {@link PendingEntry#inDoubt} if that cannot be told any more, and
-   * hands it to {@link Replica#committed} together with the entry if it is committed here. One of
-   * them happens in the end.
+   * <p>The implementation must eventually do one of the following: call {@link
+   * PendingEntry#rejected} if the entry is certain never to be in any log, call {@link
+   * PendingEntry#inDoubt} if the outcome is unknown, or pass {@code pending} to {@link
+   * Replica#committed} when the entry commits.
    *
-   * @param payload the entry
-   * @param pending those who wait for it; it never leaves this process
+   * @param payload the encoded entry
+   * @param pending the callers that are waiting for the entry; never sent to other nodes
    */
   void propose(Bytes payload, PendingEntry pending);
 }

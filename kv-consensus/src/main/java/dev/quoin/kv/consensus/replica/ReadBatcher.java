@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads that share quorum rounds: those that come while one is under way wait for the
- * next, as a round only speaks for reads that came before it began. Never two rounds at once.
+ * Batches linearizable reads into quorum rounds, one round at a time. A round is only valid for
+ * reads that arrived before it started, so later reads wait for the next round.
  *
- * <p>Thread-safe. A failure is NOT_APPLIED.
+ * <p>Thread-safe. Every failure is NOT_APPLIED.
  */
 final class ReadBatcher {
   private record Read(long deadlineNanos, CompletableFuture<Long> ready) {
@@ -37,10 +37,10 @@ final class ReadBatcher {
   private @Nullable KvException stopped;
 
   /**
-   * Makes a batcher.
+   * Creates a batcher.
    *
-   * @param loop runs tasks on the consensus loop of the group, never in line
-   * @param limit how many reads may wait for a round
+   * @param loop runs tasks on the group's Raft loop, never inline
+   * @param limit the maximum number of reads that wait for a round
    */
   ReadBatcher(
       ReadIndex source,
@@ -58,8 +58,8 @@ final class ReadBatcher {
   }
 
   /**
-   * Returns a future that is completed when this replica may be read: it has then applied all that
-   * any read or write had seen or done before this call.
+   * Returns a future that completes once this replica has applied everything that any read or write
+   * observed before this call.
    */
   CompletableFuture<Long> ready(long deadlineNanos) {
     Read read = new Read(deadlineNanos, new CompletableFuture<>());
@@ -69,7 +69,8 @@ final class ReadBatcher {
       if (refusal == null && next.size() >= limit) {
         refusal =
             KvException.notApplied(
-                ErrorCode.OVERLOADED, "more than " + limit + " reads wait for a quorum round");
+                ErrorCode.OVERLOADED,
+                "too many reads are waiting for a quorum round (limit: " + limit + ")");
       }
       if (refusal == null) {
         next.add(read);
@@ -83,7 +84,7 @@ final class ReadBatcher {
     return read.ready();
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then does not fail.
+  @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
   private void turn() {
     List<Read> reads;
     synchronized (this) {
@@ -125,10 +126,13 @@ final class ReadBatcher {
     return cause instanceof KvException known
         ? known
         : new KvException(
-            ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "no quorum round: " + cause, cause);
+            ErrorCode.UNAVAILABLE,
+            Outcome.NOT_APPLIED,
+            "could not confirm the leader for a linearizable read: " + cause,
+            cause);
   }
 
-  /** Fails those whose time is up, also those whose round is under way. */
+  /** Fails the reads whose deadline has passed, including those in the current round. */
   void expire(long nowNanos) {
     List<Read> late = new ArrayList<>();
     synchronized (this) {
@@ -138,12 +142,13 @@ final class ReadBatcher {
     if (!late.isEmpty()) {
       KvException why =
           KvException.notApplied(
-              ErrorCode.DEADLINE_EXCEEDED, "the time was up before a majority had answered");
+              ErrorCode.DEADLINE_EXCEEDED,
+              "the deadline passed before a majority confirmed the leader");
       late.forEach(read -> read.fail(why));
     }
   }
 
-  /** Fails all who wait, and those who come. */
+  /** Fails all current and future reads. */
   void stop(KvException why) {
     List<Read> all;
     synchronized (this) {

@@ -2,16 +2,16 @@ package dev.quoin.kv.consensus.replica;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Learns up to where a replica must have applied to serve a linearizable read. */
+/** Obtains the index that a replica must apply before it serves a linearizable read. */
 @FunctionalInterface
 public interface ReadIndex {
   /**
-   * Asks a majority, in a round that begins during this call, who leads; the caller never has two
-   * rounds under way. Called on the consensus loop; neither blocks nor throws.
+   * Starts a round in which a majority confirms the leader. The caller runs one round at a time.
+   * Called on the Raft loop; must not block or throw.
    *
-   * @return the index of the last entry that was handed to {@link Replica#committed} at the leader
-   *     by the time the round began, or later; it ends in bounded time. A failure is a KvException,
-   *     UNAVAILABLE where nobody leads
+   * @return an index at least as high as the last one passed to {@link Replica#committed} on the
+   *     leader when the round started. Completes in bounded time. Fails with a KvException, which
+   *     is UNAVAILABLE if there is no leader
    */
   CompletableFuture<Long> acquire();
 }

@@ -3,9 +3,9 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * What a read of a replica has found.
+ * The result of a read from a replica.
  *
- * @param index how far into the group's log it has seen
- * @param response what {@link dev.quoin.kv.core.command.Query} says
+ * @param index the highest log index that the read may have observed
+ * @param response the response to the {@link dev.quoin.kv.core.command.Query}
  */
 public record ReadResult(long index, Response response) {}

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group's replica: takes commands on their way into the group's log, and applies what is
- * committed to an engine, apart from the consensus loop.
+ * One group's replica, independent of the consensus algorithm. It batches commands into log entries
+ * and applies committed entries to an engine, off the Raft loop.
  *
  * <pre>
  *   submit ──▶ Proposals ──▶ Proposer … the log, a majority … committed ──▶ Applier ──▶ engine
@@ -32,43 +32,43 @@ import org.jspecify.annotations.Nullable;
  *   linearizable ──▶ ReadBatcher ──▶ one quorum round ──▶ AppliedWaiters ◀────┘
  * </pre>
  *
- * Thread-safe. Futures complete on threads that must not be held up: what takes long or blocks goes
- * elsewhere. The engine is its opener's, who closes it after this.
+ * Thread-safe. Callbacks of the returned futures must be fast and must not block. The caller owns
+ * the engine and closes it after closing the replica.
  */
 public final class Replica implements AutoCloseable {
   private final Clock clock;
   private final ReplicaListener listener;
-  private final HybridLogicalClock stamps;
+  private final HybridLogicalClock hybridClock;
   private final Proposals proposals;
   private final AppliedWaiters waiters;
   private final ReadBatcher batcher;
-  private final LockWaitQueue waiting;
+  private final LockWaitQueue lockWaiters;
   private final Applier applier;
   private final EntryTraces traces;
   private final SessionKeeper sessions;
   private final ExpiryKeeper expiries;
   private final TimeJumps jumps;
-  private final BoundedExecutor lane;
+  private final BoundedExecutor readExecutor;
   private final ChangeHistory history;
   private final AtomicBoolean failed = new AtomicBoolean();
   private volatile boolean leading;
 
-  /** Makes the replica of a state machine, which goes on where that was left. */
+  /** Creates a replica that resumes at the applied index of {@code machine}. */
   public Replica(KeyspaceStateMachine machine, ReplicaParts parts) {
     ReplicaOptions options = parts.options();
     this.clock = parts.platform().clock();
     this.listener = parts.listener();
-    this.stamps = new HybridLogicalClock(clock, machine.appliedTimestamp());
+    this.hybridClock = new HybridLogicalClock(clock, machine.appliedTimestamp());
     this.proposals =
-        new Proposals(parts.proposer(), parts.loop(), stamps, clock, options, listener);
-    this.waiting = new LockWaitQueue(this::order, proposals::flush, this::leaderState, clock);
-    this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::hurry);
+        new Proposals(parts.proposer(), parts.loop(), hybridClock, clock, options, listener);
+    this.lockWaiters = new LockWaitQueue(this::propose, proposals::flush, this::leaderState, clock);
+    this.waiters = new AppliedWaiters(machine.appliedIndex(), options.reads(), this::applyNow);
     this.batcher =
         new ReadBatcher(parts.readIndex(), waiters, parts.loop(), clock, options.reads(), listener);
-    this.sessions = new SessionKeeper(proposals, stamps, clock, options);
-    this.expiries = new ExpiryKeeper(proposals, stamps, clock);
-    this.jumps = new TimeJumps(proposals, stamps, clock);
-    this.lane = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
+    this.sessions = new SessionKeeper(proposals, hybridClock, clock, options);
+    this.expiries = new ExpiryKeeper(proposals, hybridClock, clock);
+    this.jumps = new TimeJumps(proposals, hybridClock, clock);
+    this.readExecutor = new BoundedExecutor(parts.platform().scheduler()::execute, 1);
     this.history =
         new ChangeHistory(
             parts.history(), parts.platform(), StoredChange.endOf(machine.appliedIndex()));
@@ -79,7 +79,7 @@ public final class Replica implements AutoCloseable {
             parts.log(),
             waiters,
             history,
-            stamps,
+            hybridClock,
             parts.applying(),
             parts.platform().scheduler(),
             clock,
@@ -89,30 +89,33 @@ public final class Replica implements AutoCloseable {
             this::fail);
   }
 
-  /** Returns whether committed entries wait for room on the disk, so that reads are behind. */
+  /** Returns whether committed entries are waiting for disk space, which makes reads lag. */
   public boolean lacksRoom() {
-    return applier.isHeld();
+    return applier.isStalled();
   }
 
   /**
-   * Submits a command, which becomes part of the next entry if this replica leads.
+   * Submits a command, which joins the next entry if this replica is the leader.
    *
-   * <p>The deadline drops it before it is proposed, NOT_APPLIED, and never after: then its caller
-   * is told IN_DOUBT while it goes on. So does whoever completes the future himself before.
+   * <p>If the deadline passes before the command is proposed, it is dropped as NOT_APPLIED. After
+   * that, it fails as IN_DOUBT but may still be applied. Cancelling the future likewise drops the
+   * command only if it has not been proposed.
    *
-   * @param deadlineNanos when its time is up, on the platform's clock
-   * @return its result once it is applied here; fails with INVALID_ARGUMENT, TOO_LARGE, OVERLOADED,
-   *     DEADLINE_EXCEEDED, CLOSED, or what the proposer says
+   * @param deadlineNanos the deadline on the platform's clock
+   * @return the result once this replica has applied the command; fails with INVALID_ARGUMENT,
+   *     TOO_LARGE, OVERLOADED, DEADLINE_EXCEEDED, CLOSED or the proposer's failure
    */
   public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
-    return waiting.submit(submission, deadlineNanos);
+    return lockWaiters.submit(submission, deadlineNanos);
   }
 
-  private CompletableFuture<Applied> order(Submission submission, long deadlineNanos) {
-    if (applier.isHeld()) {
+  private CompletableFuture<Applied> propose(Submission submission, long deadlineNanos) {
+    if (applier.isStalled()) {
       return CompletableFuture.failedFuture(
           KvException.notApplied(
-              ErrorCode.NO_SPACE, "the disk is full: entries wait for room in the engine"));
+              ErrorCode.NO_SPACE,
+              "the disk is full and committed entries cannot be applied; writes resume once space"
+                  + " is freed"));
     }
     KeyspaceStateMachine machine = applier.machine();
     KvException refusal = machine == null ? null : sessions.refusal(submission, machine);
@@ -124,18 +127,16 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Returns a future that is completed once {@link #read} sees everything that was acknowledged
-   * before this call, by a quorum round that it shares with other reads.
+   * Returns a future that completes once {@link #read} sees every write acknowledged before this
+   * call. Concurrent reads share a quorum round.
    */
   public CompletableFuture<Long> linearizable(long deadlineNanos) {
     return batcher.ready(deadlineNanos);
   }
 
   /**
-   * Returns a future that is completed once {@link #read} sees every entry up to {@code index},
-   * which is what a session has seen.
-   *
-   * @return the index of the last entry that is applied
+   * Returns a future that completes with the applied index once {@link #read} sees every entry up
+   * to {@code index}, the last one that a session has observed.
    */
   public CompletableFuture<Long> sequential(long index, long deadlineNanos) {
     CompletableFuture<Long> ready = new CompletableFuture<>();
@@ -144,9 +145,9 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Reads the state as it is now, on the caller's thread.
+   * Reads the current state on the caller's thread.
    *
-   * @throws KvException as the read; UNAVAILABLE while the state is replaced by another replica's
+   * @throws KvException if the read fails; UNAVAILABLE while a snapshot is being installed
    */
   public <T extends @Nullable Object> T read(Function<KeyspaceStateMachine, T> read) {
     KeyspaceStateMachine machine = applier.machine();
@@ -161,124 +162,124 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Does a short read when this replica is ready for it, on a thread of the scheduler.
+   * Runs a short read on a scheduler thread once {@code ready} completes.
    *
-   * @param ready what {@link #linearizable} or {@link #sequential} has returned
-   * @return what was read, or why not: NOT_APPLIED
+   * @param ready the future returned by {@link #linearizable} or {@link #sequential}
+   * @return the result of the read; every failure is NOT_APPLIED
    */
   public <T> CompletableFuture<T> readWhen(
       CompletableFuture<Long> ready, Function<KeyspaceStateMachine, T> read) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+    CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
         ready.whenComplete(
             (index, failure) -> {
               if (failure == null) {
-                lane.execute(() -> complete(answer, read));
+                readExecutor.execute(() -> complete(result, read));
               } else {
-                answer.completeExceptionally(failure);
+                result.completeExceptionally(failure);
               }
             });
-    return answer;
+    return result;
   }
 
-  private <T> void complete(CompletableFuture<T> answer, Function<KeyspaceStateMachine, T> read) {
+  private <T> void complete(CompletableFuture<T> result, Function<KeyspaceStateMachine, T> read) {
     try {
-      answer.complete(read(read));
+      result.complete(read(read));
     } catch (RuntimeException | Error e) {
-      answer.completeExceptionally(e);
+      result.completeExceptionally(e);
     }
   }
 
   private static KvException replaced(@Nullable KvException cause) {
-    String why = "the replica is closed or takes over the state of another one";
+    String why = "the replica is closed or is installing a snapshot";
     return cause == null
         ? KvException.notApplied(ErrorCode.UNAVAILABLE, why)
         : KvException.notApplied(ErrorCode.UNAVAILABLE, why, cause);
   }
 
-  /** Answers what has changed, as {@link ChangeHistory#read}. */
+  /** Returns changes for a watch. See {@link ChangeHistory#read}. */
   public CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query) {
     return history.read(query);
   }
 
-  /** Returns the state in use, unless it is being replaced. A full disk has it opened anew. */
+  /** Returns the current state machine, unless it is being replaced. A full disk reopens it. */
   public Optional<KeyspaceStateMachine> machine() {
     return Optional.ofNullable(applier.machine());
   }
 
-  /** Returns the last changes. */
+  /** Returns the history of recent changes. */
   public ChangeHistory history() {
     return history;
   }
 
-  /** Returns the group's hybrid time, by which its entries, sessions and transactions expire. */
+  /** Returns the group's hybrid time, used to expire entries, sessions and transactions. */
   public long now() {
-    return stamps.now();
+    return hybridClock.now();
   }
 
   /**
-   * Applies an entry without effect, after which the group's time is past a millisecond.
+   * Commits a no-op entry that advances the group's time past {@code millis}.
    *
    * @param reachedMillis the latest time that any group of the cluster is known to have reached
    */
   public CompletableFuture<Applied> advance(long millis, long reachedMillis, long deadlineNanos) {
-    long time = EngineExport.timeAfter(stamps, millis, reachedMillis);
+    long time = EngineExport.timeAfter(hybridClock, millis, reachedMillis);
     if (jumps.isJump(time)) {
       return submit(Submission.of(new Command.Advance(time)), deadlineNanos);
     }
-    stamps.observe(time);
+    hybridClock.observe(time);
     return submit(Submission.of(new Command.ExpireSessions(0)), deadlineNanos);
   }
 
-  /** Takes note that an entry which is yet to come is part of traces. */
+  /** Records the trace contexts of an entry that has not arrived yet. */
   public void traced(TracedEntry entry) {
     traces.expect(entry);
   }
 
   /**
-   * Takes an entry that is committed, in order of the index. Entries between that never come, such
-   * as changes of members, are read from the log. One that was taken before does nothing.
+   * Accepts a committed entry. Calls must be in index order, and duplicates are ignored. Skipped
+   * entries, such as membership changes, are read from the log.
    *
-   * @param pending what {@link Proposer#propose} was handed with it, if that was in this process
+   * @param pending the object passed to {@link Proposer#propose}, if this process proposed the
+   *     entry
    */
   public void committed(long index, Bytes payload, @Nullable PendingEntry pending) {
     applier.committed(index, payload, pending);
   }
 
   /**
-   * Takes note that the log is committed up to {@code index}: what was not taken is read from it.
-   * At start this replays the gap between the engine and what the consensus library restores.
+   * Advances the commit index. Entries that were not passed to {@link #committed} are read from the
+   * log. At startup, this replays the entries between the engine's state and the Raft snapshot.
    */
   public void committedTo(long index) {
     applier.committedTo(index);
   }
 
   /**
-   * Puts another state in the place of this one, between two batches, unless this one has reached
-   * it meanwhile.
+   * Replaces the state between two batches, unless {@code index} has been applied by then.
    *
-   * @param index the last entry that the other one holds
-   * @param other closes the engine and opens the other one; runs on the thread that applies, while
-   *     nobody uses either. If it fails, so does the replica
-   * @return is completed when everything up to {@code index} is applied; never if the replica ends
+   * @param index the applied index of the new state
+   * @param other closes the engine and opens the new state. Runs on the apply thread while neither
+   *     is in use. If it fails, the replica fails
+   * @return a future that completes once {@code index} is applied, or never if the replica stops
    */
   public CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
     return applier.replace(index, other);
   }
 
-  /** Says whether this replica leads its group. */
+  /** Sets whether this replica is its group's leader. */
   public void leading(boolean now) {
     leading = now;
   }
 
   /**
-   * Looks for what is due: entries that nobody waits for, deadlines, the engine's sync, idle
-   * sessions, expired entries. Call it every 10-50 ms.
+   * Runs periodic work: applies queued entries, enforces deadlines, syncs the engine, and removes
+   * idle sessions and expired entries. Call it every 10 to 50 ms.
    */
   public void tick() {
     long now = clock.nanos();
     proposals.tick(now);
-    waiting.tick();
+    lockWaiters.tick();
     waiters.expire(now);
     batcher.expire(now);
     applier.tick(now);
@@ -304,43 +305,43 @@ public final class Replica implements AutoCloseable {
     return leading ? applier.machine() : null;
   }
 
-  /** Returns the last entry that was committed here: up to there a leader's reads must see. */
+  /** Returns this replica's commit index, which a read on the leader must observe. */
   public long committedIndex() {
-    return applier.handed();
+    return applier.commitIndex();
   }
 
-  /** Returns the last entry that was applied. */
+  /** Returns the index of the last applied entry. */
   public long appliedIndex() {
     return applier.applied();
   }
 
-  /** Returns the last entry that is known to have survived the loss of power, in the engine. */
+  /** Returns the index of the last entry that the engine has durably applied. */
   public long durableIndex() {
     return applier.durable();
   }
 
-  /** Returns why something cannot be read now, and sees to it that it soon can. */
+  /** Returns the failure for a read of locked keys, and proposes any deferred lock releases. */
   public KvException held() {
     proposals.flush();
     return Failures.held();
   }
 
-  private void hurry() {
-    applier.hurry();
+  private void applyNow() {
+    applier.applyNow();
   }
 
   private void fail(Throwable error) {
     if (failed.compareAndSet(false, true)) {
       end(
           KvException.notApplied(
-              ErrorCode.UNAVAILABLE, "the replica has failed and stops: " + error.getMessage()));
+              ErrorCode.UNAVAILABLE, "the replica stopped after a failure: " + error.getMessage()));
       listener.failed(error);
     }
   }
 
   /**
-   * Ends the replica: reads and what was not proposed are NOT_APPLIED, what was is IN_DOUBT. Done
-   * while the loop still runs. May be called twice.
+   * Stops the replica. Reads and queued commands fail as NOT_APPLIED, and proposed commands as
+   * IN_DOUBT. The loop must still be running. Idempotent.
    */
   @Override
   public void close() {
@@ -350,7 +351,7 @@ public final class Replica implements AutoCloseable {
   private void end(KvException why) {
     leading = false;
     proposals.stop(why);
-    waiting.tick();
+    lockWaiters.tick();
     batcher.stop(why);
     applier.stop();
     waiters.stop(why);

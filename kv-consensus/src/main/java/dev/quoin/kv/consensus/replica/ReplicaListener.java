@@ -1,49 +1,34 @@
 package dev.quoin.kv.consensus.replica;
 
 /**
- * Is told what happens to a replica, for metrics and for the node. Called by the replica's threads,
- * which it must not hold up.
+ * Receives replica events, for metrics and failure handling. Methods run on the replica's threads
+ * and must not block.
  */
 public interface ReplicaListener {
-  /** Hears nothing. */
+  /** A listener that ignores all events. */
   ReplicaListener NONE = error -> {};
 
   /**
-   * Applying, or making durable what was applied, has failed. The replica does nothing any more,
-   * and the node must stop: a replica that went on would differ from the others.
+   * Called when applying entries or syncing the engine fails. The replica has stopped, because it
+   * would otherwise diverge from the others, and the node must stop too.
    */
   void failed(Throwable error);
 
-  /**
-   * Commands became one entry.
-   *
-   * @param commands how many
-   * @param bytes the length of the entry
-   */
+  /** Called when {@code commands} commands are proposed as one entry of {@code bytes} bytes. */
   default void proposed(int commands, int bytes) {}
 
   /**
-   * Entries were applied as one batch.
+   * Called after a batch of entries is applied.
    *
-   * @param entries how many
-   * @param lag how many committed entries are still to be applied
-   * @param nanos how long it took
+   * @param entries the number of entries in the batch
+   * @param lag the number of committed entries that remain to be applied
+   * @param nanos the time taken
    */
   default void applied(int entries, long lag, long nanos) {}
 
-  /**
-   * What was applied was made durable.
-   *
-   * @param index the last entry
-   * @param nanos how long it took
-   */
+  /** Called after an engine sync, with the last durable index and the time taken. */
   default void synced(long index, long nanos) {}
 
-  /**
-   * A quorum round for linearizable reads has ended.
-   *
-   * @param reads how many shared it
-   * @param nanos how long it took
-   */
+  /** Called after a quorum round, with the number of reads that shared it and the time taken. */
   default void readRound(int reads, long nanos) {}
 }

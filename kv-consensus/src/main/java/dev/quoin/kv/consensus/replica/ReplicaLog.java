@@ -3,23 +3,19 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log of one group, as its replica reads it again. Called by the threads that apply; safe
- * beside the appends of others.
- */
+/** A group's log as its replica sees it. Called by apply threads, concurrently with appends. */
 public interface ReplicaLog {
   /**
    * Reads a committed entry.
    *
-   * @return what was proposed, or null if the entry has no commands: a new term, a change of
-   *     members
-   * @throws dev.quoin.kv.KvException NOT_FOUND if it is not there, DAMAGED, IO_ERROR
+   * @return the proposed bytes, or null for a new-term entry or a membership change
+   * @throws dev.quoin.kv.KvException NOT_FOUND if the log lacks the entry; DAMAGED; IO_ERROR
    */
   @Nullable Bytes read(long index);
 
   /**
-   * Takes note that the engine holds every entry up to {@code index} even after a loss of power, so
-   * that the log may be cut below.
+   * Records that the engine has durably applied all entries up to {@code index}, so the log may
+   * release them.
    */
   void appliedDurably(long index);
 }

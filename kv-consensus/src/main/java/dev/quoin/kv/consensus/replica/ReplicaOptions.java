@@ -3,20 +3,19 @@ package dev.quoin.kv.consensus.replica;
 import java.time.Duration;
 
 /**
- * The bounds of one replica. Immutable.
+ * The limits of one replica. Immutable.
  *
- * @param commands how many commands may be waiting or under way at once
- * @param commandBytes how many bytes they may have together
- * @param entriesInFlight how many entries are proposed before one of them is committed; what comes
- *     meanwhile is combined into the next
- * @param reads how many reads may wait at once
- * @param queuedBytes how much of what is committed and not applied is kept in memory; the rest is
- *     read from the log again
- * @param syncInterval how long the engine goes without a sync while entries are applied: what the
- *     log keeps, and what a restart has to apply again
- * @param syncBytes after how many bytes of entries it is synced earlier
- * @param sessionIdle how long a session lives that makes no write
- * @param sessions how many sessions there may be
+ * @param commands the maximum number of commands that are queued or in flight
+ * @param commandBytes the maximum total size of those commands
+ * @param entriesInFlight the maximum number of uncommitted proposals; further commands are batched
+ *     into the next entry
+ * @param reads the maximum number of waiting reads
+ * @param queuedBytes the memory for committed, unapplied entries; the rest are reread from the log
+ * @param syncInterval the time between engine syncs while entries are applied, which bounds how
+ *     much the log retains and a restart replays
+ * @param syncBytes the size of applied entries that triggers an earlier sync
+ * @param sessionIdle how long a session lives without a write
+ * @param sessions the maximum number of sessions
  */
 public record ReplicaOptions(
     int commands,
@@ -40,7 +39,7 @@ public record ReplicaOptions(
           Duration.ofHours(1),
           1 << 16);
 
-  /** Refuses what makes no sense with an IllegalArgumentException. */
+  /** Throws IllegalArgumentException if a value is not positive. */
   public ReplicaOptions {
     positive("commands", commands);
     positive("commandBytes", commandBytes);
@@ -53,15 +52,13 @@ public record ReplicaOptions(
     positive("sessions", sessions);
   }
 
-  /** Returns the bounds unless told otherwise. */
+  /** Returns the default limits. */
   public static ReplicaOptions defaults() {
     return DEFAULTS;
   }
 
-  /**
-   * Returns the same bounds but for sessions: how long they may be idle, and how many there are.
-   */
-  public ReplicaOptions sessions(Duration idle, int most) {
+  /** Returns a copy with the given session idle timeout and maximum number of sessions. */
+  public ReplicaOptions sessions(Duration idle, int max) {
     return new ReplicaOptions(
         commands,
         commandBytes,
@@ -71,7 +68,7 @@ public record ReplicaOptions(
         syncInterval,
         syncBytes,
         idle,
-        most);
+        max);
   }
 
   private static void positive(String name, long value) {

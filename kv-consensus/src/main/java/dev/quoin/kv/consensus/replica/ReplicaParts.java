@@ -5,17 +5,17 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.util.concurrent.Executor;
 
 /**
- * What a replica stands on.
+ * The dependencies of a replica.
  *
- * @param log the group's log, to be read again
- * @param proposer the way into it
- * @param readIndex quorum rounds
- * @param loop runs tasks on the group's consensus loop, never in line
- * @param applying runs turns of applying, never in line
- * @param history bounds what is kept for those who watch
- * @param platform time, and threads for what takes longer
- * @param options its bounds
- * @param listener is told what happens
+ * @param log the group's log, from which committed entries are reread
+ * @param proposer proposes entries to the log
+ * @param readIndex runs quorum rounds for linearizable reads
+ * @param loop runs tasks on the group's Raft loop, never inline
+ * @param applying runs apply tasks, never inline
+ * @param history limits the change history kept for watches
+ * @param platform provides time, and threads for slow work
+ * @param options the replica's limits
+ * @param listener receives the replica's events
  */
 public record ReplicaParts(
     ReplicaLog log,

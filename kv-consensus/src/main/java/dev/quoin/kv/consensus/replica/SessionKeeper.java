@@ -14,79 +14,79 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What bounds the sessions of a group, at its leader: has those that nobody uses, and the oldest
- * when there are too many, ended by a command through the log, so that every replica ends the same
- * ones at the same place whatever its clock says. New ones are turned away only until that is done.
- * Thread-safe.
+ * Limits a group's client sessions. The leader proposes a command that expires idle sessions, or
+ * the least recently used ones when there are too many, so every replica removes the same sessions
+ * at the same index regardless of its clock. At the limit, new sessions are rejected until that
+ * command is applied. Thread-safe.
  */
 final class SessionKeeper {
-  /** How often the sessions are looked at, within the time that one may be idle. */
-  private static final int LOOKS = 10;
+  /** The number of checks for idle sessions per idle timeout. */
+  private static final int CHECKS_PER_TIMEOUT = 10;
 
-  /** One session in so many is ended to make room, before all of it is taken. */
-  private static final int PART = 16;
+  /** When only 1/16 of the session limit is left, that many of the oldest sessions are evicted. */
+  private static final int EVICTION_DIVISOR = 16;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Proposals proposals;
-  private final HybridLogicalClock stamps;
+  private final HybridLogicalClock hybridClock;
   private final Clock clock;
   private final ReplicaOptions options;
   private final AtomicBoolean inFlight = new AtomicBoolean();
-  private volatile long lookedAtNanos;
+  private volatile long checkedAtNanos;
 
   SessionKeeper(
-      Proposals proposals, HybridLogicalClock stamps, Clock clock, ReplicaOptions options) {
+      Proposals proposals, HybridLogicalClock hybridClock, Clock clock, ReplicaOptions options) {
     this.proposals = proposals;
-    this.stamps = stamps;
+    this.hybridClock = hybridClock;
     this.clock = clock;
     this.options = options;
-    this.lookedAtNanos = clock.nanos();
+    this.checkedAtNanos = clock.nanos();
   }
 
-  /** Returns why a command is turned away, or null if it is not. */
+  /** Returns the failure for a session registration that exceeds the limit, otherwise null. */
   @Nullable KvException refusal(Submission submission, KeyspaceStateMachine machine) {
     if (!(submission.command() instanceof Command.RegisterSession)) {
       return null;
     }
     int present = machine.sessions();
-    int spare = options.sessions() / PART;
+    int spare = options.sessions() / EVICTION_DIVISOR;
     if (present >= options.sessions() - spare && inFlight.compareAndSet(false, true)) {
-      end(machine.sessionsIdleSince(Math.max(1, spare)), more -> {});
+      expireIdle(machine.sessionsIdleSince(Math.max(1, spare)), more -> {});
     }
     return present < options.sessions()
         ? null
         : KvException.notApplied(
             ErrorCode.OVERLOADED,
-            "the shard has %s sessions (expected: < %s, soon)"
+            "the shard has too many sessions (%s, limit: %s); retry shortly"
                 .formatted(present, options.sessions()));
   }
 
-  /** Looks for idle sessions if it is time. To be called now and then, at the leader. */
+  /** Expires idle sessions if a check is due. Call it regularly on the leader. */
   void tick(KeyspaceStateMachine machine) {
     long now = clock.nanos();
-    if (now - lookedAtNanos < options.sessionIdle().toNanos() / LOOKS
+    if (now - checkedAtNanos < options.sessionIdle().toNanos() / CHECKS_PER_TIMEOUT
         || !inFlight.compareAndSet(false, true)) {
       return;
     }
-    long idleSince = stamps.now() - HybridLogicalClock.at(options.sessionIdle().toMillis());
+    long idleSince = hybridClock.now() - HybridLogicalClock.at(options.sessionIdle().toMillis());
     if (!machine.hasSessionsIdleSince(idleSince)) {
-      lookedAtNanos = now;
+      checkedAtNanos = now;
       inFlight.set(false);
       return;
     }
-    end(
+    expireIdle(
         idleSince,
         more -> {
           if (!more) {
-            lookedAtNanos = now;
+            checkedAtNanos = now;
           }
         });
   }
 
-  /** Ends sessions, and tells whether there are more of them. */
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then does not fail.
-  private void end(long idleSince, Consumer<Boolean> ended) {
+  /** Proposes expiring idle sessions, and reports to the callback whether more remain. */
+  @SuppressWarnings("FutureReturnValueIgnored") // the callback does not throw
+  private void expireIdle(long idleSince, Consumer<Boolean> ended) {
     Submission expire = Submission.of(new Command.ExpireSessions(idleSince));
     proposals
         .submit(expire, clock.nanos() + TIMEOUT.toNanos())

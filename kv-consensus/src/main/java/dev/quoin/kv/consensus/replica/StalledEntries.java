@@ -7,29 +7,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Committed entries for which the engine had no room. They are never passed over, but tried again
- * after a pause. For the thread that applies; {@link #isEmpty} is for any.
+ * Committed entries that could not be applied because the disk is full. They are retried after a
+ * pause, never skipped. Confined to the apply thread, except for {@link #isEmpty}.
  */
 final class StalledEntries {
   private static final long PAUSE_NANOS = 500_000_000;
 
-  private volatile List<Committed> held = List.of();
+  private volatile List<Committed> stalled = List.of();
   private long untilNanos;
 
   /**
-   * Returns whether a failure says that there was no room. Whether anything was written all the
-   * same is told by the index in the engine, which is part of the same batch.
+   * Returns whether a failure means that the disk is full. The engine's applied index, which is
+   * part of each batch, shows whether the batch was written nonetheless.
    */
-  static boolean isFull(Throwable failure) {
+  static boolean isDiskFull(Throwable failure) {
     return failure instanceof KvException known && known.code() == ErrorCode.NO_SPACE;
   }
 
   boolean isEmpty() {
-    return held.isEmpty();
+    return stalled.isEmpty();
   }
 
-  void hold(List<Committed> entries, long nowNanos) {
-    held = entries;
+  void stall(List<Committed> entries, long nowNanos) {
+    stalled = entries;
     untilNanos = nowNanos + PAUSE_NANOS;
   }
 
@@ -38,19 +38,19 @@ final class StalledEntries {
   }
 
   /**
-   * Lets go of them, and returns those from an index on: what is before was written after all, and
-   * whoever waits for it is in doubt, as its results are gone.
+   * Removes all entries and returns those from {@code index} on. Earlier entries were written after
+   * all, but their results are lost, so their commands fail as IN_DOUBT.
    */
   List<Committed> takeFrom(long index) {
     List<Committed> left = new ArrayList<>();
-    for (Committed entry : held) {
+    for (Committed entry : stalled) {
       if (entry.index() >= index) {
         left.add(entry);
       } else if (entry.local() != null) {
         entry.local().applied(List.of());
       }
     }
-    held = List.of();
+    stalled = List.of();
     return left;
   }
 }

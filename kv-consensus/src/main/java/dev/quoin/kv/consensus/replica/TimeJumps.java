@@ -9,38 +9,38 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends forward jumps of a group's time through its log as {@link Command.Advance}, which extends
- * leases by the jump. The time jumps when the cluster's clocks are set forward, and when a
- * transaction or a backup brings the group up to another. Does nothing until the first {@link
- * #tick}, which is for one thread; the rest is thread-safe.
+ * leases by the size of the jump. Time jumps when the cluster's clocks are set forward, and when a
+ * transaction or backup advances the group to another group's time. Inactive until the first {@link
+ * #tick}. Thread-safe, but only one thread may call {@link #tick}.
  */
 final class TimeJumps {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final Proposals proposals;
-  private final HybridLogicalClock stamps;
+  private final HybridLogicalClock hybridClock;
   private final Clock clock;
 
   private volatile boolean isActive;
   private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
-  TimeJumps(Proposals proposals, HybridLogicalClock stamps, Clock clock) {
+  TimeJumps(Proposals proposals, HybridLogicalClock hybridClock, Clock clock) {
     this.proposals = proposals;
-    this.stamps = stamps;
+    this.hybridClock = hybridClock;
     this.clock = clock;
   }
 
-  /** A follower's time jumps when it applies the leader's command. A failed one is repeated. */
+  /** Proposes a pending time jump on the leader. Followers jump when they apply the command. */
   void tick(boolean isLeader) {
     isActive = true;
-    long to = stamps.holdBackJumps();
+    long to = hybridClock.holdBackJumps();
     if (to != 0 && isLeader && inFlight.isDone()) {
       inFlight = advance(to, clock.nanos() + TIMEOUT.toNanos());
     }
   }
 
-  /** Returns whether a hybrid time must be reached through the log. */
+  /** Returns whether {@code time} is so far ahead that the jump must go through the log. */
   boolean isJump(long time) {
-    return isActive && time != 0 && HybridLogicalClock.isJump(stamps.now(), time);
+    return isActive && time != 0 && HybridLogicalClock.isJump(hybridClock.now(), time);
   }
 
   /** Submits the jump that a command would cause, so that it is applied before the command. */

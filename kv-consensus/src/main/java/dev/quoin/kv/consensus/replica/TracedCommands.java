@@ -11,16 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Records steps on the way of a command that is part of a trace. */
+/** Records spans for the processing steps of a traced command. */
 public final class TracedCommands {
   private TracedCommands() {}
 
   /**
-   * Has a step done, of which what follows is a part.
+   * Runs a step within a span, which becomes the parent of the command's later spans.
    *
-   * @param span of the step; it ends with it
+   * @param span the step's span, which ends when the step completes
    * @param traced the command of {@code submission}
-   * @param step does it
+   * @param step performs the step
    */
   public static CompletableFuture<Applied> record(
       Span span,

@@ -8,31 +8,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Of which traces the commands of an entry are parts. The leader tells the other replicas beside
- * the log, before it proposes the entry: the log keeps nothing of it, and nodes of earlier builds
- * read the same entries as ever. Where the word is lost, a trace lacks the part of a replica.
+ * The trace contexts of an entry's commands. The leader sends them to the other replicas outside
+ * the log, before it proposes the entry, so the log format stays compatible with older releases. If
+ * the message is lost, the traces lack that replica's spans.
  *
- * @param timestamp the hybrid time of the entry, by which it is known
- * @param traces the contexts of the spans that order its commands
+ * @param timestamp the entry's hybrid timestamp, which identifies it
+ * @param traces the contexts of the spans that replicate the commands
  */
 public record TracedEntry(long timestamp, List<String> traces) {
   private static final int FORMAT = 1;
 
-  /** The longest context of a {@link dev.quoin.kv.core.command.Command.Traced} as UTF-8. */
+  /** The maximum UTF-8 length of a {@link dev.quoin.kv.core.command.Command.Traced} context. */
   public static final int MAX_TRACE_BYTES = 4096;
 
-  /** Keeps a copy. */
+  /** Copies the list. */
   public TracedEntry {
     traces = List.copyOf(traces);
   }
 
-  /** Returns what is to be told of an entry, or null if it is part of no trace. */
+  /** Returns the trace contexts of an entry, or null if none of its commands is traced. */
   public static @Nullable TracedEntry of(Bytes payload, PendingEntry pending) {
     List<String> traces = pending.traces();
     return traces.isEmpty() ? null : new TracedEntry(EntryCodec.timestamp(payload), traces);
   }
 
-  /** Returns the binary form: a byte of format, the time, how many there are, and each as text. */
+  /** Encodes a format byte, the timestamp, the number of contexts and each context as text. */
   public Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(timestamp).number(traces.size());
     traces.forEach(out::text);
@@ -40,12 +40,12 @@ public record TracedEntry(long timestamp, List<String> traces) {
   }
 
   /**
-   * Returns the entry of a binary form.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT with the place if it is none, FORMAT_TOO_NEW
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if the input is malformed; FORMAT_TOO_NEW
    */
   public static TracedEntry decode(Bytes input) {
-    BinaryReader in = new BinaryReader(input, "traces of an entry");
+    BinaryReader in = new BinaryReader(input, "traced entry");
     in.format(FORMAT);
     long timestamp = in.number();
     int count = in.number("traces", 1, EntryCodec.MAX_COMMANDS);

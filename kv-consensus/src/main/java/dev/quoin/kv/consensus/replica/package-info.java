@@ -1,10 +1,10 @@
 /**
- * One group's replica: how commands become entries of its log, and what committed entries make of
- * its engine. Knows nothing of how the replicas agree.
+ * One group's replica: batches commands into log entries and applies committed entries to an
+ * engine. Independent of the consensus algorithm.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.replica.Replica}. May use {@code kv-core} and {@code
- * kv-spi}. Owns no thread: what it does runs on the consensus loop, as {@link
- * dev.quoin.kv.consensus.replica.Proposals} says, or on the scheduler it is handed.
+ * kv-spi}. Starts no threads: work runs on the Raft loop (see {@link
+ * dev.quoin.kv.consensus.replica.Proposals}) or on the supplied scheduler.
  */
 @NullMarked
 package dev.quoin.kv.consensus.replica;

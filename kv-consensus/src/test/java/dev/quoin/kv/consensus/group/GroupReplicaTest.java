@@ -136,7 +136,7 @@ class GroupReplicaTest {
         .failsWithin(java.time.Duration.ofSeconds(10))
         .withThrowableThat()
         .withCauseInstanceOf(KvException.class)
-        .withMessageContaining("does not lead");
+        .withMessageContaining("is not the leader");
   }
 
   @Test
@@ -188,7 +188,7 @@ class GroupReplicaTest {
     removeAll(directory.resolve(back.id.name()).resolve("groups"));
     assertThatThrownBy(() -> start(back.id))
         .isInstanceOf(KvException.class)
-        .hasMessageContaining("the engine has applied entry 0 (expected: >= 5");
+        .hasMessageContaining("the engine ends at entry 0 but had synced entry 5");
   }
 
   /** With the leader's disk all would be lost that only its state had. */

@@ -220,7 +220,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
       }
 
       @Override
-      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
+      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location place) {
         return ask(node, other -> other.snapshots().read(place));
       }
 
@@ -230,7 +230,7 @@ final class TestNode implements GroupPeers, AutoCloseable {
       }
 
       @Override
-      public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
+      public CompletableFuture<DifferencePage> page(DifferencePage.Location place) {
         return ask(node, other -> other.snapshots().page(place));
       }
     };

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /** A shared log on a physical one of small files, all on the caller's thread. */
 final class LogWorld implements AutoCloseable {
-  static final long TARGET_BYTES = SharedLog.LEAST_TARGET_BYTES;
+  static final long TARGET_BYTES = SharedLog.MIN_TARGET_BYTES;
   static final int FILE_BYTES = 4 << 10;
 
   /** All that a group shows to those who read it. */

@@ -110,8 +110,8 @@ class SharedLogTest {
     assertThat(group(1).firstIndex()).isEqualTo(4);
     group(1).appliedDurably(30);
     assertThat(group(1).firstIndex()).isEqualTo(9);
-    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(8), "from 9 to 10");
-    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(11), "from 9 to 10");
+    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(8), "has entries 9 to 10");
+    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(11), "has entries 9 to 10");
     group(1).appliedDurably(20);
     assertThat(group(1).state().applied()).isEqualTo(30);
     append(group(1), 1, 11, 12);
@@ -133,7 +133,7 @@ class SharedLogTest {
     Map<Long, Seen> seen = world.seen();
     reopen();
     assertThat(world.seen()).isEqualTo(seen);
-    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(50), "from 51 to 52");
+    refused(ErrorCode.NOT_FOUND, () -> group(1).entry(50), "has entries 51 to 52");
   }
 
   @Test
@@ -228,7 +228,7 @@ class SharedLogTest {
     refused(
         ErrorCode.TOO_LARGE,
         () -> new SnapshotMetadata(1, 1, Bytes.EMPTY, List.of(chunk)),
-        "1 of 4194305 bytes");
+        "1 chunks totaling 4194305 bytes");
     assertThat(world.failures).isEmpty();
     assertThat(group(1).isFresh()).isTrue();
     append(group(1), 1, 1, 1);
@@ -243,7 +243,8 @@ class SharedLogTest {
     append(group(2), 1, 1, 1);
     world.log.forget(1);
     world.log.forget(3);
-    refused(ErrorCode.CLOSED, () -> former.append(6, 7, 1, Bytes.EMPTY), "forgotten");
+    refused(
+        ErrorCode.CLOSED, () -> former.append(6, 7, 1, Bytes.EMPTY), "removed from the shared log");
     refused(ErrorCode.NOT_FOUND, () -> former.entry(5), "entry 5");
     assertThat(world.failures).isEmpty();
     assertThat(world.log.groups()).containsExactly(2L);
@@ -270,7 +271,7 @@ class SharedLogTest {
     try (LogWorld other = new LogWorld(newer)) {
       other.physical.append(ByteBuffer.wrap(new byte[] {5, 1}));
     }
-    refused(ErrorCode.FORMAT_TOO_NEW, () -> new LogWorld(newer.afterKill()), "type 5");
+    refused(ErrorCode.FORMAT_TOO_NEW, () -> new LogWorld(newer.afterKill()), "type: 5");
   }
 
   @Test

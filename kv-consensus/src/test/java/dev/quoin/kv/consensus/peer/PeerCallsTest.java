@@ -149,10 +149,10 @@ class PeerCallsTest {
     CompletableFuture<Bytes> lost = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofMinutes(1)));
     letPass(Duration.ofSeconds(2));
     assertThat(lost).isNotDone();
-    pair.a.received("b", Pair.CHANNEL, CallMessage.sign(CallMessage.PRESENT, 42).encode());
+    pair.a.received("b", Pair.CHANNEL, CallMessage.liveness(CallMessage.PROBE_ACK, 42).encode());
     assertFailed(lost, ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     CompletableFuture<Bytes> next = pair.a.call("b", ECHO, HELLO, pair.in(Duration.ofSeconds(1)));
-    pair.a.received("b", Pair.CHANNEL, CallMessage.sign(CallMessage.PRESENT, 42).encode());
+    pair.a.received("b", Pair.CHANNEL, CallMessage.liveness(CallMessage.PROBE_ACK, 42).encode());
     assertThat(next).isNotDone();
   }
 

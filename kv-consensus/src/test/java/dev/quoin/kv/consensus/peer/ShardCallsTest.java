@@ -95,8 +95,8 @@ class ShardCallsTest {
         }
 
         @Override
-        public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
-          return completedFuture(new SnapshotChunk(place, utf8("ab"), 99));
+        public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
+          return completedFuture(new SnapshotChunk(location, utf8("ab"), 99));
         }
 
         @Override
@@ -105,8 +105,8 @@ class ShardCallsTest {
         }
 
         @Override
-        public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
-          asked.add(place);
+        public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
+          asked.add(location);
           return completedFuture(PAGE);
         }
       };
@@ -230,25 +230,25 @@ class ShardCallsTest {
   void aSnapshotIsReadOverTheWire() {
     SnapshotPeer peer = calls.snapshots("b", GROUP);
     CompletableFuture<SnapshotManifest> manifest = peer.open(30);
-    SnapshotChunk.Place place = new SnapshotChunk.Place(5, 0, 0, 2);
-    CompletableFuture<SnapshotChunk> chunk = peer.read(place);
+    SnapshotChunk.Location location = new SnapshotChunk.Location(5, 0, 0, 2);
+    CompletableFuture<SnapshotChunk> chunk = peer.read(location);
     pair.time.run();
     assertThat(manifest)
         .isCompletedWithValue(new SnapshotManifest(5, 30, List.of(new SnapshotFile("f", 2))));
-    assertThat(chunk).isCompletedWithValue(new SnapshotChunk(place, utf8("ab"), 99));
+    assertThat(chunk).isCompletedWithValue(new SnapshotChunk(location, utf8("ab"), 99));
   }
 
   @Test
   void aDifferenceIsReadOverTheWire() {
     SnapshotPeer peer = calls.snapshots("b", GROUP);
     CompletableFuture<Difference> difference = peer.compare(30);
-    DifferencePage.Place place = new DifferencePage.Place(6, 9, "d1", utf8("a"));
-    CompletableFuture<DifferencePage> page = peer.page(place);
+    DifferencePage.Location location = new DifferencePage.Location(6, 9, "d1", utf8("a"));
+    CompletableFuture<DifferencePage> page = peer.page(location);
     pair.time.run();
     assertThat(difference)
         .isCompletedWithValue(new Difference(6, 30, 1_000, List.of("d1", "meta")));
     assertThat(page).isCompletedWithValue(PAGE);
-    assertThat(replica.asked).containsExactly(place);
+    assertThat(replica.asked).containsExactly(location);
   }
 
   @Test

@@ -254,7 +254,8 @@ class ApplierTest {
         group.replica.replace(
             8,
             () -> {
-              assertThatThrownBy(() -> group.value("k1")).hasMessageContaining("takes over");
+              assertThatThrownBy(() -> group.value("k1"))
+                  .hasMessageContaining("installing a snapshot");
               old.close();
               return KeyspaceStateMachine.open(ahead, Durability.BUFFERED);
             });

@@ -49,15 +49,15 @@ class EntryCodecTest {
   void damageIsToldWithItsPlace() {
     Bytes entry = encode(1, COMMANDS);
     assertDamaged(entry.slice(0, 12), "12 bytes (expected: >= 13)");
-    assertDamaged(entry.slice(0, entry.length() - 1), "command 2 of 3 does not fit");
-    assertDamaged(entry.slice(0, 15), "command 0 of 3 does not fit");
-    assertDamaged(entry.concat(Bytes.utf8("x")), "1 bytes follow its end");
+    assertDamaged(entry.slice(0, entry.length() - 1), "command 2 of 3 extends past the end");
+    assertDamaged(entry.slice(0, 15), "command 0 of 3 extends past the end");
+    assertDamaged(entry.concat(Bytes.utf8("x")), "1 unexpected bytes follow");
     byte[] negative = entry.toByteArray();
     negative[9] = (byte) 0x80;
-    assertDamaged(UnsafeBytes.wrap(negative), "commands (expected: 0 to 4096)");
+    assertDamaged(UnsafeBytes.wrap(negative), "command count: -2147483645 (expected: 0 to 4096)");
     byte[] kind = entry.toByteArray();
     kind[19] = 99;
-    assertDamaged(UnsafeBytes.wrap(kind), "command 0: malformed command");
+    assertDamaged(UnsafeBytes.wrap(kind), "cannot decode command 0: malformed command");
     byte[] newer = entry.toByteArray();
     newer[0] = 2;
     assertThatThrownBy(() -> EntryCodec.decode(4, UnsafeBytes.wrap(newer)))

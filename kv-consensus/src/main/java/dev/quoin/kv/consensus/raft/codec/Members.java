@@ -9,13 +9,13 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The members of a group, each once, and those of them that vote. */
+/** The distinct members of a group, and the subset that votes. */
 record Members(Collection<RaftEndpoint> all, Collection<RaftEndpoint> voting) {
   void encode(BinaryWriter out) {
     if (all.size() > RaftCodec.MAX_MEMBERS || !all.containsAll(voting)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "members: %s, of whom %s vote (expected: at most %s, and the latter among them)"
+          "invalid member list %s, of which %s vote (expected: at most %s members, including all voters)"
               .formatted(all, voting, RaftCodec.MAX_MEMBERS));
     }
     out.number(all.size());
@@ -32,7 +32,7 @@ record Members(Collection<RaftEndpoint> all, Collection<RaftEndpoint> voting) {
     for (int i = 0; i < count; i++) {
       NodeId member = RaftCodec.endpoint(in);
       if (!all.add(member)) {
-        throw in.malformed("member " + member + " is there twice");
+        throw in.malformed("duplicate member " + member);
       }
       if (in.flag("voting")) {
         voting.add(member);

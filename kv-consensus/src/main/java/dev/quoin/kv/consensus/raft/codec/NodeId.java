@@ -6,29 +6,29 @@ import dev.quoin.kv.KvException;
 import io.microraft.RaftEndpoint;
 
 /**
- * A node as Raft knows it: {@code n1#2} is node n1 in its second incarnation. A node that lost its
- * disk comes back under another one, as it may vote again where it had voted before.
+ * A node's Raft identity: {@code n1#2} is the second incarnation of node n1. A node that loses its
+ * disk returns as a new incarnation, because it could otherwise vote twice in a term.
  *
- * <p>Within a group, {@code n1#2@57} is that node as a member that joined it under the number 57.
- * One that belonged to the group before, and has forgotten that since, is thus somebody else: a
- * member that missed its leaving must not have its vote.
+ * <p>Within a group, {@code n1#2@57} is that node as a member with join number 57. A node that
+ * leaves a group and rejoins it without its old state is thus a different member, and a replica
+ * that missed its removal cannot obtain its vote.
  *
  * @param text 1 to {@value #MAX_BYTES} bytes of UTF-8
  */
 public record NodeId(String text) implements RaftEndpoint {
-  /** The longest text in bytes. */
+  /** The maximum length of an id in UTF-8 bytes. */
   public static final int MAX_BYTES = 255;
 
   private static final char JOINED = '@';
   private static final int MAX_DIGITS = 18;
 
-  /** Checks the length. */
+  /** Validates the length. */
   public NodeId {
     int bytes = Bytes.utf8(text).length();
     if (bytes == 0 || bytes > MAX_BYTES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "node id: %s bytes (expected: 1 to %s)".formatted(bytes, MAX_BYTES));
+          "node id length: %s bytes (expected: 1 to %s)".formatted(bytes, MAX_BYTES));
     }
   }
 
@@ -42,12 +42,12 @@ public record NodeId(String text) implements RaftEndpoint {
     return text;
   }
 
-  /** Returns this node as a member that joined a group under a number, which is not 0. */
+  /** Returns this node's id as a group member with the given nonzero join number. */
   public NodeId joined(long number) {
     return new NodeId(node().text + JOINED + number);
   }
 
-  /** Returns the number under which this member joined its group, or 0 if it began with it. */
+  /** Returns this member's join number, or 0 for an initial member of its group. */
   public long joined() {
     int at = text.lastIndexOf(JOINED);
     int digits = text.length() - at - 1;
@@ -65,12 +65,12 @@ public record NodeId(String text) implements RaftEndpoint {
     return number;
   }
 
-  /** Returns the node, whichever member of a group it is. */
+  /** Returns this id without its join number. */
   public NodeId node() {
     return joined() == 0 ? this : new NodeId(text.substring(0, text.lastIndexOf(JOINED)));
   }
 
-  /** Returns the name of the node. */
+  /** Returns the node name, without incarnation or join number. */
   public String name() {
     int end = text.indexOf('#');
     return end < 0 ? node().text : text.substring(0, end);

@@ -5,17 +5,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entry of a group's log does, or what a chunk of its snapshot says: bytes that Raft hands
- * on and does not read. They may be let go of and read again when they are wanted; what is seen of
- * it never changes. Thread-safe.
+ * The payload of a log entry or snapshot chunk, which is opaque to Raft. The bytes never change,
+ * but may be evicted from memory and reloaded on demand. Thread-safe.
  */
 public final class Operation {
   private final int length;
   private volatile @Nullable Object local;
   private volatile @Nullable Bytes payload;
 
-  /** Where the payload is if it is not here. */
-  private volatile Supplier<Bytes> elsewhere = () -> Bytes.EMPTY;
+  /** Reloads the payload after {@link #release}. */
+  private volatile Supplier<Bytes> loader = () -> Bytes.EMPTY;
 
   private Operation(Bytes payload, @Nullable Object local) {
     this.length = payload.length();
@@ -23,46 +22,45 @@ public final class Operation {
     this.local = local;
   }
 
-  /** Returns an operation as every replica sees it. */
+  /** Returns an operation without a local attachment. */
   public static Operation of(Bytes payload) {
     return new Operation(payload, null);
   }
 
   /**
-   * Returns an operation to be proposed.
+   * Returns an operation to propose.
    *
-   * @param local what its proposer wants to see again when it is applied in this process; it never
-   *     leaves it, and does not outlive it
+   * @param local an attachment for {@link #takeLocal}, which is neither replicated nor persisted
    */
   public static Operation proposed(Bytes payload, Object local) {
     return new Operation(payload, local);
   }
 
   /**
-   * Returns what is replicated.
+   * Returns the replicated bytes.
    *
-   * @throws dev.quoin.kv.KvException if it was let go of and cannot be read again
+   * @throws dev.quoin.kv.KvException if they were evicted and cannot be reloaded
    */
   public Bytes payload() {
-    Bytes here = payload;
-    return here == null ? elsewhere.get() : here;
+    Bytes inMemory = payload;
+    return inMemory == null ? loader.get() : inMemory;
   }
 
-  /** Returns how many bytes the payload has. */
+  /** Returns the length of the payload in bytes. */
   public int length() {
     return length;
   }
 
-  /** Lets go of the payload, which is read again each time it is wanted. */
+  /** Evicts the payload from memory. Each later access reloads it from {@code source}. */
   public void release(Supplier<Bytes> source) {
-    elsewhere = source;
+    loader = source;
     payload = null;
   }
 
   /**
-   * Returns what its proposer handed in, or {@code null} where it was not proposed, and forgets it:
-   * the entry stays in memory for long after everybody who waits for it has gone. To be asked once,
-   * when it is applied.
+   * Returns and clears the proposer's attachment, or returns null if another process proposed this
+   * operation. Call it once, when applying. Clearing matters because the entry stays in memory long
+   * after it is applied.
    */
   public @Nullable Object takeLocal() {
     Object taken = local;
@@ -70,7 +68,7 @@ public final class Operation {
     return taken;
   }
 
-  /** For people; never the payload, which may be anybody's data. */
+  /** Omits the payload, which may contain user data. */
   @Override
   public String toString() {
     return "Operation[" + length + " bytes]";

@@ -18,36 +18,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fields and their order. Each form is put into a {@link BinaryWriter} and taken from a {@link
- * BinaryReader} of the caller's, who frames them and refuses what follows them. One thing has one
- * form; kinds are never used again for something else.
+ * Encodes and decodes Raft model objects. The caller supplies the {@link BinaryWriter} or {@link
+ * BinaryReader}, does the framing and rejects trailing bytes. Each value has exactly one encoding,
+ * and kind numbers are never reused.
  *
- * <p>What is taken is whole and within its bounds; payloads are views of the input. Anything else
- * is INVALID_ARGUMENT with the place.
+ * <p>Decoded payloads are views of the input. Truncated or out-of-range input fails with
+ * INVALID_ARGUMENT and its byte offset.
  */
 public final class RaftCodec {
-  /** An entry holds one command of 16 MiB, with what surrounds it, or several that are smaller. */
+  /** The maximum payload of an entry: one 16 MiB command plus overhead, or several smaller ones. */
   public static final int MAX_PAYLOAD_BYTES = 17 << 20;
 
-  /** The most members a group may have. */
+  /** The maximum number of members in a group. */
   public static final int MAX_MEMBERS = 64;
 
-  /** The kind of an {@link Operation}. */
+  /** The kind number of an {@link Operation}. */
   public static final int COMMAND = 1;
 
-  /** The kind of an {@link UpdateRaftGroupMembersOp}. */
+  /** The kind number of an {@link UpdateRaftGroupMembersOp}. */
   public static final int MEMBERS = 2;
 
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   private RaftCodec() {}
 
-  /** Puts an endpoint. */
+  /** Writes an endpoint. */
   public static void endpoint(BinaryWriter out, RaftEndpoint endpoint) {
     out.text(nodeId(endpoint).text());
   }
 
-  /** Takes an endpoint. */
+  /** Reads an endpoint. */
   public static NodeId endpoint(BinaryReader in) {
     String text = in.text("node id", NodeId.MAX_BYTES);
     if (text.isEmpty()) {
@@ -56,7 +56,7 @@ public final class RaftCodec {
     return new NodeId(text);
   }
 
-  /** Puts an endpoint that may be missing. */
+  /** Writes an optional endpoint. */
   public static void optionalEndpoint(BinaryWriter out, @Nullable RaftEndpoint endpoint) {
     out.number(endpoint == null ? 0 : 1);
     if (endpoint != null) {
@@ -64,18 +64,18 @@ public final class RaftCodec {
     }
   }
 
-  /** Takes an endpoint that may be missing. */
+  /** Reads an optional endpoint. */
   public static @Nullable NodeId optionalEndpoint(BinaryReader in) {
-    return in.flag("endpoint is there") ? endpoint(in) : null;
+    return in.flag("endpoint presence flag") ? endpoint(in) : null;
   }
 
-  /** Puts endpoints in their order. */
+  /** Writes endpoints in iteration order. */
   public static void endpoints(BinaryWriter out, Collection<RaftEndpoint> endpoints) {
     out.number(endpoints.size());
     endpoints.forEach(endpoint -> endpoint(out, endpoint));
   }
 
-  /** Takes endpoints in their order. */
+  /** Reads a list of endpoints. */
   public static List<RaftEndpoint> endpoints(BinaryReader in) {
     int count = in.number("endpoints", 0, MAX_MEMBERS);
     List<RaftEndpoint> endpoints = new ArrayList<>();
@@ -85,13 +85,13 @@ public final class RaftCodec {
     return endpoints;
   }
 
-  /** Puts a view of the members. */
+  /** Writes a group's membership. */
   public static void members(BinaryWriter out, RaftGroupMembersView view) {
     out.number(view.getLogIndex());
     new Members(view.getMembers(), view.getVotingMembers()).encode(out);
   }
 
-  /** Takes a view of the members. */
+  /** Reads a group's membership. */
   public static RaftGroupMembersView members(BinaryReader in) {
     long index = index(in);
     Members members = Members.decode(in);
@@ -103,13 +103,13 @@ public final class RaftCodec {
         .build();
   }
 
-  /** Puts a log entry. */
+  /** Writes a log entry. */
   public static void logEntry(BinaryWriter out, LogEntry entry) {
     out.number(entry.getIndex()).number(entry.getTerm());
     out.octet(kindOf(entry.getOperation())).bytes(encode(entry.getOperation()));
   }
 
-  /** Takes a log entry. */
+  /** Reads a log entry. */
   public static LogEntry logEntry(BinaryReader in) {
     long index = index(in);
     int term = term(in);
@@ -117,7 +117,7 @@ public final class RaftCodec {
     return logEntry(index, term, decode(kind, in.bytes("operation", MAX_PAYLOAD_BYTES)));
   }
 
-  /** Returns a log entry of its parts. */
+  /** Creates a log entry. */
   public static LogEntry logEntry(long index, int term, Object operation) {
     return MODELS
         .createLogEntryBuilder()
@@ -141,11 +141,11 @@ public final class RaftCodec {
     }
     throw KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        "operation: a %s (expected: Operation or UpdateRaftGroupMembersOp)"
+        "operation type: %s (expected: Operation or UpdateRaftGroupMembersOp)"
             .formatted(operation.getClass().getName()));
   }
 
-  /** Returns the bytes of an operation; those of an {@link Operation} are its payload, uncopied. */
+  /** Encodes an operation. For an {@link Operation}, returns its payload without copying. */
   public static Bytes encode(Object operation) {
     if (kindOf(operation) == COMMAND) {
       return ((Operation) operation).payload();
@@ -163,12 +163,12 @@ public final class RaftCodec {
     return out.finish();
   }
 
-  /** Returns how many bytes {@link #encode} gives, without reading a payload again. */
+  /** Returns the encoded length of an operation without reloading an evicted payload. */
   public static int length(Object operation) {
-    return operation instanceof Operation ours ? ours.length() : encode(operation).length();
+    return operation instanceof Operation known ? known.length() : encode(operation).length();
   }
 
-  /** Returns the operation of a kind and its bytes. */
+  /** Decodes an operation of the given kind. */
   public static Object decode(int kind, Bytes bytes) {
     BinaryReader in = new BinaryReader(bytes, "operation");
     return switch (kind) {
@@ -190,7 +190,7 @@ public final class RaftCodec {
     };
   }
 
-  /** Takes a log index. */
+  /** Reads a log index. */
   public static long index(BinaryReader in) {
     long index = in.number();
     if (index < 0) {
@@ -199,7 +199,7 @@ public final class RaftCodec {
     return index;
   }
 
-  /** Takes a term. */
+  /** Reads a term. */
   public static int term(BinaryReader in) {
     return in.number("term", 0, Integer.MAX_VALUE);
   }
@@ -215,11 +215,11 @@ public final class RaftCodec {
   }
 
   static NodeId nodeId(RaftEndpoint endpoint) {
-    if (endpoint instanceof NodeId ours) {
-      return ours;
+    if (endpoint instanceof NodeId known) {
+      return known;
     }
     throw KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        "endpoint: a %s (expected: NodeId)".formatted(endpoint.getClass().getName()));
+        "endpoint type: %s (expected: NodeId)".formatted(endpoint.getClass().getName()));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The binary form of what Raft replicates and stores: endpoints, views of the members, operations
- * and log entries. The log and the messages between nodes are both made of it.
+ * The binary encoding of endpoints, memberships, operations and log entries, used both in the log
+ * and in messages between nodes.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.raft.codec.RaftCodec}. May use MicroRaft's model and
  * {@code spi.codec}.

@@ -1,27 +1,28 @@
 package dev.quoin.kv.consensus.raft.loop;
 
-/** The log that the groups of a loop write to, as the loop needs it. Thread-safe. */
+/** A loop's view of the log that its groups write to. Thread-safe. */
 public interface Barrier {
   /**
-   * Returns how much was written so far, in whatever unit grows with every record. A loop that sees
-   * the same value again has nothing to sync. Never blocks.
+   * Returns a counter that increases with every record. If it has not changed since the last sync
+   * began, there is nothing to sync. Never blocks.
    *
-   * @throws RuntimeException if a write has failed: whoever was told of it may have gone on
+   * @throws RuntimeException if an earlier write failed, since the writer may have ignored the
+   *     failure
    */
   long written();
 
   /**
-   * Returns whether there is room on the disk for entries of so many bytes. Where there is none,
-   * what is left is for terms, votes, and what is committed already. Never blocks; any thread.
+   * Returns whether the disk has space for {@code bytes} of new entries. If not, the remaining
+   * space is reserved for terms, votes and committed entries. Never blocks.
    */
   default boolean hasRoom(long bytes) {
     return true;
   }
 
   /**
-   * Makes durable all that was written before this call. Blocks for as long as the device takes.
+   * Blocks until all earlier writes are durable.
    *
-   * @throws RuntimeException if it is not certain to be durable; nothing ever is again then
+   * @throws RuntimeException if durability is uncertain; all later syncs then fail as well
    */
   void sync();
 }

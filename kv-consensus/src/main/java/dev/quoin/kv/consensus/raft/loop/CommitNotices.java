@@ -8,13 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An outbox that delays messages which only say how far the log is committed. MicroRaft sends one
- * to each follower after every commit, and each is answered, which doubles the messages of a write.
- * The next request of the same group says the same, and replaces the notice; notices that are left
- * leave together.
+ * An outbox that delays commit notices: empty AppendEntries requests that only advance a follower's
+ * commit index. MicroRaft sends one to each follower after every commit, and each gets a response,
+ * which doubles the messages per write. The group's next request carries the commit index too and
+ * replaces the notice. The remaining notices are sent together.
  */
 final class CommitNotices implements Outbox {
-  /** The longest delay: what a sequential read or a watch at a follower may wait in addition. */
+  /** The maximum delay, which adds to the latency of sequential reads and watches on followers. */
   static final long DELAY_NANOS = 5_000_000;
 
   private record Follower(Object group, RaftEndpoint member) {}
@@ -55,7 +55,7 @@ final class CommitNotices implements Outbox {
     outbox.send(target, message);
   }
 
-  /** A request whose answer the leader waits for, as for a read, has a number for flow control. */
+  /** Detects a commit notice. Other empty requests, as for reads, have a flow control number. */
   private static boolean isNotice(RaftMessage message) {
     return message instanceof AppendEntriesRequest request
         && request.getLogEntries().isEmpty()

@@ -7,42 +7,46 @@ import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.RaftMessage;
 
 /**
- * An answer by which a follower says that it is there and follows, and nothing of its entries: it
- * promises nothing, and so may leave while the real answer waits for the device. The leader takes
- * it for a sign of life and for a vote in a quorum round, and goes on waiting for the real one.
+ * Creates AppendEntries responses that acknowledge no entries and only show that the follower is
+ * alive and accepts the leader. They promise no durability, so they can be sent while the real
+ * response waits for a sync. The leader counts one as a heartbeat response and toward a read
+ * quorum, and keeps waiting for the real response.
  */
 final class EarlyAck {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   private EarlyAck() {}
 
-  static RaftMessage of(AppendEntriesSuccessResponse answer) {
-    return of(answer, answer.getQuerySequenceNumber(), 0);
+  static RaftMessage of(AppendEntriesSuccessResponse response) {
+    return of(response, response.getQuerySequenceNumber(), 0);
   }
 
-  /** This says nothing of a quorum round either. */
-  static RaftMessage withoutQuery(AppendEntriesSuccessResponse answer) {
-    return of(answer, 0, 0);
+  /** Returns an early ack that does not count toward a read quorum. */
+  static RaftMessage withoutQuery(AppendEntriesSuccessResponse response) {
+    return of(response, 0, 0);
   }
 
-  /** Here no other answer follows: the leader offers its snapshot again with the next heartbeat. */
+  /**
+   * Returns an ack that replaces a request for a snapshot chunk. No real response follows, so the
+   * leader offers its snapshot again with the next heartbeat.
+   */
   static RaftMessage of(InstallSnapshotResponse request) {
     return of(request, request.getQuerySequenceNumber(), request.getFlowControlSequenceNumber());
   }
 
-  /** Returns whether a message is the answer to an offer, of a replica that has yet to take it. */
-  static boolean isOfOneWithoutState(RaftMessage message) {
-    return message instanceof AppendEntriesSuccessResponse answer
-        && answer.getLastLogIndex() == 0
-        && answer.getFlowControlSequenceNumber() != 0;
+  /** Returns whether the message is from a follower that is still fetching an offered snapshot. */
+  static boolean isAwaitingSnapshot(RaftMessage message) {
+    return message instanceof AppendEntriesSuccessResponse response
+        && response.getLastLogIndex() == 0
+        && response.getFlowControlSequenceNumber() != 0;
   }
 
-  private static RaftMessage of(RaftMessage answer, long query, long flowControl) {
+  private static RaftMessage of(RaftMessage response, long query, long flowControl) {
     return MODELS
         .createAppendEntriesSuccessResponseBuilder()
-        .setGroupId(answer.getGroupId())
-        .setSender(answer.getSender())
-        .setTerm(answer.getTerm())
+        .setGroupId(response.getGroupId())
+        .setSender(response.getSender())
+        .setTerm(response.getTerm())
         .setLastLogIndex(0)
         .setQuerySequenceNumber(query)
         .setFlowControlSequenceNumber(flowControl)

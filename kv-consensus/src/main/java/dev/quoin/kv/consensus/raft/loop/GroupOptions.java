@@ -3,74 +3,69 @@ package dev.quoin.kv.consensus.raft.loop;
 import io.microraft.RaftConfig;
 
 /**
- * How a group is run; the same on all its replicas. Immutable; read as {@code
- * GroupOptions.usual().snapshotEvery(1_000)}.
+ * The Raft settings of a group, which must be the same on all replicas. Immutable.
  *
- * @param snapshotEvery after how many commits the log is cut; 10,000 unless told otherwise. Up to
- *     five times as many are kept while a replica takes the state of another one over
- * @param mostPending how many entries may wait to be committed; 1,000 unless told otherwise
- * @param mostPerRequest how many entries a request carries; 250 unless told otherwise, and less
- *     than a tenth of {@code snapshotEvery}, so that a follower is not sent a snapshot instead of
- *     entries
+ * @param snapshotEvery the number of commits between log compactions; 10,000 by default. The log
+ *     keeps up to five times as many entries while a follower fetches a snapshot
+ * @param maxPending the maximum number of uncommitted entries; 1,000 by default
+ * @param maxPerRequest the maximum number of entries per AppendEntries request; 250 by default.
+ *     Must be below a tenth of {@code snapshotEvery}, or followers get snapshots instead of entries
  */
-public record GroupOptions(int snapshotEvery, int mostPending, int mostPerRequest) {
-  /**
-   * How many times as much log there is room for, while a replica takes the state over: then it is
-   * not cut.
-   */
-  private static final int ROOM = 5;
+public record GroupOptions(int snapshotEvery, int maxPending, int maxPerRequest) {
+  /** The factor by which the log may outgrow {@code snapshotEvery} during a snapshot transfer. */
+  private static final int CAPACITY_FACTOR = 5;
 
-  private static final GroupOptions USUAL = new GroupOptions(10_000, 1_000, 250);
+  private static final GroupOptions DEFAULTS = new GroupOptions(10_000, 1_000, 250);
 
-  /** Refuses what makes no sense with an IllegalArgumentException. */
+  /** Throws IllegalArgumentException if a value is out of range. */
   public GroupOptions {
-    if (mostPending < 1) {
-      throw new IllegalArgumentException("mostPending: " + mostPending + " (expected: >= 1)");
+    if (maxPending < 1) {
+      throw new IllegalArgumentException("maxPending: " + maxPending + " (expected: >= 1)");
     }
-    if (mostPerRequest < 1 || mostPerRequest >= snapshotEvery / 10) {
+    if (maxPerRequest < 1 || maxPerRequest >= snapshotEvery / 10) {
       throw new IllegalArgumentException(
-          "mostPerRequest: %s (expected: >= 1 and < snapshotEvery / 10 = %s)"
-              .formatted(mostPerRequest, snapshotEvery / 10));
+          "maxPerRequest: %s (expected: >= 1 and < snapshotEvery / 10 = %s)"
+              .formatted(maxPerRequest, snapshotEvery / 10));
     }
   }
 
-  /** Returns the options of a group of which nothing special is known. */
+  /** Returns the default options. */
   public static GroupOptions usual() {
-    return USUAL;
+    return DEFAULTS;
   }
 
-  /** Returns the same options with another distance between snapshots, and requests to match. */
+  /** Returns a copy with the given snapshot interval and a request size that fits it. */
   public GroupOptions snapshotEvery(int commits) {
-    int fitting = Math.max(1, Math.min(USUAL.mostPerRequest, commits / 10 - 1));
-    return new GroupOptions(commits, mostPending, fitting);
+    int perRequest = Math.max(1, Math.min(DEFAULTS.maxPerRequest, commits / 10 - 1));
+    return new GroupOptions(commits, maxPending, perRequest);
   }
 
-  /** Returns the same options with another bound for what waits to be committed. */
-  public GroupOptions mostPending(int entries) {
-    return new GroupOptions(snapshotEvery, entries, mostPerRequest);
+  /** Returns a copy with the given limit on uncommitted entries. */
+  public GroupOptions maxPending(int entries) {
+    return new GroupOptions(snapshotEvery, entries, maxPerRequest);
   }
 
   /**
-   * Returns whether a snapshot may be taken at an index. MicroRaft takes one of its own at every
-   * multiple of the room, and keeps a tenth of that of the log below it: entries that are not there
-   * any more if there was another one shortly before. Nodes of earlier releases, which may be sent
-   * this snapshot, do not notice that.
+   * Returns whether a snapshot may be taken at {@code index}. MicroRaft takes its own snapshot at
+   * every multiple of the log capacity and assumes that the preceding tenth of the capacity is
+   * still in the log. A snapshot within that range drops those entries, and nodes of earlier
+   * releases that receive it would not notice.
    */
-  boolean mayCutAt(long index) {
-    long room = (long) ROOM * snapshotEvery;
-    return room - index % room >= room / 10;
+  boolean canSnapshotAt(long index) {
+    long capacity = (long) CAPACITY_FACTOR * snapshotEvery;
+    return capacity - index % capacity >= capacity / 10;
   }
 
-  /** Whole seconds of Raft's time; the loop's scale makes tenths of them. */
+  /** Returns MicroRaft's configuration. Durations are in Raft time; see {@link RaftClock}. */
   RaftConfig toConfig() {
     return RaftConfig.newBuilder()
         .setLeaderHeartbeatPeriodSecs(1)
         .setLeaderHeartbeatTimeoutSecs(5)
         .setLeaderElectionTimeoutMillis(2_000)
-        .setCommitCountToTakeSnapshot(ROOM * snapshotEvery)
-        .setMaxPendingLogEntryCount(mostPending)
-        .setAppendEntriesRequestBatchSize(mostPerRequest)
-        // Chunks are handles of the one who took the snapshot.
+        .setCommitCountToTakeSnapshot(CAPACITY_FACTOR * snapshotEvery)
+        .setMaxPendingLogEntryCount(maxPending)
+        .setAppendEntriesRequestBatchSize(maxPerRequest)
+        // Snapshot chunks are only meaningful on the node that took the snapshot.
         .setTransferSnapshotsFromFollowersEnabled(false)
         .setRaftNodeReportPublishPeriodSecs(60)
         .build();

@@ -3,27 +3,27 @@ package dev.quoin.kv.consensus.raft.loop;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** What runs the turns of a {@link RaftLoop}, and its syncs: threads, or a simulation. */
+/** Runs the turns and syncs of a {@link RaftLoop}, on threads or in a simulation. */
 public interface LoopDriver extends AutoCloseable {
   /** Returns the loop. */
   RaftLoop loop();
 
   /**
-   * Ends the loop's turns and returns when none is under way; the loop's groups are to be
-   * terminated before. May be called twice; not by the loop.
+   * Stops the loop and waits for the current turn to end. Terminate the loop's groups first.
+   * Idempotent; must not be called from the loop.
    */
   @Override
   void close();
 
-  /** Begins to drive loops. */
+  /** A factory of running drivers. */
   @FunctionalInterface
   interface Starter {
     /**
-     * Makes a loop and begins to drive it.
+     * Creates a loop and starts driving it.
      *
-     * @param name whose loop it is, for those who look at the process from outside
-     * @param maker makes the loop, on the lane for its syncs
+     * @param name the loop's name in diagnostics, such as thread names
+     * @param factory creates the loop, given the executor for its syncs
      */
-    LoopDriver start(String name, Function<Executor, RaftLoop> maker);
+    LoopDriver start(String name, Function<Executor, RaftLoop> factory);
   }
 }

@@ -1,13 +1,13 @@
 package dev.quoin.kv.consensus.raft.loop;
 
-/** Who is told what happens to a loop. Must not block. */
+/** Receives events from a {@link RaftLoop}. Methods must not block. */
 public interface LoopListener {
   /**
-   * The loop has stopped for good: nothing leaves it any more, and its groups do not go on. The
-   * node has to be stopped, as what its disk holds is unknown. Called once, on any thread.
+   * Called once, on any thread, when the loop halts. Its groups no longer run or send messages. The
+   * node must stop, because the contents of its disk are unknown.
    */
-  void halted(Throwable why);
+  void halted(Throwable cause);
 
-  /** A sync has taken this long; on the thread that syncs. */
+  /** Called on the syncing thread with the duration of a completed sync. */
   default void synced(long nanos) {}
 }

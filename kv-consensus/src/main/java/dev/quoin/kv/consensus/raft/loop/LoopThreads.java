@@ -10,47 +10,47 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two threads that relieve each other at a loop. One runs its turns, and sleeps when there is
- * nothing to do. When a turn ends with a sync, the same thread does that too, and the other one
- * runs the loop if anything comes up meanwhile: where little is under way, a write becomes durable
- * without a thread being woken for it. Closing ends both.
+ * Drives a loop with two threads that take turns. One runs the loop and sleeps while it is idle.
+ * When a turn requests a sync, the same thread performs the sync, and the other thread takes over
+ * the loop if work arrives meanwhile. Under light load, a write thus becomes durable without a
+ * thread handoff.
  */
 public final class LoopThreads implements LoopDriver {
-  /** How late a timer may be during a sync; it is looked for only while there are syncs. */
-  private static final long WATCH_NANOS = 20_000_000;
+  /** How often the standby thread checks for due timers while syncs are occurring. */
+  private static final long POLL_NANOS = 20_000_000;
 
   private final RaftLoop loop;
-  private final Lane one = new Lane();
-  private final Lane other = new Lane();
+  private final Worker first = new Worker();
+  private final Worker second = new Worker();
   private final CountDownLatch running = new CountDownLatch(2);
 
-  /** Who runs the loop's turns, and has it for himself. */
-  private final AtomicReference<@Nullable Lane> driver = new AtomicReference<>();
+  /** The worker that currently has exclusive use of the loop, or null. */
+  private final AtomicReference<@Nullable Worker> driver = new AtomicReference<>();
 
-  /** What the last turn wants synced; of the driver. */
+  /** The sync that the last turn requested. Accessed only by the current driver. */
   private @Nullable Runnable sync;
 
-  /** How many syncs have begun. */
+  /** The number of syncs started. */
   private final AtomicInteger syncs = new AtomicInteger();
 
   private volatile boolean closed;
 
-  private LoopThreads(Function<Executor, RaftLoop> maker) {
-    this.loop = maker.apply(task -> sync = task);
+  private LoopThreads(Function<Executor, RaftLoop> factory) {
+    this.loop = factory.apply(task -> sync = task);
   }
 
   /**
-   * Makes a loop and begins to drive it.
+   * Creates a loop and starts its two threads.
    *
-   * @param name what the threads are called, with {@code -loop-1} and {@code -loop-2} behind it
-   * @param maker makes the loop, on the lane for its syncs
+   * @param name the prefix of the thread names, which end in {@code -loop-1} and {@code -loop-2}
+   * @param factory creates the loop, given the executor for its syncs
    */
   public static LoopThreads start(
-      Threads threads, String name, Function<Executor, RaftLoop> maker) {
-    LoopThreads driver = new LoopThreads(maker);
+      Threads threads, String name, Function<Executor, RaftLoop> factory) {
+    LoopThreads driver = new LoopThreads(factory);
     driver.loop.onWork(driver::wake);
-    threads.start(name + "-loop-1", () -> driver.run(driver.one, driver.other));
-    threads.start(name + "-loop-2", () -> driver.run(driver.other, driver.one));
+    threads.start(name + "-loop-1", () -> driver.run(driver.first, driver.second));
+    threads.start(name + "-loop-2", () -> driver.run(driver.second, driver.first));
     return driver;
   }
 
@@ -59,29 +59,29 @@ public final class LoopThreads implements LoopDriver {
     return loop;
   }
 
-  private void run(Lane mine, Lane relief) {
-    mine.thread = Thread.currentThread();
+  private void run(Worker self, Worker standby) {
+    self.thread = Thread.currentThread();
     boolean needed = true;
     while (!closed) {
-      if (needed && driver.compareAndSet(null, mine)) {
-        Runnable due = runTurns(mine);
+      if (needed && driver.compareAndSet(null, self)) {
+        Runnable due = runTurns(self);
         driver.set(null);
         if (due != null) {
           syncs.incrementAndGet();
-          if (relief.unwatchful || loop.hasArrived()) {
-            relief.wake();
+          if (standby.parkedIndefinitely || loop.hasExternalTasks()) {
+            standby.wake();
           }
           due.run();
         }
       } else {
-        needed = rest(mine);
+        needed = standBy(self);
       }
     }
     running.countDown();
   }
 
-  /** Runs the loop until a sync is due, which is returned, or until the end. */
-  private @Nullable Runnable runTurns(Lane mine) {
+  /** Runs turns until one requests a sync, and returns that sync. Returns null once closed. */
+  private @Nullable Runnable runTurns(Worker self) {
     while (!closed) {
       boolean worked = loop.runTurn();
       Runnable due = sync;
@@ -90,59 +90,59 @@ public final class LoopThreads implements LoopDriver {
         return due;
       }
       if (!worked) {
-        mine.sleepWhile(() -> closed ? 0 : loop.nanosUntilWork());
+        self.sleepFor(() -> closed ? 0 : loop.nanosUntilWork());
       }
     }
     return null;
   }
 
   /**
-   * Sleeps while the other one runs the loop, and for a moment while he syncs; returns whether
-   * nobody runs it.
+   * Sleeps while the other thread runs the loop, or briefly while it syncs. Returns whether the
+   * loop has no driver.
    */
-  private boolean rest(Lane mine) {
-    int seen = mine.syncsSeen;
-    mine.sleepWhile(
+  private boolean standBy(Worker self) {
+    int seen = self.syncsSeen;
+    self.sleepFor(
         () -> {
-          if (closed || (driver.get() == null && loop.hasArrived())) {
+          if (closed || (driver.get() == null && loop.hasExternalTasks())) {
             return 0;
           }
-          mine.unwatchful = true;
+          self.parkedIndefinitely = true;
           if (syncs.get() == seen) {
             return Long.MAX_VALUE;
           }
-          mine.unwatchful = false;
-          return WATCH_NANOS;
+          self.parkedIndefinitely = false;
+          return POLL_NANOS;
         });
-    mine.unwatchful = false;
-    mine.syncsSeen = syncs.get();
+    self.parkedIndefinitely = false;
+    self.syncsSeen = syncs.get();
     return driver.get() == null;
   }
 
-  /** Sees to it that somebody runs the loop. Any thread. */
+  /** Wakes a thread to run the loop. May be called from any thread. */
   private void wake() {
-    Lane now = driver.get();
+    Worker now = driver.get();
     if (now != null) {
       now.wake();
     } else {
-      // One of them syncs and comes back to the loop; he need not be relieved for his own sake.
+      // A worker that calls this after its sync returns to the loop itself and needs no wakeup.
       Thread caller = Thread.currentThread();
-      if (caller != one.thread && caller != other.thread) {
-        one.wake();
-        other.wake();
+      if (caller != first.thread && caller != second.thread) {
+        first.wake();
+        second.wake();
       }
     }
   }
 
   /**
-   * Ends both threads, and returns when they have ended; a sync that is under way is waited for,
-   * interrupts are kept for later. May be called twice; not by the loop.
+   * Stops both threads and waits uninterruptibly for them, including any sync in progress.
+   * Preserves the interrupt status. Idempotent; must not be called from the loop.
    */
   @Override
   public void close() {
     closed = true;
-    one.wake();
-    other.wake();
+    first.wake();
+    second.wake();
     boolean interrupted = false;
     while (true) {
       try {
@@ -157,24 +157,24 @@ public final class LoopThreads implements LoopDriver {
     }
   }
 
-  /** How long a thread may sleep. */
-  private interface Patience {
+  /** Computes how long a worker may sleep. */
+  private interface SleepTime {
     long nanos();
   }
 
-  /** One of the two threads, and how it sleeps. */
-  private static final class Lane {
+  /** The sleep state of one of the two threads. */
+  private static final class Worker {
     private volatile @Nullable Thread thread;
     private volatile boolean sleeping;
 
-    /** Whether it sleeps until it is woken, whatever the other one does. */
-    private volatile boolean unwatchful;
+    /** Whether the thread sleeps without a timeout, and so must be woken when a sync starts. */
+    private volatile boolean parkedIndefinitely;
 
-    /** Its own: how many syncs had begun when it last looked. */
+    /** The sync count when this thread last woke. Confined to this thread. */
     private int syncsSeen;
 
-    /** Sleeps, unless what is asked after the wish to sleep was announced says 0. */
-    void sleepWhile(Patience timeout) {
+    /** Sets {@link #sleeping} before computing the timeout, so that no wakeup is lost. */
+    void sleepFor(SleepTime timeout) {
       sleeping = true;
       long nanos = timeout.nanos();
       if (nanos > 0) {

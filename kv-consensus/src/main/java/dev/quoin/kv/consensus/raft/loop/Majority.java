@@ -14,106 +14,106 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Has a leader of an even number of voters, as there are while a replica moves, wait for more than
- * half of them. For the loop's thread.
+ * Makes the leader of an even number of voters, as during a replica move, wait for a strict
+ * majority. Confined to the loop thread.
  *
- * <p>MicroRaft commits entries and confirms reads by half of them. That would be enough if all went
- * by the same members. But a change of members that an earlier leader has begun, and nobody else
- * knows of, holds where it was written: with it two of the three that are to stay elect a leader,
- * and those may be the two that have nothing of what the other half has acknowledged.
+ * <p>MicroRaft commits entries and confirms reads with half of the voters, which is safe only if
+ * all nodes use the same configuration. But an earlier leader's unreplicated membership change is
+ * still in effect on that node. Under it, two of the three remaining voters can elect a leader, and
+ * they may be the two that lack the entries that the other half acknowledged.
  *
- * <p>So what a follower acknowledges is held back until a majority has the same on its disks, and
- * the leader is only told that the follower is there.
+ * <p>This class therefore holds back a follower's acknowledgement until a majority has stored the
+ * same entries, and meanwhile gives the leader an {@link EarlyAck}.
  */
 final class Majority {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
-  /** Up to where a follower has said that it has the log, and the last round it has answered. */
-  private record Said(long index, long query) {
-    static final Said NOTHING = new Said(-1, -1);
+  /** The highest log index and read round that a follower has acknowledged. */
+  private record Progress(long index, long query) {
+    static final Progress NOTHING = new Progress(-1, -1);
 
-    Said later(Said other) {
-      return new Said(Math.max(index, other.index), Math.max(query, other.query));
+    Progress max(Progress other) {
+      return new Progress(Math.max(index, other.index), Math.max(query, other.query));
     }
   }
 
   private final NodeState state;
-  private final Map<RaftEndpoint, Said> said = new HashMap<>();
+  private final Map<RaftEndpoint, Progress> progress = new HashMap<>();
   private final Map<RaftEndpoint, AppendEntriesSuccessResponse> held = new LinkedHashMap<>();
 
-  /** The term all of that is of. */
+  /** The term that {@link #progress} and {@link #held} belong to. */
   private int term;
 
   Majority(NodeState state) {
     this.state = state;
   }
 
-  /** Returns what the node is to be told now that {@code message} has come. */
-  List<RaftMessage> heard(RaftMessage message) {
+  /** Returns the messages to deliver to the Raft node now that {@code message} has arrived. */
+  List<RaftMessage> receive(RaftMessage message) {
     boolean even = state.leadsEvenVoters();
     if (!even && held.isEmpty()) {
       return List.of(message);
     }
     if (term != state.term()) {
       term = state.term();
-      said.clear();
+      progress.clear();
       held.clear();
     }
     RaftMessage now = message;
-    if (even && message instanceof AppendEntriesSuccessResponse answer) {
-      Said last = new Said(answer.getLastLogIndex(), answer.getQuerySequenceNumber());
-      said.merge(answer.getSender(), last, Said::later);
-      held.put(answer.getSender(), answer);
-      now = EarlyAck.withoutQuery(answer);
+    if (even && message instanceof AppendEntriesSuccessResponse response) {
+      Progress last = new Progress(response.getLastLogIndex(), response.getQuerySequenceNumber());
+      progress.merge(response.getSender(), last, Progress::max);
+      held.put(response.getSender(), response);
+      now = EarlyAck.withoutQuery(response);
     } else if (even) {
       now = withoutQuery(message);
     }
-    List<RaftMessage> told = released();
-    told.add(now);
-    return told;
+    List<RaftMessage> deliverable = released();
+    deliverable.add(now);
+    return deliverable;
   }
 
   /**
-   * Returns what the node is to be told now of what was held back. To be called when more of its
-   * own log is durable, too.
+   * Removes and returns the held acknowledgements that may now be delivered. Must also be called
+   * when more of the leader's own log becomes durable.
    */
   List<RaftMessage> released() {
     boolean even = state.leadsEvenVoters();
-    List<RaftMessage> told = new ArrayList<>();
+    List<RaftMessage> deliverable = new ArrayList<>();
     held.values()
         .removeIf(
-            answer -> {
-              boolean counts = !even || isOfMajority(answer);
+            response -> {
+              boolean counts = !even || hasMajority(response);
               if (counts) {
-                told.add(answer);
+                deliverable.add(response);
               }
               return counts;
             });
-    return told;
+    return deliverable;
   }
 
-  private boolean isOfMajority(AppendEntriesSuccessResponse answer) {
-    int have = state.flushedIndex() >= answer.getLastLogIndex() ? 1 : 0;
-    int follow = 1;
+  private boolean hasMajority(AppendEntriesSuccessResponse response) {
+    int stored = state.flushedIndex() >= response.getLastLogIndex() ? 1 : 0;
+    int confirmed = 1;
     for (RaftEndpoint voter : state.otherVoters()) {
-      Said last = said.getOrDefault(voter, Said.NOTHING);
-      have += last.index >= answer.getLastLogIndex() ? 1 : 0;
-      follow += last.query >= answer.getQuerySequenceNumber() ? 1 : 0;
+      Progress last = progress.getOrDefault(voter, Progress.NOTHING);
+      stored += last.index >= response.getLastLogIndex() ? 1 : 0;
+      confirmed += last.query >= response.getQuerySequenceNumber() ? 1 : 0;
     }
-    return Math.min(have, follow) >= state.majority();
+    return Math.min(stored, confirmed) >= state.majority();
   }
 
-  /** A refusal, too, says that the follower knows of no other leader. */
+  /** Clears a response's read round, so that MicroRaft does not count it for a read quorum. */
   private static RaftMessage withoutQuery(RaftMessage message) {
-    if (message instanceof AppendEntriesFailureResponse refusal) {
+    if (message instanceof AppendEntriesFailureResponse rejection) {
       return MODELS
           .createAppendEntriesFailureResponseBuilder()
-          .setGroupId(refusal.getGroupId())
-          .setSender(refusal.getSender())
-          .setTerm(refusal.getTerm())
-          .setExpectedNextIndex(refusal.getExpectedNextIndex())
+          .setGroupId(rejection.getGroupId())
+          .setSender(rejection.getSender())
+          .setTerm(rejection.getTerm())
+          .setExpectedNextIndex(rejection.getExpectedNextIndex())
           .setQuerySequenceNumber(0)
-          .setFlowControlSequenceNumber(refusal.getFlowControlSequenceNumber())
+          .setFlowControlSequenceNumber(rejection.getFlowControlSequenceNumber())
           .build();
     }
     if (message instanceof InstallSnapshotResponse request) {

@@ -3,17 +3,17 @@ package dev.quoin.kv.consensus.raft.loop;
 import io.microraft.statemachine.StateMachine;
 
 /**
- * A state machine whose snapshots are marks: they say up to where a state goes, and the state
- * itself comes by another way, and first.
+ * A state machine whose Raft snapshots are only markers. A marker gives the index that the state
+ * covers; the state itself is transferred separately, before the marker is installed.
  *
- * <p>A replica that had the mark alone would count for what is committed, and could lead, on the
- * strength of entries that it does not have: with the next disk that is lost they would be gone.
+ * <p>A replica with only the marker would count toward commits, and could become leader, on the
+ * basis of entries that it does not have. Losing one more disk could then lose those entries.
  */
 public interface MarkedStateMachine extends StateMachine {
   /**
-   * Returns whether the state up to {@code index} is here and durable; if not, has it brought. On
-   * the loop, with every heartbeat of a leader that offers its snapshot in place of entries it has
-   * no more; only when this was true the mark is installed.
+   * Returns whether the state up to {@code index} is durable on this node, and starts fetching it
+   * if not. Called on the loop each time the leader offers its snapshot, which is once per
+   * heartbeat. The marker is installed only after this method returns true.
    */
-  boolean holds(long index);
+  boolean hasState(long index);
 }

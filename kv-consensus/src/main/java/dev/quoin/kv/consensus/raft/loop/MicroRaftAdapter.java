@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** A group's share of a loop: its executor and its transport, as MicroRaft wants them. */
+/** Implements MicroRaft's executor and transport for one group on top of a shared loop. */
 final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
-  /** For how long a replica that takes the state over is waited for; it says so ten times. */
-  private static final long HELPING_NANOS = 1_000_000_000;
+  /** How long a follower counts as fetching a snapshot after it last said so: ten heartbeats. */
+  private static final long FETCH_TIMEOUT_NANOS = 1_000_000_000;
 
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
@@ -34,69 +34,69 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   /** Set once, before the node starts. */
   private NodeState state;
 
-  private MicroRaftFixes defects;
+  private MicroRaftFixes fixes;
   private Majority majority;
   private OverwrittenPromotion promotion;
 
-  /** Whether the next task belongs to what the loop is doing, and is not to wait. */
-  private boolean delivering;
+  /** Whether to run the next submitted task inline instead of queuing it. */
+  private boolean runInline;
 
-  /** Whether the disk has no room for the entries of the request that is dealt with. */
-  private boolean full;
+  /** Whether the disk lacks space for the entries of the request being handled. */
+  private boolean diskFull;
 
-  /** Whether the request that is dealt with was relayed by a learner. */
-  private boolean takingRelayed;
+  /** Whether the request being handled was relayed by a learner. */
+  private boolean handlingRelayed;
 
-  /** The quorum round that was answered last. */
-  private long answeredQuery;
+  /** The last read round that this follower responded to. */
+  private long lastConfirmedQuery;
 
-  /** When a replica last said that it takes the state over. */
-  private long helpedAtNanos;
+  /** When a follower last reported that it is fetching a snapshot. */
+  private long fetchReportedAtNanos;
 
-  @SuppressWarnings("NullAway.Init") // the node needs its lane before there is a node
+  @SuppressWarnings(
+      "NullAway.Init") // the adapter is needed to build the node, so attach() sets the rest
   MicroRaftAdapter(RaftLoop loop, MarkedStateMachine machine, Random random) {
     this.loop = loop;
     this.machine = machine;
     this.random = random;
-    this.helpedAtNanos = loop.clock().nanos() - HELPING_NANOS;
+    this.fetchReportedAtNanos = loop.clock().nanos() - FETCH_TIMEOUT_NANOS;
   }
 
-  void belongsTo(RaftNode node, NodeState inside) {
-    state = inside;
-    defects = new MicroRaftFixes(inside);
-    majority = new Majority(inside);
-    promotion = new OverwrittenPromotion(inside);
-    inside.onFlushed(() -> majority.released().forEach(answer -> hand(node, answer)));
+  void attach(RaftNode node, NodeState nodeState) {
+    state = nodeState;
+    fixes = new MicroRaftFixes(nodeState);
+    majority = new Majority(nodeState);
+    promotion = new OverwrittenPromotion(nodeState);
+    nodeState.onFlushed(
+        () -> majority.released().forEach(response -> handleInline(node, response)));
   }
 
-  /**
-   * Hands a message to the node, which deals with it before this returns. In a turn of the loop.
-   */
+  /** Delivers a message, which the node handles before this method returns. Call it on the loop. */
   void deliver(RaftNode node, RaftMessage message) {
-    if (EarlyAck.isOfOneWithoutState(message)) {
-      helpedAtNanos = loop.clock().nanos();
+    if (EarlyAck.isAwaitingSnapshot(message)) {
+      fetchReportedAtNanos = loop.clock().nanos();
     }
     boolean isFull = message instanceof AppendEntriesRequest entries && !hasRoomFor(entries);
-    RaftMessage mended =
-        defects.inbound(isFull ? withoutEntries((AppendEntriesRequest) message) : message);
-    if (mended != null) {
-      full = isFull;
-      takingRelayed = OverwrittenPromotion.isRelayed(mended);
-      majority.heard(mended).forEach(one -> hand(node, one));
-      defects.delivered();
-      if (takingRelayed) {
-        takingRelayed = false;
-        state.forgetLeader(mended.getSender());
+    RaftMessage fixed =
+        fixes.inbound(isFull ? withoutEntries((AppendEntriesRequest) message) : message);
+    if (fixed != null) {
+      diskFull = isFull;
+      handlingRelayed = OverwrittenPromotion.isRelayed(fixed);
+      majority.receive(fixed).forEach(each -> handleInline(node, each));
+      fixes.delivered();
+      if (handlingRelayed) {
+        handlingRelayed = false;
+        state.forgetLeader(fixed.getSender());
       }
-      if (mended instanceof AppendEntriesSuccessResponse answer) {
-        state.resumeAppending(answer);
-      } else if (mended instanceof PreVoteRequest request) {
+      if (fixed instanceof AppendEntriesSuccessResponse response) {
+        state.resumeAppending(response);
+      } else if (fixed instanceof PreVoteRequest request) {
         RaftMessage relayed = promotion.relay(node.getLocalEndpoint(), request);
         if (relayed != null) {
           send(request.getSender(), relayed);
         }
       }
-      full = false;
+      diskFull = false;
     }
   }
 
@@ -108,7 +108,10 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
     return request.getLogEntries().isEmpty() || loop.hasRoom(bytes);
   }
 
-  /** What a follower without room is told: who leads, and what is committed of what it has. */
+  /**
+   * Strips the entries from a request, for a follower whose disk is full. The follower still learns
+   * the leader and the commit index.
+   */
   private RaftMessage withoutEntries(AppendEntriesRequest request) {
     long previous = request.getPreviousLogIndex();
     return MODELS
@@ -118,7 +121,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
         .setTerm(request.getTerm())
         .setPreviousLogIndex(previous)
         .setPreviousLogTerm(request.getPreviousLogTerm())
-        // MicroRaft takes the lesser of this and the predecessor, even if more is committed here.
+        // MicroRaft adopts min(this, previous), even if that lowers its commit index.
         .setCommitIndex(previous >= state.commitIndex() ? request.getCommitIndex() : 0)
         .setLogEntries(List.of())
         .setQuerySequenceNumber(request.getQuerySequenceNumber())
@@ -126,43 +129,43 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
         .build();
   }
 
-  private void hand(RaftNode node, RaftMessage message) {
-    delivering = true;
+  private void handleInline(RaftNode node, RaftMessage message) {
+    runInline = true;
     node.handle(message);
-    delivering = false;
+    runInline = false;
   }
 
   /**
-   * Returns a listener that mends the log after a snapshot, and skips the reports in which a
-   * relaying learner passes for the leader.
+   * Wraps a listener to fix the log's start after each snapshot, and to skip reports that name a
+   * relaying learner as the leader.
    */
   RaftNodeReportListener filtered(RaftNodeReportListener reports) {
     return report -> {
       if (report.getReason() == RaftNodeReport.RaftNodeReportReason.TAKE_SNAPSHOT) {
         state.skipDroppedEntries();
       }
-      if (!takingRelayed) {
+      if (!handlingRelayed) {
         reports.accept(report);
       }
     };
   }
 
-  /** Cuts the log at what is committed now. In a task of the loop's own. */
-  void cut(RaftNode node) {
-    delivering = true;
+  /** Takes a snapshot at the current commit index. Must run as a separate task on the loop. */
+  void snapshotNow(RaftNode node) {
+    runInline = true;
     var unused = node.takeSnapshot();
-    delivering = false;
+    runInline = false;
   }
 
-  /** Returns whether another replica takes over the state that this leader offers. */
-  boolean isHelping() {
-    return loop.clock().nanos() - helpedAtNanos < HELPING_NANOS;
+  /** Returns whether a follower is fetching the snapshot that this leader offers. */
+  boolean isFollowerFetching() {
+    return loop.clock().nanos() - fetchReportedAtNanos < FETCH_TIMEOUT_NANOS;
   }
 
   @Override
   public void execute(Runnable task) {
-    if (delivering && loop.isTurning()) {
-      delivering = false;
+    if (runInline && loop.inLoop()) {
+      runInline = false;
       task.run();
     } else {
       loop.execute(task);
@@ -179,10 +182,10 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   }
 
   /**
-   * MicroRaft gives its periods in seconds, and in other units what must be exact.
+   * Schedules a task. MicroRaft gives periodic delays in seconds, and only those are aligned.
    *
-   * <p>It spreads the ends of elections by a tenth of a second, of which the loop's scale leaves
-   * too little: two candidates would go on to take each other's votes.
+   * <p>Election timeouts get extra jitter. MicroRaft's own 100 ms is too little on the scaled
+   * clock, so two candidates would keep splitting the vote.
    */
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
@@ -205,39 +208,39 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
   }
 
   /**
-   * A request of a leader promises nothing of its own: its entries count once they are flushed.
-   * Everything else tells of a vote, a term or entries that must not be forgotten.
+   * Sends a leader's requests immediately, because its entries only count once they are flushed.
+   * Every other message vouches for a vote, a term or entries, and waits until they are durable.
    */
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
-    boolean promises =
+    boolean afterSync =
         !(message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest);
-    RaftMessage mended = defects.outbound(message);
+    RaftMessage fixed = fixes.outbound(message);
     if (message instanceof InstallSnapshotResponse request
-        && !machine.holds(request.getSnapshotIndex())) {
+        && !machine.hasState(request.getSnapshotIndex())) {
       state.forgetOffer();
-      mended = EarlyAck.of(request);
+      fixed = EarlyAck.of(request);
     }
-    if (full && mended instanceof AppendEntriesSuccessResponse answer) {
-      // It is asked again after a pause, and not at once.
-      mended = EarlyAck.of(answer);
+    if (diskFull && fixed instanceof AppendEntriesSuccessResponse response) {
+      // Acknowledge no entries, so that the leader backs off before it retries.
+      fixed = EarlyAck.of(response);
     }
-    if (mended instanceof AppendEntriesSuccessResponse answer) {
-      answerQuery(target, answer);
+    if (fixed instanceof AppendEntriesSuccessResponse response) {
+      confirmLeadership(target, response);
     }
-    loop.send(target, mended, promises);
+    loop.send(target, fixed, afterSync);
   }
 
   /**
-   * A leader that asks whether it still leads need not wait for entries to be durable: it is told
-   * at once, by an answer that says nothing of them. Those who elected it have made that durable.
+   * Confirms leadership for a read with an {@link EarlyAck}, so that the read does not wait for a
+   * sync. This is safe because the votes that elected the leader are already durable.
    */
-  private void answerQuery(RaftEndpoint target, AppendEntriesSuccessResponse answer) {
-    long query = answer.getQuerySequenceNumber();
-    if (query != 0 && query != answeredQuery && !loop.isDurable()) {
-      loop.send(target, EarlyAck.of(answer), false);
+  private void confirmLeadership(RaftEndpoint target, AppendEntriesSuccessResponse response) {
+    long query = response.getQuerySequenceNumber();
+    if (query != 0 && query != lastConfirmedQuery && !loop.isDurable()) {
+      loop.send(target, EarlyAck.of(response), false);
     }
-    answeredQuery = query;
+    lastConfirmedQuery = query;
   }
 
   @Override

@@ -14,98 +14,98 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a MicroRaft node and its messages, and makes good six defects of version 0.7. For
- * the loop's thread; an inbound message and what the node answers to it are seen together.
+ * Rewrites a node's inbound and outbound messages to work around six bugs in MicroRaft 0.7.
+ * Confined to the loop thread, which handles a message and its response in one step.
  *
- * <p><b>Answers of an older term</b> are dropped. MicroRaft would take a success of an earlier term
- * of its own for one of this term, and commit what the follower does not have.
+ * <p><b>Responses from an older term</b> are dropped. MicroRaft would count such a success for the
+ * current term and commit entries that the follower does not have.
  *
- * <p><b>A predecessor below the snapshot.</b> A node that was restarted has no entries up to its
- * snapshot, and so refuses every request whose predecessor lies there, for ever, unless the
- * snapshot is the last it has. But what the snapshot covers is committed, and a leader of this term
- * has it all: such a request is turned into one that begins after the snapshot. Where MicroRaft
- * looks at the last entry only, that one is the snapshot; where there are entries after it, the
- * request is made to begin at 0, which MicroRaft does not compare, and the index in the answer is
- * moved by as much. It then says nothing of what is committed: the next request will.
+ * <p><b>A previous index below the snapshot.</b> A restarted node has no entries up to its
+ * snapshot, so it rejects forever any request whose previous index lies there, unless its log ends
+ * at the snapshot. But those entries are committed and the current leader has them, so the request
+ * is rewritten to start after the snapshot. If the log ends at the snapshot, the snapshot index
+ * becomes the previous index. Otherwise the previous index becomes 0, which MicroRaft does not
+ * check, and the index in the response is shifted to match. In that case the request carries no
+ * commit index; the next one will.
  *
- * <p><b>One step back per round trip.</b> A follower's refusal says where its own log ends, or what
- * is committed if the terms differ, and the leader goes there at once.
+ * <p><b>Backtracking by one entry per round trip.</b> A follower's rejection now carries its last
+ * index, or its commit index if the terms conflict, and the leader jumps there directly.
  *
- * <p><b>A pre-vote that never ends.</b> A node that asks for pre-votes, as each does when it
- * starts, and then hears of a leader of the term it is in, goes on counting as one that asks. When
- * that leader dies, it does not ask; two such nodes of three, and there is no leader any more.
+ * <p><b>A pre-vote that never ends.</b> Every node starts with a pre-vote. If it then finds a
+ * leader in its current term, it remains a pre-candidate and starts no new pre-vote when that
+ * leader dies. With two such nodes out of three, no leader is ever elected.
  *
- * <p><b>A later term in the refusal of a pre-vote</b> is not taken over. A node with the longer log
- * and the earlier term is then refused for its term for ever, and the other one for its log: where
- * the third node is gone, nobody leads any more. The refusal is turned into the request for a vote
- * that its sender cannot win, whose term the node takes over unless it has a leader.
+ * <p><b>A higher term in a pre-vote rejection</b> is not adopted. With the third node down, the
+ * node with the longer log is then rejected forever for its term, and the other for its log. The
+ * rejection is turned into a vote request that its sender cannot win, which makes the node adopt
+ * the term unless it has a leader.
  *
- * <p><b>A snapshot over an uncommitted change of members.</b> MicroRaft assumes that a snapshot's
- * members are at least as new as its own. If they are not, it stops half-way through the
- * installation and never applies an entry again; with assertions off, a learner whose promotion was
- * overwritten keeps the role of a voter. So a change that the snapshot proves overwritten is undone
- * first, and a node whose log agrees with the snapshot commits its own entries instead.
+ * <p><b>A snapshot over an uncommitted membership change.</b> MicroRaft assumes that a snapshot's
+ * membership is at least as new as its own. If not, it aborts the installation halfway and never
+ * applies another entry; with assertions off, a learner whose promotion was overwritten stays a
+ * voter. So a change that the snapshot proves overwritten is reverted first, and a node whose log
+ * matches the snapshot commits its own entries instead.
  */
 final class MicroRaftFixes {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   private final NodeState state;
 
-  /** By how much the index in the answer to the current request is too small. */
-  private long moved;
+  /** The amount to add to the index in the response to the current request. */
+  private long indexOffset;
 
   MicroRaftFixes(NodeState state) {
     this.state = state;
   }
 
-  /** Returns what the node is to be told instead of {@code message}, or null for nothing. */
+  /** Returns the message to deliver in place of {@code message}, or null to drop it. */
   @Nullable RaftMessage inbound(RaftMessage message) {
     if (message instanceof AppendEntriesRequest request) {
-      return afterSnapshot(request);
+      return skipSnapshotPrefix(request);
     }
     if (message instanceof InstallSnapshotRequest request) {
-      return overChange(request);
+      return fixSnapshotOverChange(request);
     }
-    if (message instanceof PreVoteResponse answer
-        && !answer.isGranted()
-        && answer.getTerm() > state.term() + 1) {
+    if (message instanceof PreVoteResponse response
+        && !response.isGranted()
+        && response.getTerm() > state.term() + 1) {
       return MODELS
           .createVoteRequestBuilder()
-          .setGroupId(answer.getGroupId())
-          .setSender(answer.getSender())
-          .setTerm(answer.getTerm())
+          .setGroupId(response.getGroupId())
+          .setSender(response.getSender())
+          .setTerm(response.getTerm())
           .setLastLogTerm(0)
           .setLastLogIndex(0)
           .setSticky(true)
           .build();
     }
-    if (isAnswer(message) && message.getTerm() < state.term()) {
+    if (isResponse(message) && message.getTerm() < state.term()) {
       return null;
     }
     if (message instanceof RejectedAppend rejected && rejected.term() == state.term()) {
-      return retried(rejected);
+      return applyRetryHint(rejected);
     }
     return message;
   }
 
-  /** Is told that the node has dealt with a message. */
+  /** Called after the node has handled a message. */
   void delivered() {
-    moved = 0;
+    indexOffset = 0;
     state.endPreVote();
   }
 
-  /** Returns what is to leave instead of {@code message}. */
+  /** Returns the message to send in place of {@code message}. */
   RaftMessage outbound(RaftMessage message) {
-    if (message instanceof AppendEntriesFailureResponse refusal) {
-      return RejectedAppend.of(refusal, retryFrom(refusal.getExpectedNextIndex() - 1));
+    if (message instanceof AppendEntriesFailureResponse rejection) {
+      return RejectedAppend.of(rejection, retryFrom(rejection.getExpectedNextIndex() - 1));
     }
-    if (moved > 0 && message instanceof AppendEntriesSuccessResponse success) {
+    if (indexOffset > 0 && message instanceof AppendEntriesSuccessResponse success) {
       return MODELS
           .createAppendEntriesSuccessResponseBuilder()
           .setGroupId(success.getGroupId())
           .setSender(success.getSender())
           .setTerm(success.getTerm())
-          .setLastLogIndex(success.getLastLogIndex() + moved)
+          .setLastLogIndex(success.getLastLogIndex() + indexOffset)
           .setQuerySequenceNumber(success.getQuerySequenceNumber())
           .setFlowControlSequenceNumber(success.getFlowControlSequenceNumber())
           .build();
@@ -113,29 +113,32 @@ final class MicroRaftFixes {
     return message;
   }
 
-  private static boolean isAnswer(RaftMessage message) {
+  private static boolean isResponse(RaftMessage message) {
     return message instanceof AppendEntriesSuccessResponse
         || message instanceof AppendEntriesFailureResponse
         || message instanceof InstallSnapshotResponse;
   }
 
-  /** Returns the greatest predecessor below {@code refused} that may be accepted here. */
-  private long retryFrom(long refused) {
+  /** Returns the highest previous index below the rejected one that this follower may accept. */
+  private long retryFrom(long rejectedIndex) {
     long last = state.lastIndex();
-    long candidate = refused > last ? last : state.commitIndex();
-    return Math.max(0, Math.min(candidate, refused - 1));
+    long candidate = rejectedIndex > last ? last : state.commitIndex();
+    return Math.max(0, Math.min(candidate, rejectedIndex - 1));
   }
 
-  /** MicroRaft steps back by one: it is told so from where that leads to the hint. */
-  private RaftMessage retried(RejectedAppend rejected) {
+  /** Sets {@code nextIndex} so that MicroRaft's decrement by one lands on the follower's hint. */
+  private RaftMessage applyRetryHint(RejectedAppend rejected) {
     long next = rejected.retryFrom() + 2;
     return state.stepBack(rejected.sender(), rejected.expectedNextIndex(), next)
         ? rejected.expecting(next)
         : rejected;
   }
 
-  /** A chunk follows an offer, which has made this node a follower in the sender's term. */
-  private RaftMessage overChange(InstallSnapshotRequest request) {
+  /**
+   * Handles a snapshot chunk that conflicts with an uncommitted membership change. The preceding
+   * snapshot offer has already made this node a follower in the sender's term.
+   */
+  private RaftMessage fixSnapshotOverChange(InstallSnapshotRequest request) {
     long index = request.getSnapshotIndex();
     if (request.getSnapshotChunk() == null
         || request.getTerm() != state.term()
@@ -162,7 +165,7 @@ final class MicroRaftFixes {
         .build();
   }
 
-  private RaftMessage afterSnapshot(AppendEntriesRequest request) {
+  private RaftMessage skipSnapshotPrefix(AppendEntriesRequest request) {
     long previous = request.getPreviousLogIndex();
     long snapshot = state.snapshotIndex();
     if (snapshot == 0
@@ -174,16 +177,16 @@ final class MicroRaftFixes {
     }
     int covered = (int) Math.min(snapshot - previous, request.getLogEntries().size());
     List<LogEntry> entries = request.getLogEntries();
-    boolean alone = state.lastIndex() == snapshot;
-    moved = alone ? 0 : snapshot;
+    boolean endsAtSnapshot = state.lastIndex() == snapshot;
+    indexOffset = endsAtSnapshot ? 0 : snapshot;
     return MODELS
         .createAppendEntriesRequestBuilder()
         .setGroupId(request.getGroupId())
         .setSender(request.getSender())
         .setTerm(request.getTerm())
-        .setPreviousLogIndex(alone ? snapshot : 0)
-        .setPreviousLogTerm(alone ? state.snapshotTerm() : 0)
-        .setCommitIndex(alone ? request.getCommitIndex() : 0)
+        .setPreviousLogIndex(endsAtSnapshot ? snapshot : 0)
+        .setPreviousLogTerm(endsAtSnapshot ? state.snapshotTerm() : 0)
+        .setCommitIndex(endsAtSnapshot ? request.getCommitIndex() : 0)
         .setLogEntries(entries.subList(covered, entries.size()))
         .setQuerySequenceNumber(request.getQuerySequenceNumber())
         .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())

@@ -24,8 +24,8 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Raft node keeps to itself and its adapters must know: the one place that depends on how
- * MicroRaft 0.7 works inside, and not only on what it says. For the loop's thread.
+ * Exposes the internal state of a MicroRaft node to the adapters. This is the only class that
+ * depends on the implementation of MicroRaft 0.7. Confined to the loop thread.
  */
 final class NodeState {
   private final RaftNodeImpl node;
@@ -35,17 +35,16 @@ final class NodeState {
     this.node = (RaftNodeImpl) node;
   }
 
-  /** Returns whether a task asks for a flush, and is none that has to be run. */
+  /** Returns whether a task is MicroRaft's flush task, which the loop's sync replaces. */
   static boolean isFlush(Runnable task) {
     return task instanceof FlushTask;
   }
 
-  /** Returns whether a task is to end an election that nobody has won. */
   static boolean isElectionTimeout(Runnable task) {
     return task instanceof LeaderElectionTimeoutTask;
   }
 
-  /** Returns whether a task is the one in which a leader looks whether it still has followers. */
+  /** Returns whether a task is the heartbeat task, in which a leader checks its quorum. */
   static boolean isHeartbeat(Runnable task) {
     return task instanceof HeartbeatTask;
   }
@@ -54,7 +53,7 @@ final class NodeState {
     return state().term();
   }
 
-  /** Returns whether a vote that is written down makes this node the leader, without another. */
+  /** Returns whether persisting this vote makes the node leader because it is the only voter. */
   boolean electsItself(@Nullable RaftEndpoint vote) {
     RaftState state = state();
     return state.leaderState() == null
@@ -63,8 +62,8 @@ final class NodeState {
   }
 
   /**
-   * Steps down if fewer than a majority of those that vote, itself included, were there within the
-   * time-out of a leader. MicroRaft counts learners as well.
+   * Steps down unless a majority of the voters, including this leader, has responded within the
+   * heartbeat timeout. MicroRaft's own check wrongly counts learners.
    */
   void stepDownWithoutMajority() {
     RaftState state = state();
@@ -74,13 +73,13 @@ final class NodeState {
     }
     long timeout = SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs());
     long now = node.getClock().millis();
-    int there = state.isVotingMember(state.localEndpoint()) ? 1 : 0;
+    int responsive = state.isVotingMember(state.localEndpoint()) ? 1 : 0;
     for (RaftEndpoint voter : state.remoteVotingMembers()) {
       if (now - leader.getFollowerState(voter).responseTimestamp() < timeout) {
-        there++;
+        responsive++;
       }
     }
-    if (there < state.leaderElectionQuorumSize()) {
+    if (responsive < state.leaderElectionQuorumSize()) {
       node.toFollower(term());
     }
   }
@@ -109,12 +108,12 @@ final class NodeState {
     return contains(index) && log().getLogEntry(index).getTerm() == term;
   }
 
-  /** Returns the term of the snapshot, or of an entry after it. */
+  /** Returns the term at {@code index}, which must not be before the snapshot index. */
   int termAt(long index) {
     return index == snapshotIndex() ? snapshotTerm() : log().getLogEntry(index).getTerm();
   }
 
-  /** Returns the first entry after the snapshot whose term is later than this one, or null. */
+  /** Returns the first entry after the snapshot with a term greater than {@code term}, or null. */
   @Nullable LogEntry firstEntryAfter(int term) {
     long index = lastIndex();
     while (index > snapshotIndex() && termAt(index) > term) {
@@ -123,8 +122,8 @@ final class NodeState {
     return index == lastIndex() ? null : log().getLogEntry(index + 1);
   }
 
-  void forgetLeader(RaftEndpoint supposed) {
-    if (supposed.equals(state().leader())) {
+  void forgetLeader(RaftEndpoint presumed) {
+    if (presumed.equals(state().leader())) {
       node.leader(null);
     }
   }
@@ -133,14 +132,14 @@ final class NodeState {
     return state().role() == RaftRole.LEARNER && state().leader() == null && !isTerminal();
   }
 
-  /** Returns the index of the last change of members, committed or not. */
+  /** Returns the index of the last membership change, committed or not. */
   long membersIndex() {
     return state().effectiveGroupMembers().getLogIndex();
   }
 
   /**
-   * Drops the entries from {@code index} on, which can never be committed, and undoes the change of
-   * members among them, as MicroRaft does when entries conflict.
+   * Truncates the entries from {@code index} on, which can never commit, and reverts the membership
+   * change among them, as MicroRaft does for conflicting entries.
    */
   void undoChange(long index) {
     log().truncateEntriesFrom(index);
@@ -150,9 +149,8 @@ final class NodeState {
   }
 
   /**
-   * Empties the log in memory in one step, if it is about to be cut beyond its end. MicroRaft
-   * clears a slot for every index up to the cut, which holds up all groups for a minute at some
-   * billions.
+   * Clears the in-memory log in one step if {@code index} is past its end. MicroRaft would visit
+   * every index up to there, which stalls all groups for a minute if the index is in the billions.
    */
   void skipLogTo(long index) {
     if (index <= lastIndex()) {
@@ -164,7 +162,7 @@ final class NodeState {
     entries.setTailSequence(index - 1);
   }
 
-  /** Drops the entries up to an index that the snapshot covers; MicroRaft keeps thousands. */
+  /** Drops the entries up to {@code index} that the snapshot covers. MicroRaft keeps thousands. */
   void dropUpTo(long index) {
     ArrayRingbuffer<?> entries = entries();
     long last = Math.min(index, snapshotIndex());
@@ -180,8 +178,8 @@ final class NodeState {
   }
 
   /**
-   * After a snapshot MicroRaft has its log begin a fixed distance before it, even where those
-   * entries were dropped earlier.
+   * Advances the log's start past dropped entries. After a snapshot, MicroRaft sets the start to a
+   * fixed distance before the snapshot, even if those entries are gone.
    */
   void skipDroppedEntries() {
     ArrayRingbuffer<?> entries = entries();
@@ -191,20 +189,22 @@ final class NodeState {
     }
   }
 
-  /** The sequence of an entry is its index less one. */
+  /** Returns MicroRaft's in-memory log, in which an entry's sequence is its index minus one. */
   private ArrayRingbuffer<?> entries() {
     try {
       Field field = RaftLog.class.getDeclaredField("log");
       field.setAccessible(true);
       return (ArrayRingbuffer<?>) field.get(log());
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError("MicroRaft has no RaftLog.log (expected: version 0.7)", e);
+      throw new LinkageError(
+          "field RaftLog.log is not accessible; Quoin requires MicroRaft 0.7", e);
     }
   }
 
   /**
-   * Returns whether this node leads a member that lacks an entry, or a learner, for which MicroRaft
-   * keeps nothing when it takes a snapshot.
+   * Returns whether this node is the leader and some member not in {@code except} lacks entry
+   * {@code index} or is a learner. MicroRaft retains no entries for learners when it takes a
+   * snapshot.
    */
   boolean leadsMemberBehind(long index, Collection<? extends RaftEndpoint> except) {
     LeaderState leader = state().leaderState();
@@ -221,10 +221,7 @@ final class NodeState {
     return RaftNodeStatus.isTerminal(node.getStatus());
   }
 
-  /**
-   * Ends the asking for pre-votes, if a leader of this term was found meanwhile: the node would
-   * never ask again.
-   */
+  /** Ends a pre-vote if a leader has been found, or the node would never start another pre-vote. */
   void endPreVote() {
     RaftState state = state();
     RaftEndpoint leader = state.leader();
@@ -235,11 +232,11 @@ final class NodeState {
   }
 
   /**
-   * Ends the candidacy of a term, if it still lasts, and asks for pre-votes again.
+   * Ends the candidacy in {@code term}, if it is still running, and starts a new pre-vote.
    *
-   * <p>MicroRaft's own task does not know which election it belongs to, and begins another one at
-   * once: one that is left over from an earlier candidacy ends the next too soon, and from then on
-   * there are two of them. With a few, no election lasts until the votes are here.
+   * <p>MicroRaft's timeout task does not know which election it belongs to, and immediately starts
+   * another. A task left from an earlier candidacy thus ends the next one early, and such tasks
+   * accumulate until no election lasts long enough to collect its votes.
    */
   void endCandidacy(int term) {
     if (state().role() == RaftRole.CANDIDATE && term() == term && !isTerminal()) {
@@ -248,7 +245,7 @@ final class NodeState {
     }
   }
 
-  /** Returns whether this node leads, and more voters than two, in an even number. */
+  /** Returns whether this node is the leader of an even number of voters greater than two. */
   boolean leadsEvenVoters() {
     int voters = state().votingMemberCount();
     return state().leaderState() != null && voters > 2 && voters % 2 == 0;
@@ -262,19 +259,19 @@ final class NodeState {
     return state().leaderElectionQuorumSize();
   }
 
-  /** Returns up to where this leader counts its own log. */
+  /** Returns the last index that this leader has flushed, or 0 if the node is not the leader. */
   long flushedIndex() {
     LeaderState leader = state().leaderState();
     return leader == null ? 0 : leader.flushedLogIndex();
   }
 
-  /** Has somebody told when this leader counts more of its own log, on the loop. */
+  /** Sets a callback that runs on the loop whenever this leader's flushed index advances. */
   void onFlushed(Runnable task) {
     flushed = task;
   }
 
   /**
-   * Forgets which snapshot it was offered, while none of that is here: the next leader's may be an
+   * Forgets an offered snapshot before any chunk has arrived, since the next leader may offer an
    * older one.
    */
   void forgetOffer() {
@@ -282,13 +279,11 @@ final class NodeState {
   }
 
   /**
-   * Settles what a sync that begins now will cover.
+   * Captures the last index that a sync starting now will cover. MicroRaft's own flush task would
+   * also count the entries appended while the sync runs.
    *
-   * <p>MicroRaft's own task counts whatever is in the log when it runs, which after a sync beside
-   * the loop would be too much.
-   *
-   * @return what to run when the sync has ended: counts it as flushed, if the node is still the
-   *     leader it was; null if it is none now
+   * @return a task to run after the sync, which marks those entries as flushed if the node is still
+   *     leader in the same term; or null if the node is not the leader
    */
   @Nullable Runnable beginFlush() {
     log().flush();
@@ -302,7 +297,7 @@ final class NodeState {
   }
 
   private void endFlush(LeaderState leader, long index) {
-    // A leader never cuts its log, so what it had then it still has.
+    // A leader never truncates its log, so it still has the entries that the sync covered.
     if (state().leaderState() == leader && !isTerminal() && index > leader.flushedLogIndex()) {
       leader.flushedLogIndex(index);
       node.tryAdvanceCommitIndex();
@@ -311,10 +306,9 @@ final class NodeState {
   }
 
   /**
-   * Has the leader go on with a follower from {@code next}, if it still waits for an answer to what
-   * it sent from {@code rejected} and {@code next} is a step back.
-   *
-   * @return whether it does
+   * Lowers a follower's {@code nextIndex} from {@code rejected} to {@code next}, and returns true.
+   * Returns false if {@code nextIndex} has changed since, or if {@code next} is not a valid step
+   * back.
    */
   boolean stepBack(RaftEndpoint follower, long rejected, long next) {
     LeaderState leader = state().leaderState();
@@ -330,22 +324,22 @@ final class NodeState {
   }
 
   /**
-   * Sends a follower the entries that were appended while it answered a request without any, as for
-   * a read. MicroRaft goes on only after an answer that acknowledges something new, so they would
+   * Sends a follower the entries that were appended while an empty request, as for a read, was in
+   * flight. MicroRaft only continues after a response that acknowledges new entries, so they would
    * wait for the next heartbeat.
    */
-  void resumeAppending(AppendEntriesSuccessResponse answer) {
+  void resumeAppending(AppendEntriesSuccessResponse response) {
     LeaderState leader = state().leaderState();
     FollowerState follower =
-        leader == null ? null : leader.getFollowerStateOrNull(answer.getSender());
-    long index = answer.getLastLogIndex();
-    // Index 0 is an EarlyAck, of a follower that cannot take more yet.
+        leader == null ? null : leader.getFollowerStateOrNull(response.getSender());
+    long index = response.getLastLogIndex();
+    // Index 0 is an EarlyAck from a follower that cannot accept more entries yet.
     if (follower != null
         && index > 0
         && index == follower.matchIndex()
         && index < lastIndex()
         && !isTerminal()) {
-      node.sendAppendEntriesRequest(answer.getSender());
+      node.sendAppendEntriesRequest(response.getSender());
     }
   }
 

@@ -3,14 +3,14 @@ package dev.quoin.kv.consensus.raft.loop;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.RaftMessage;
 
-/** The way from a loop to the other nodes. For the loop's thread; never blocks. */
+/** Sends a loop's messages to other nodes. Confined to the loop thread; never blocks. */
 public interface Outbox {
-  /** Takes a message, which leaves at {@link #flush} at the latest, or is lost. */
+  /** Queues a message to be sent by the next {@link #flush}. Delivery is not guaranteed. */
   void send(RaftEndpoint target, RaftMessage message);
 
-  /** Sends what was taken; called at the end of every turn. */
+  /** Sends the queued messages. Called at the end of every turn. */
   void flush();
 
-  /** Returns whether there is a way to this node at all. */
+  /** Returns whether this node has links to the target. */
   boolean isReachable(RaftEndpoint target);
 }

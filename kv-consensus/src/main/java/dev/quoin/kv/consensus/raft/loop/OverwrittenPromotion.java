@@ -11,35 +11,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a deadlock of Raft with learners. A leader overwrites a learner's uncommitted promotion at
- * the learner only, and is then lost. A voter that still has the promotion needs the learner's
- * vote, and is refused for its older log; the learner cannot stand for election itself.
+ * Breaks an election deadlock that Raft can reach with learners. A leader overwrites a learner's
+ * uncommitted promotion on the learner only, and then fails. A voter that still has the promotion
+ * needs the learner's vote but is rejected for its older log, and the learner cannot be a
+ * candidate.
  *
- * <p>So the learner relays the entry that overwrote it. That is safe because the request is one
- * that the entry's leader could have sent, in that leader's term, and commits nothing. A voter that
- * has seen a later term rejects it like any late request.
+ * <p>The learner therefore relays the overwriting entry to the voter. This is safe because the
+ * entry's leader could have sent the same request in its term, and the request commits nothing. A
+ * voter that has seen a later term rejects it like any stale request.
  */
 final class OverwrittenPromotion {
-  /** A relayed entry ends the voter's pre-vote, which it may yet win without the learner. */
-  private static final int REFUSALS_PER_RELAY = 4;
+  /** Limits the relay rate, since a relay aborts a pre-vote that might succeed without it. */
+  private static final int REJECTIONS_PER_RELAY = 4;
 
-  /** The number for flow control that marks a relayed request; no leader counts so far. */
+  /** The flow control number that marks a relayed request. No leader ever reaches it. */
   private static final long RELAYED = Long.MAX_VALUE;
 
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   private final NodeState state;
-  private int refusals;
+  private int rejections;
 
   OverwrittenPromotion(NodeState state) {
     this.state = state;
   }
 
-  /** Returns what to send a node that asks for a pre-vote, beside the answer, or null. */
+  /** Returns the request to relay to a pre-candidate in addition to the response, or null. */
   @Nullable RaftMessage relay(RaftEndpoint self, PreVoteRequest request) {
     LogEntry entry =
         state.isLeaderlessLearner() ? state.firstEntryAfter(request.getLastLogTerm()) : null;
-    if (entry == null || ++refusals % REFUSALS_PER_RELAY != 0) {
+    if (entry == null || ++rejections % REJECTIONS_PER_RELAY != 0) {
       return null;
     }
     long previous = entry.getIndex() - 1;
@@ -47,7 +48,7 @@ final class OverwrittenPromotion {
         .createAppendEntriesRequestBuilder()
         .setGroupId(request.getGroupId())
         .setSender(self)
-        // The leader of the last entry had this whole log.
+        // Use the term of the last entry, whose leader had this entire log.
         .setTerm(state.termAt(state.lastIndex()))
         .setPreviousLogIndex(previous)
         .setPreviousLogTerm(state.termAt(previous))
@@ -56,7 +57,7 @@ final class OverwrittenPromotion {
         .build();
   }
 
-  /** Returns whether a message was relayed, so that its sender must not pass for the leader. */
+  /** Returns whether a learner relayed the message, in which case its sender is not the leader. */
   static boolean isRelayed(RaftMessage message) {
     return message instanceof AppendEntriesRequest request
         && request.getFlowControlSequenceNumber() == RELAYED;

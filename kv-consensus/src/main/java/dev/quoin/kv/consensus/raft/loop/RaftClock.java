@@ -6,11 +6,11 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * Raft's time: milliseconds that never go back and pass {@code scale} times as fast as real ones,
+ * The source of Raft time: a monotonic clock that runs {@code scale} times as fast as real time,
  * because MicroRaft's timeouts are whole seconds.
  */
 final class RaftClock extends Clock {
-  /** Long past every timeout: MicroRaft takes 0 for "never heard of a leader". */
+  /** The initial time. It exceeds all timeouts, as 0 means "no leader seen" to MicroRaft. */
   private static final long START_MILLIS = 1_000_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -33,7 +33,7 @@ final class RaftClock extends Clock {
     return START_MILLIS + (real.nanos() - origin) * scale / NANOS_PER_MILLI;
   }
 
-  /** Returns how long a span of Raft's time really takes. */
+  /** Converts a duration from Raft time to real time. */
   long realNanos(long raftNanos) {
     return raftNanos / scale;
   }
@@ -50,6 +50,6 @@ final class RaftClock extends Clock {
 
   @Override
   public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("Raft's time has no zone");
+    throw new UnsupportedOperationException("the Raft clock does not support time zones");
   }
 }

@@ -18,70 +18,70 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's replica of one group, on its loop. Thread-safe.
+ * This node's Raft instance for one group, running on a shared loop. Thread-safe.
  *
- * <p>Its futures are completed on the loop, in a turn: what depends on them must not block.
+ * <p>Futures complete on the loop thread, so their callbacks must not block.
  */
 public final class RaftGroup {
   /**
-   * What a replica is made of, beside its state.
+   * The dependencies of a Raft instance.
    *
-   * @param store keeps its log in what the loop's {@link Barrier} syncs; its {@code flush} has to
-   *     do nothing
-   * @param machine is called on the loop. It answers every failure of its own by halting the loop:
-   *     MicroRaft would take an exception for a result, and go on
-   * @param random decides elections
-   * @param reports is told of changes of role, term and members, on the loop
+   * @param store writes to the log that the loop's {@link Barrier} syncs; its {@code flush} must do
+   *     nothing
+   * @param machine runs on the loop, and must halt the loop if it fails, because MicroRaft would
+   *     treat an exception as a result and continue
+   * @param random randomizes election timeouts
+   * @param reports receives role, term and membership changes on the loop
    */
   public record Parts(
       RaftStore store, StateMachine machine, RandomSource random, RaftNodeReportListener reports) {}
 
   private final long id;
   private final RaftLoop loop;
-  private final MicroRaftAdapter lane;
+  private final MicroRaftAdapter adapter;
   private final RaftNode node;
   private final NodeState state;
   private final GroupOptions options;
 
-  /** Whether the log is about to be cut; of the loop. */
-  private boolean cutting;
+  /** Whether a snapshot task is queued. Confined to the loop thread. */
+  private boolean snapshotQueued;
 
-  /** The query under way and the one that follows it; MicroRaft may answer two at once stale. */
-  private @Nullable CompletableFuture<Long> asking;
+  /** The read round in flight and the next one. Concurrent rounds could return a stale index. */
+  private @Nullable CompletableFuture<Long> currentRound;
 
-  private @Nullable CompletableFuture<Long> askingNext;
+  private @Nullable CompletableFuture<Long> nextRound;
 
   private RaftGroup(
       long id, RaftLoop loop, GroupOptions options, Parts parts, RaftNodeBuilder builder) {
     this.id = id;
     this.loop = loop;
     this.options = options;
-    IndexAnswering machine = new IndexAnswering(parts.machine(), this::committed);
+    ReadIndexStateMachine machine = new ReadIndexStateMachine(parts.machine(), this::committed);
     Random random = new Random(parts.random().nextLong());
-    this.lane = new MicroRaftAdapter(loop, machine, random);
+    this.adapter = new MicroRaftAdapter(loop, machine, random);
     SoleVoterStore store = new SoleVoterStore(parts.store(), loop);
     this.node =
         builder
             .setGroupId(id)
             .setConfig(options.toConfig())
-            .setExecutor(lane)
-            .setTransport(lane)
+            .setExecutor(adapter)
+            .setTransport(adapter)
             .setStore(store)
             .setStateMachine(machine)
-            .setRaftNodeReportListener(lane.filtered(parts.reports()))
+            .setRaftNodeReportListener(adapter.filtered(parts.reports()))
             .setRandom(random)
             .setClock(loop.raftClock())
             .build();
     this.state = new NodeState(node);
-    store.belongsTo(state);
-    lane.belongsTo(node, state);
+    store.attach(state);
+    adapter.attach(node, state);
   }
 
   /**
-   * Returns a replica that begins with an empty log.
+   * Creates an instance with an empty log.
    *
-   * @param members the members that the group began with, on every replica the same; one that joins
-   *     later is not among them
+   * @param members the group's initial members, which are the same on every replica and exclude
+   *     replicas that join later
    */
   public static RaftGroup create(
       long id,
@@ -98,7 +98,7 @@ public final class RaftGroup {
         RaftNode.newBuilder().setLocalEndpoint(self).setInitialGroupMembers(members));
   }
 
-  /** Returns a replica that goes on with what its store holds. */
+  /** Creates an instance that resumes from persisted state. */
   public static RaftGroup restore(
       long id, RaftLoop loop, GroupOptions options, Parts parts, RestoredRaftState restored) {
     return new RaftGroup(
@@ -106,60 +106,59 @@ public final class RaftGroup {
   }
 
   /**
-   * Has the log cut every so many commits, but not while another replica takes the state over:
-   * where that takes longer than so many commits, what it brings would end before the log begins,
-   * again and again.
+   * Schedules a snapshot every {@code snapshotEvery} commits, except while a follower is fetching
+   * one. Otherwise a slow transfer would always finish after the entries that follow it are gone.
    */
   private void committed(long index) {
-    if (!cutting
+    if (!snapshotQueued
         && index - state.snapshotIndex() >= options.snapshotEvery()
-        && options.mayCutAt(index)
-        && !lane.isHelping()) {
+        && options.canSnapshotAt(index)
+        && !adapter.isFollowerFetching()) {
 
-      cutting = true;
-      loop.execute(this::cut);
+      snapshotQueued = true;
+      loop.execute(this::snapshotNow);
     }
   }
 
-  private void cut() {
-    cutting = false;
-    if (options.mayCutAt(state.commitIndex())) {
-      lane.cut(node);
+  private void snapshotNow() {
+    snapshotQueued = false;
+    if (options.canSnapshotAt(state.commitIndex())) {
+      adapter.snapshotNow(node);
     }
   }
 
   /**
-   * Lets go of the committed entries up to an index, however few they are. A leader keeps them
-   * while another member is behind. Does not block.
+   * Compacts the log up to {@code index} or the commit index, however few entries that frees. A
+   * leader skips this while another member is behind. Does not block.
    *
-   * @param absent members that are not waited for, and will have to take the state over
+   * @param absent members not to wait for; they will need a snapshot when they return
    */
   public void cutUpTo(long index, Collection<? extends RaftEndpoint> absent) {
     loop.execute(
         () -> {
           long last = Math.min(index, state.commitIndex());
-          // A member behind the snapshot can only go on from an entry that is still here.
+          // A member behind the snapshot can only catch up from an entry that is still here.
           long needed =
               Math.max(
                   Math.min(last + 1, state.commitIndex()),
-                  state.commitIndex() - options.mostPerRequest());
+                  state.commitIndex() - options.maxPerRequest());
           if (!state.isTerminal()
-              && !lane.isHelping()
+              && !adapter.isFollowerFetching()
               && !state.leadsMemberBehind(needed, absent)) {
-            if (state.snapshotIndex() < last && options.mayCutAt(state.commitIndex())) {
-              lane.cut(node);
+            if (state.snapshotIndex() < last && options.canSnapshotAt(state.commitIndex())) {
+              adapter.snapshotNow(node);
             }
             state.dropUpTo(last);
           }
         });
   }
 
-  /** Returns the group's number. */
+  /** Returns the group number. */
   public long id() {
     return id;
   }
 
-  /** Returns the loop it lives on. */
+  /** Returns the loop that runs this group. */
   public RaftLoop loop() {
     return loop;
   }
@@ -169,77 +168,79 @@ public final class RaftGroup {
     return node;
   }
 
-  /** Begins to take part; the future fails if it cannot. */
+  /** Starts participating in the group. The future fails if the node cannot start. */
   public CompletableFuture<?> start() {
     return node.start();
   }
 
-  /** Ceases to take part; what waits for a commit fails. The store stays as it is. */
+  /** Stops participating in the group and fails pending proposals. Leaves the store unchanged. */
   public CompletableFuture<?> terminate() {
     return node.terminate();
   }
 
-  /** Takes a message of another replica. In a turn of the loop only. */
+  /** Handles a message from another replica. Must be called on the loop. */
   public void receive(RaftMessage message) {
-    lane.deliver(node, message);
+    adapter.deliver(node, message);
   }
 
   /**
-   * Asks a majority whether this replica still leads, and returns the commit index of a moment
-   * after this call: whoever reads when that much is applied reads what every write has left that
-   * was acknowledged before. All who ask while the majority is asked share the next round.
+   * Confirms leadership with a majority and returns a commit index taken after this call. A read
+   * that waits until that index is applied sees every write acknowledged before the call. Calls
+   * made during a round share the next round.
    *
-   * <p>Fails with MicroRaft's exceptions if this is not the leader or does not stay it.
+   * <p>Fails with MicroRaft's exceptions if this node is not the leader or loses leadership.
    */
   public CompletableFuture<Long> readIndex() {
-    CompletableFuture<Long> mine;
+    CompletableFuture<Long> joined;
     boolean first;
     synchronized (this) {
-      first = asking == null;
+      first = currentRound == null;
       if (first) {
-        asking = new CompletableFuture<>();
-        mine = asking;
+        currentRound = new CompletableFuture<>();
+        joined = currentRound;
       } else {
-        if (askingNext == null) {
-          askingNext = new CompletableFuture<>();
+        if (nextRound == null) {
+          nextRound = new CompletableFuture<>();
         }
-        mine = askingNext;
+        joined = nextRound;
       }
     }
     if (first) {
-      ask(mine);
+      startRound(joined);
     }
-    return mine.copy();
+    return joined.copy();
   }
 
-  private void ask(CompletableFuture<Long> answer) {
+  private void startRound(CompletableFuture<Long> result) {
     CompletableFuture<Ordered<Long>> round =
         node.query(
-            IndexAnswering.WHICH_INDEX,
+            ReadIndexStateMachine.READ_INDEX_QUERY,
             QueryPolicy.LINEARIZABLE,
             Optional.empty(),
             Optional.empty());
-    var unused = round.whenComplete((ordered, failure) -> answered(answer, ordered, failure));
+    var unused = round.whenComplete((ordered, failure) -> roundEnded(result, ordered, failure));
   }
 
-  private void answered(
-      CompletableFuture<Long> answer,
+  private void roundEnded(
+      CompletableFuture<Long> result,
       @Nullable Ordered<Long> ordered,
       @Nullable Throwable failure) {
     CompletableFuture<Long> next;
     synchronized (this) {
-      next = askingNext;
-      asking = next;
-      askingNext = null;
+      next = nextRound;
+      currentRound = next;
+      nextRound = null;
     }
     if (failure != null || ordered == null) {
-      answer.completeExceptionally(
-          failure != null ? failure : new IllegalStateException("no answer (expected: an index)"));
+      result.completeExceptionally(
+          failure != null
+              ? failure
+              : new IllegalStateException("the read index query returned no result"));
     } else {
-      answer.complete(ordered.getResult());
+      result.complete(ordered.getResult());
     }
     if (next != null) {
-      ask(next);
+      startRound(next);
     }
   }
 }

@@ -14,23 +14,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event loop that many Raft groups share. It is passive: somebody calls {@link #runTurn} again
- * and again, one thread at a time, and everything of its groups happens within these calls.
+ * An event loop shared by many Raft groups. It has no thread: a driver calls {@link #runTurn}
+ * repeatedly, from one thread at a time, and all work of the groups happens within those calls.
  *
- * <p>A turn: what the last sync has made durable is let go; timers that are due; tasks, up to a
- * number, so that timers are never far; a sync is begun for what the turn wrote and promises (see
- * {@link SyncGate}); what leaves, leaves. Neither a sync nor a task waits for anything, so that
- * heartbeats go out while the device works; only a node that elects itself waits for the device
- * ({@link SoleVoterStore}).
+ * <p>A turn releases the messages that waited for the last sync, runs due timers and a bounded
+ * number of tasks, starts a sync if needed (see {@link SyncGate}), and flushes the outbox. Turns do
+ * not wait for syncs, so heartbeats continue while the disk is busy. The only exception is a node
+ * that elects itself ({@link SoleVoterStore}).
  *
- * <p>A sync that fails, and a task that throws, halt the loop: what is on the disk, or what the
- * task left half done, is unknown. Nothing leaves a halted loop, and nothing runs on it.
+ * <p>A failed sync or a task that throws halts the loop, because the state on disk or in memory is
+ * then unknown. A halted loop runs no tasks and sends no messages.
  */
 public final class RaftLoop implements Executor {
-  /** How many tasks run before timers, syncs and messages have their turn. */
+  /** The maximum number of tasks per turn, so that timers, syncs and messages are not starved. */
   private static final int MAX_TASKS = 1_024;
 
-  /** A quarter of the heartbeat period; see {@link Timers}. */
+  /** The alignment of periodic timers: a quarter of the heartbeat period. See {@link Timers}. */
   private static final Duration GRID = Duration.ofMillis(250);
 
   private static final System.Logger LOG = System.getLogger(RaftLoop.class.getName());
@@ -42,34 +41,34 @@ public final class RaftLoop implements Executor {
   private final SyncGate gate;
   private final Timers timers;
 
-  /** Tasks of other threads. */
-  private final Queue<Runnable> arrived = new ConcurrentLinkedQueue<>();
+  /** Tasks submitted by other threads. */
+  private final Queue<Runnable> externalTasks = new ConcurrentLinkedQueue<>();
 
-  /** Tasks of the loop's own. */
-  private final Queue<Runnable> own = new ArrayDeque<>();
+  /** Tasks submitted by the loop thread. */
+  private final Queue<Runnable> localTasks = new ArrayDeque<>();
 
   private final AtomicReference<@Nullable Throwable> haltedBy = new AtomicReference<>();
   private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
-  private volatile @Nullable Thread turning;
+  private volatile @Nullable Thread loopThread;
   private volatile Runnable waker = () -> {};
   private volatile Consumer<CompletableFuture<?>> waiter = CompletableFuture::join;
 
   /**
-   * Makes a loop that has nothing to do yet.
+   * Creates an idle loop.
    *
-   * @param clock the real time
-   * @param timeScale how many times as fast Raft's time passes; 10 makes of MicroRaft's whole
-   *     seconds heartbeats every 100 ms
-   * @param barrier the log that the stores of its groups write to
-   * @param syncLane runs a sync off the loop's thread; gets one at a time
-   * @param outbox where messages leave
-   * @param listener is told of the end
+   * @param clock the source of real time
+   * @param timeScale how many times faster Raft time runs; 10 turns MicroRaft's one-second
+   *     heartbeat period into 100 ms
+   * @param barrier the log that the groups' stores write to
+   * @param syncExecutor runs syncs outside of turns, one at a time
+   * @param outbox sends messages to other nodes
+   * @param listener is notified of syncs and of a halt
    */
   public RaftLoop(
       Clock clock,
       int timeScale,
       Barrier barrier,
-      Executor syncLane,
+      Executor syncExecutor,
       Outbox outbox,
       LoopListener listener) {
     this.clock = clock;
@@ -79,27 +78,27 @@ public final class RaftLoop implements Executor {
 
     this.timers = new Timers(clock.nanos(), raftClock.realNanos(GRID.toNanos()));
     this.outbox = new CommitNotices(outbox, timers, clock);
-    this.gate = new SyncGate(barrier, syncLane, this, this.outbox);
+    this.gate = new SyncGate(barrier, syncExecutor, this, this.outbox);
   }
 
-  /** Runs a task in this turn or a later one; those of one thread keep their order. Any thread. */
+  /** Runs a task in this or a later turn. Thread-safe; each thread's tasks run in order. */
   @Override
   public void execute(Runnable task) {
-    if (isTurning()) {
-      own.add(task);
+    if (inLoop()) {
+      localTasks.add(task);
     } else if (haltedBy.get() == null) {
-      arrived.add(task);
+      externalTasks.add(task);
       wake();
     }
   }
 
   /**
-   * Runs a task once, after a delay of Raft's time. Any thread.
+   * Runs a task once after a delay in Raft time. Thread-safe.
    *
-   * @param aligned whether it may be moved a little, to where others are
+   * @param aligned whether the time may be shifted slightly to coincide with other timers
    */
   void schedule(Runnable task, long raftNanos, boolean aligned) {
-    if (!isTurning()) {
+    if (!inLoop()) {
       execute(() -> schedule(task, raftNanos, aligned));
     } else if (aligned) {
       timers.scheduleAligned(task, clock.nanos(), raftClock.realNanos(raftNanos));
@@ -109,20 +108,20 @@ public final class RaftLoop implements Executor {
   }
 
   /**
-   * Does what there is to do, and returns whether there was anything. For one thread at a time;
-   * never blocks, never throws.
+   * Runs one turn and returns whether it did any work. Never blocks or throws. Must be called by
+   * one thread at a time.
    */
   public boolean runTurn() {
     if (haltedBy.get() != null) {
       return false;
     }
-    turning = Thread.currentThread();
+    loopThread = Thread.currentThread();
     try {
       boolean worked = gate.release();
       worked |= timers.runDue(clock.nanos());
       worked |= runTasks();
       worked |= gate.endTurn();
-      gate.showPresence(clock.nanos());
+      gate.sendKeepAlives(clock.nanos());
       if (haltedBy.get() == null) {
         outbox.flush();
       }
@@ -131,7 +130,7 @@ public final class RaftLoop implements Executor {
       halt(e);
       return false;
     } finally {
-      turning = null;
+      loopThread = null;
     }
   }
 
@@ -145,71 +144,75 @@ public final class RaftLoop implements Executor {
   }
 
   private @Nullable Runnable next() {
-    Runnable mine = own.poll();
-    return mine != null ? mine : arrived.poll();
+    Runnable local = localTasks.poll();
+    return local != null ? local : externalTasks.poll();
   }
 
   /**
-   * Returns in how many nanoseconds the next turn will have something to do if nothing arrives
-   * meanwhile: 0 if it has already, Long.MAX_VALUE if never. For the thread that runs turns.
+   * Returns the nanoseconds until the loop has work, assuming that no task arrives: 0 if it has
+   * work now, or Long.MAX_VALUE if nothing is scheduled. Must be called by the thread that runs
+   * turns.
    */
   public long nanosUntilWork() {
     if (haltedBy.get() != null) {
       return Long.MAX_VALUE;
     }
-    if (!arrived.isEmpty() || !own.isEmpty() || gate.isWaiting() || gate.isDone()) {
+    if (!externalTasks.isEmpty() || !localTasks.isEmpty() || gate.isWaiting() || gate.isDone()) {
       return 0;
     }
     return timers.nanosUntilNext(clock.nanos());
   }
 
-  /** Returns whether a task of another thread waits. Any thread. */
-  boolean hasArrived() {
-    return !arrived.isEmpty();
+  /** Returns whether a task from another thread is queued. Thread-safe. */
+  boolean hasExternalTasks() {
+    return !externalTasks.isEmpty();
   }
 
-  /** Sets what is run, on any thread, when there is something to do again. */
+  /** Sets the callback that wakes the driver when work arrives. It may run on any thread. */
   public void onWork(Runnable task) {
     waker = task;
   }
 
   /**
-   * Halts the loop for good, from any thread, and tells the listener, once. A message that is being
-   * sent at this moment may still leave.
+   * Halts the loop permanently and notifies the listener once. Thread-safe. A message that is
+   * already being sent may still go out.
    */
-  public void halt(Throwable why) {
-    if (haltedBy.compareAndSet(null, why)) {
-      LOG.log(System.Logger.Level.ERROR, "a Raft loop is halted", why);
-      arrived.clear();
-      halted.complete(why);
-      listener.halted(why);
+  public void halt(Throwable cause) {
+    if (haltedBy.compareAndSet(null, cause)) {
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "the Raft loop halted after a failure; the node must be restarted",
+          cause);
+      externalTasks.clear();
+      halted.complete(cause);
+      listener.halted(cause);
     }
   }
 
-  /** Returns what has halted the loop, or null while it runs. */
+  /** Returns the failure that halted the loop, or null if it is running. */
   public @Nullable Throwable haltedBy() {
     return haltedBy.get();
   }
 
   /**
-   * Waits for what the loop is to complete, or for its end, after which it completes nothing. Not
-   * for the loop's own thread.
+   * Blocks until the future completes or the loop halts, since a halted loop completes no futures.
+   * Must not be called from the loop.
    */
   public void await(CompletableFuture<?> future) {
     waiter.accept(CompletableFuture.anyOf(future, halted).handle((done, failure) -> done));
   }
 
   /**
-   * Sets how {@link #await} waits, where nobody else runs turns meanwhile: it has to return when
-   * the future is done.
+   * Sets how {@link #await} blocks, for drivers whose waiting thread must run the turns itself. The
+   * function must return once the future is done.
    */
-  public void onAwait(Consumer<CompletableFuture<?>> how) {
-    waiter = how;
+  public void onAwait(Consumer<CompletableFuture<?>> awaiter) {
+    waiter = awaiter;
   }
 
-  /** Lets a message leave: at once, or when all that was written before it is durable. */
-  void send(RaftEndpoint target, RaftMessage message, boolean promises) {
-    if (promises) {
+  /** Sends a message, after all earlier writes are durable if {@code afterSync} is set. */
+  void send(RaftEndpoint target, RaftMessage message, boolean afterSync) {
+    if (afterSync) {
       gate.hold(target, message);
     } else {
       outbox.send(target, message);
@@ -217,34 +220,34 @@ public final class RaftLoop implements Executor {
   }
 
   /**
-   * Runs a task, in a later turn, once everything written to the log so far is durable, by a sync
-   * that it shares with whatever else waits. For tasks of the loop. Never, if the loop is halted.
+   * Runs a task once all earlier writes to the log are durable, sharing a sync with other waiters.
+   * The task never runs if the loop halts. Must be called on the loop.
    */
   public void whenDurable(Runnable task) {
     gate.whenDurable(task);
   }
 
   /**
-   * Runs a task just before the next sync. Writing to the log any earlier would make nothing
-   * durable sooner, and take more writes. Any thread.
+   * Runs a task just before the next sync. Use it to batch log writes, which would not become
+   * durable any sooner if made earlier. Thread-safe.
    */
   public void beforeSync(Runnable task) {
     execute(() -> gate.beforeSync(task));
   }
 
-  /** Lets the heartbeats that were just sent leave in this turn: they look like commit notices. */
+  /** Sends queued heartbeats in this turn, instead of delaying them like commit notices. */
   void releaseHeartbeats() {
     outbox.release();
   }
 
-  /** Counts what a node has in its log as flushed, once it is durable. */
+  /** Marks a node's current log entries as flushed once they are durable. */
   void flush(NodeState node) {
     gate.flush(node);
   }
 
   /**
-   * Makes everything written so far durable before it returns, in a turn that has to wait for it.
-   * If that fails the loop is halted, and the failure thrown, as the caller must not go on either.
+   * Blocks the current turn until all earlier writes are durable. On failure, halts the loop and
+   * rethrows, because the caller must not continue either.
    */
   void syncNow() {
     try {
@@ -255,7 +258,7 @@ public final class RaftLoop implements Executor {
     }
   }
 
-  /** Returns whether there is room on the disk for entries of so many bytes. Any thread. */
+  /** Returns whether the disk has space for {@code bytes} of new entries. Thread-safe. */
   boolean hasRoom(long bytes) {
     return gate.hasRoom(bytes);
   }
@@ -273,8 +276,8 @@ public final class RaftLoop implements Executor {
     waker.run();
   }
 
-  boolean isTurning() {
-    return Thread.currentThread() == turning;
+  boolean inLoop() {
+    return Thread.currentThread() == loopThread;
   }
 
   Clock clock() {

@@ -4,15 +4,15 @@ import io.microraft.RaftEndpoint;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 
 /**
- * A follower's refusal of entries that do not follow its own, which also says where to try again.
+ * A follower's rejection of an AppendEntries request, with a hint for the leader's retry.
  *
  * @param groupId the group
  * @param sender the follower
- * @param term its term
- * @param expectedNextIndex the index after the one that was refused as predecessor
- * @param querySequenceNumber that of the request
- * @param flowControlSequenceNumber that of the request
- * @param retryFrom the greatest predecessor that the follower may accept; only a hint
+ * @param term the follower's term
+ * @param expectedNextIndex the rejected previous index plus one
+ * @param querySequenceNumber copied from the request
+ * @param flowControlSequenceNumber copied from the request
+ * @param retryFrom a hint: the highest previous index that the follower may accept
  */
 public record RejectedAppend(
     Object groupId,
@@ -23,7 +23,7 @@ public record RejectedAppend(
     long flowControlSequenceNumber,
     long retryFrom)
     implements AppendEntriesFailureResponse {
-  /** Returns another refusal that says where to try again. */
+  /** Adds a retry hint to MicroRaft's rejection. */
   static RejectedAppend of(AppendEntriesFailureResponse plain, long retryFrom) {
     return new RejectedAppend(
         plain.getGroupId(),
@@ -35,7 +35,7 @@ public record RejectedAppend(
         retryFrom);
   }
 
-  /** Returns the same refusal, of another predecessor. */
+  /** Returns a copy with another expected next index. */
   RejectedAppend expecting(long nextIndex) {
     return new RejectedAppend(
         groupId,

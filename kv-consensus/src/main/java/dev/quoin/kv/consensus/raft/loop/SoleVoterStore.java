@@ -10,13 +10,13 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The store of a group, which waits for the device where its node elects itself.
+ * A store decorator that syncs inline when its node elects itself as the only voter.
  *
- * <p>Elsewhere what has to be durable first is an answer to somebody, and the loop holds that back.
- * A sole voter asks nobody: within one call MicroRaft takes the next term, sends learners what
- * belongs to it, and commits what is in the log. Without this a loss of power would have it lead in
- * the same term again, with other entries than the learners have. It happens when such a node
- * starts, and when its last fellow voter has left.
+ * <p>Normally the loop holds back messages until the state behind them is durable. A sole voter
+ * exchanges no messages to win: in one call, MicroRaft starts a new term, sends that term's entries
+ * to learners and commits its log. Without the sync, the node could lead the same term again after
+ * a power loss, with entries that differ from the learners'. Self-election happens when a sole
+ * voter starts, and when the last other voter leaves.
  */
 final class SoleVoterStore implements RaftStore {
   private final RaftStore store;
@@ -25,16 +25,17 @@ final class SoleVoterStore implements RaftStore {
   /** Set once, before the node starts. */
   private NodeState state;
 
-  /** Whether the node is electing itself, and the next flush is that of what it leads with. */
+  /** Whether the node is electing itself, so the next flush covers the log that it will commit. */
   private boolean electing;
 
-  @SuppressWarnings("NullAway.Init") // the node needs its store before there is a node
+  @SuppressWarnings(
+      "NullAway.Init") // the store is needed to build the node, so attach() sets the rest
   SoleVoterStore(RaftStore store, RaftLoop loop) {
     this.store = store;
     this.loop = loop;
   }
 
-  void belongsTo(NodeState node) {
+  void attach(NodeState node) {
     state = node;
   }
 
@@ -85,7 +86,7 @@ final class SoleVoterStore implements RaftStore {
   @Override
   public void truncateLogEntriesUntil(long index) throws IOException {
     store.truncateLogEntriesUntil(index);
-    // The only call that comes right before MicroRaft cuts the log that it has in memory.
+    // This is the only hook that runs just before MicroRaft truncates its in-memory log.
     state.skipLogTo(index);
   }
 

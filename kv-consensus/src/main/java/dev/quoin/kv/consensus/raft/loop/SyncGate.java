@@ -13,18 +13,18 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a loop holds back until it is durable: messages that promise something, and the count of a
- * leader's own entries.
+ * Holds back actions until the log is durable: sending messages that vouch for persistent state,
+ * and counting a leader's own entries toward a commit.
  *
- * <p>At the end of a turn all of it goes with one sync, unless one is under way already; what comes
- * up meanwhile goes with the next. Turns go on during a sync, so what it covers is settled when it
- * begins: an entry that is appended while the device works is not counted. Messages leave in the
- * order in which they were held, as syncs end in the order in which they began.
+ * <p>At the end of a turn, one sync starts for everything pending, unless a sync is already
+ * running; later actions wait for the next one. Turns continue during a sync, so its coverage is
+ * fixed when it starts and excludes entries appended afterwards. Held messages keep their order,
+ * because syncs finish in the order in which they start.
  *
- * <p>For the loop's thread, but for the sync itself.
+ * <p>Confined to the loop thread, except for the sync itself.
  */
 final class SyncGate {
-  /** One sync and what waits for it. */
+  /** One sync and the actions that wait for it. */
   private static final class Round {
     final List<Held> held;
     final List<Runnable> flushed = new ArrayList<>();
@@ -38,14 +38,11 @@ final class SyncGate {
 
   private record Held(RaftEndpoint target, RaftMessage message) {}
 
-  /**
-   * How long a leader is left without a sign of life while the device works: a fraction of the time
-   * after which it would give up.
-   */
-  private static final long TIMEOUT_NANOS = 50_000_000;
+  /** The interval between keep-alives to leaders during a slow sync, well below their timeout. */
+  private static final long KEEP_ALIVE_NANOS = 50_000_000;
 
   private final Barrier barrier;
-  private final Executor syncLane;
+  private final Executor syncExecutor;
   private final RaftLoop loop;
   private final Outbox outbox;
   private List<Held> held = new ArrayList<>();
@@ -54,17 +51,15 @@ final class SyncGate {
   private final Queue<Runnable> writers = new ArrayDeque<>();
   private @Nullable Round inFlight;
 
-  /**
-   * When the sync under way has begun, or its followers' leaders were last shown a sign of life.
-   */
+  /** When the current sync started or keep-alives were last sent, whichever is later. */
   private long silentSince;
 
-  /** Up to where the log is known to be durable; before the first sync nothing is known. */
+  /** The log position known to be durable, or Long.MIN_VALUE before the first sync. */
   private long synced = Long.MIN_VALUE;
 
-  SyncGate(Barrier barrier, Executor syncLane, RaftLoop loop, Outbox outbox) {
+  SyncGate(Barrier barrier, Executor syncExecutor, RaftLoop loop, Outbox outbox) {
     this.barrier = barrier;
-    this.syncLane = syncLane;
+    this.syncExecutor = syncExecutor;
     this.loop = loop;
     this.outbox = outbox;
   }
@@ -74,7 +69,7 @@ final class SyncGate {
     held.add(new Held(target, message));
   }
 
-  /** Counts what this node has in its log as flushed, once it is durable. */
+  /** Marks a node's current log entries as flushed once they are durable. */
   void flush(NodeState node) {
     unflushed.add(node);
   }
@@ -84,12 +79,12 @@ final class SyncGate {
     waiting.add(task);
   }
 
-  /** Runs a task as soon as a sync can begin, which then covers what it has written. */
+  /** Runs a task just before the next sync starts, so that the sync covers the task's writes. */
   void beforeSync(Runnable task) {
     writers.add(task);
   }
 
-  /** Lets go of what the sync under way has made durable; returns whether there was anything. */
+  /** Runs the actions that waited for a finished sync. Returns false if no sync has finished. */
   boolean release() {
     Round round = inFlight;
     if (round == null || !round.done) {
@@ -97,15 +92,11 @@ final class SyncGate {
     }
     inFlight = null;
     synced = Math.max(synced, round.position);
-    letGo(round);
+    complete(round);
     return true;
   }
 
-  /**
-   * Makes everything written so far durable before it returns.
-   *
-   * @throws RuntimeException if that has failed: the loop must halt
-   */
+  /** Blocks until all earlier writes are durable. If this method throws, the loop must halt. */
   void syncNow() {
     long written = barrier.written();
     barrier.sync();
@@ -113,10 +104,10 @@ final class SyncGate {
   }
 
   /**
-   * Begins a sync, if there is a need and none is under way; returns whether it did anything.
+   * Starts a sync if one is needed and none is running. Returns whether it did any work.
    *
-   * @throws RuntimeException if a write of this turn has failed, which MicroRaft tells the caller
-   *     of a proposal, and nobody else
+   * @throws RuntimeException if a write in this turn failed, which MicroRaft would report only to
+   *     the proposer
    */
   boolean endTurn() {
     while (inFlight == null && !writers.isEmpty()) {
@@ -139,33 +130,30 @@ final class SyncGate {
     waiting.clear();
     round.position = written;
     if (round.position <= synced) {
-      letGo(round);
+      complete(round);
     } else {
       inFlight = round;
       silentSince = loop.clock().nanos();
-      syncLane.execute(() -> sync(round));
+      syncExecutor.execute(() -> sync(round));
     }
     return true;
   }
 
-  /**
-   * Tells the leaders whose answers are held that somebody is there, where a sync takes so long
-   * that they would take this node for dead.
-   */
-  void showPresence(long now) {
+  /** Sends early acks during a slow sync, so that leaders do not consider this node dead. */
+  void sendKeepAlives(long now) {
     Round round = inFlight;
-    if (round == null || now - silentSince < TIMEOUT_NANOS) {
+    if (round == null || now - silentSince < KEEP_ALIVE_NANOS) {
       return;
     }
     silentSince = now;
-    showPresence(round.held);
-    showPresence(held);
+    sendKeepAlives(round.held);
+    sendKeepAlives(held);
   }
 
-  private void showPresence(List<Held> waiting) {
-    for (Held one : waiting) {
-      if (one.message instanceof AppendEntriesSuccessResponse answer) {
-        outbox.send(one.target, EarlyAck.of(answer));
+  private void sendKeepAlives(List<Held> waiting) {
+    for (Held each : waiting) {
+      if (each.message instanceof AppendEntriesSuccessResponse response) {
+        outbox.send(each.target, EarlyAck.of(response));
       }
     }
   }
@@ -179,19 +167,19 @@ final class SyncGate {
     return barrier.written() <= synced;
   }
 
-  /** Returns whether something is held and could begin its sync. */
+  /** Returns whether actions are pending and no sync is running. */
   boolean isWaiting() {
     return inFlight == null && !(held.isEmpty() && unflushed.isEmpty() && waiting.isEmpty());
   }
 
-  /** Returns whether a sync has ended and {@link #release} has something to do. */
+  /** Returns whether a sync has finished and awaits {@link #release}. */
   boolean isDone() {
     Round round = inFlight;
     return round != null && round.done;
   }
 
-  private void letGo(Round round) {
-    round.held.forEach(one -> outbox.send(one.target, one.message));
+  private void complete(Round round) {
+    round.held.forEach(each -> outbox.send(each.target, each.message));
     round.flushed.forEach(Runnable::run);
   }
 

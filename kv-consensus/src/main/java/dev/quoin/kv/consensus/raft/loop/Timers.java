@@ -3,17 +3,17 @@ package dev.quoin.kv.consensus.raft.loop;
 import java.util.PriorityQueue;
 
 /**
- * What a loop has to do later. For the loop's thread.
+ * A loop's scheduled tasks. Confined to the loop thread.
  *
- * <p>What is periodic may be aligned: moved to the nearest point of a grid, so that the heartbeats
- * of all groups fall due in a few turns and leave as a few frames. Elections are decided by small
- * differences, so their timeouts must not be.
+ * <p>Periodic tasks can be aligned to a grid, so that the heartbeats of all groups fire in a few
+ * turns and share network frames. Election timeouts must not be aligned, because small differences
+ * between them decide elections.
  */
 final class Timers {
   private record Timer(long nanos, long order, Runnable task) implements Comparable<Timer> {
     @Override
     public int compareTo(Timer other) {
-      // Differences, because nanoseconds may wrap.
+      // Compare by subtraction, because nanosecond values may wrap around.
       long difference = nanos - other.nanos;
       return Long.signum(difference == 0 ? order - other.order : difference);
     }
@@ -24,12 +24,7 @@ final class Timers {
   private final long gridNanos;
   private long scheduled;
 
-  /**
-   * Makes an empty set.
-   *
-   * @param origin a point of the grid
-   * @param gridNanos how far its points lie apart
-   */
+  /** Creates timers whose grid has a point at {@code origin} and a spacing of {@code gridNanos}. */
   Timers(long origin, long gridNanos) {
     this.origin = origin;
     this.gridNanos = gridNanos;
@@ -40,7 +35,7 @@ final class Timers {
     add(task, now + Math.max(0, delayNanos));
   }
 
-  /** Runs a task once at the point of the grid that is nearest to the end of a delay. */
+  /** Runs a task once, at the grid point nearest to the end of the delay. */
   void scheduleAligned(Runnable task, long now, long delayNanos) {
     long due = now + Math.max(0, delayNanos) - origin;
     add(task, origin + (due + gridNanos / 2) / gridNanos * gridNanos);
@@ -50,7 +45,7 @@ final class Timers {
     waiting.add(new Timer(due, scheduled++, task));
   }
 
-  /** Runs what is due at {@code now}; returns whether there was anything. */
+  /** Runs the tasks that are due at {@code now}, and returns whether there were any. */
   boolean runDue(long now) {
     boolean ran = false;
     for (Timer first = waiting.peek();
@@ -63,7 +58,7 @@ final class Timers {
     return ran;
   }
 
-  /** Returns in how many nanoseconds something is due; at least 0, or Long.MAX_VALUE for never. */
+  /** Returns the nanoseconds until the next task is due: 0 if overdue, Long.MAX_VALUE if none. */
   long nanosUntilNext(long now) {
     Timer first = waiting.peek();
     return first == null ? Long.MAX_VALUE : Math.max(0, first.nanos - now);

@@ -1,13 +1,12 @@
 /**
- * The event loops that many Raft groups share: their tasks, their timers on a scaled clock, and the
- * barrier that lets nothing out which promises durability before it is durable.
+ * Event loops shared by many Raft groups. A loop runs tasks and timers on a scaled clock, and holds
+ * back messages until the state that they vouch for is durable.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.raft.loop.RaftLoop}; {@link
- * dev.quoin.kv.consensus.raft.loop.RaftGroup} is one group on it. All of it is passive: {@link
- * dev.quoin.kv.consensus.raft.loop.LoopThreads} drives a loop by threads, a test or a simulation by
- * its own. May use MicroRaft, {@code spi.runtime} and {@code dev.quoin.kv}; {@link
- * dev.quoin.kv.consensus.raft.loop.NodeState} is the one class that reaches behind MicroRaft's
- * contracts.
+ * dev.quoin.kv.consensus.raft.loop.RaftGroup} is one group on it. A loop has no thread: {@link
+ * dev.quoin.kv.consensus.raft.loop.LoopThreads}, a test or a simulation drives it. May use
+ * MicroRaft, {@code spi.runtime} and {@code dev.quoin.kv}; only {@link
+ * dev.quoin.kv.consensus.raft.loop.NodeState} uses MicroRaft's internals.
  */
 @NullMarked
 package dev.quoin.kv.consensus.raft.loop;

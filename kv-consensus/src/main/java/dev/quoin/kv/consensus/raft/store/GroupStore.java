@@ -18,15 +18,15 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What MicroRaft keeps of one group, in the shared log. For the thread of the group's loop.
+ * Stores one group's Raft state in the shared log. Confined to the group's loop thread.
  *
- * <p><b>Nothing is durable when a method returns</b>, not even where MicroRaft's contract says so:
- * {@link #flush} does nothing. The loop syncs the shared log once for all groups before a message
- * leaves that promises something, and before an entry of a leader's own counts. A vote, a term and
- * an acknowledgement are such promises; an entry on its way to a follower is not.
+ * <p><b>Nothing is durable when a method returns</b>, contrary to MicroRaft's contract, and {@link
+ * #flush} does nothing. Instead, the loop syncs the shared log once for all groups before it sends
+ * a vote, a term or an acknowledgement, and before a leader counts its own entries. Entries may be
+ * sent to followers before the sync.
  *
- * <p>After a failure all further writes of the node fail, and the shared log's listener was told:
- * MicroRaft itself would go on.
+ * <p>MicroRaft would continue after a failed write, so the shared log notifies its listener and
+ * rejects all later writes of the node.
  */
 public final class GroupStore implements RaftStore {
   private final GroupLog log;
@@ -34,9 +34,9 @@ public final class GroupStore implements RaftStore {
   private final SnapshotChunks chunks = new SnapshotChunks();
 
   /**
-   * Makes the store of a group on its part of the shared log.
+   * Creates a store on a group's part of the shared log.
    *
-   * @param budget bounds what entries take in memory, of all groups that share it
+   * @param budget limits the memory that the entries of all groups use
    */
   public GroupStore(GroupLog log, PayloadBudget budget) {
     this.log = log;
@@ -78,8 +78,8 @@ public final class GroupStore implements RaftStore {
             Object operation = entry.getOperation();
             Bytes data = RaftCodec.encode(operation);
             log.append(entry.getIndex(), entry.getTerm(), RaftCodec.kindOf(operation), data);
-            if (operation instanceof Operation ours) {
-              budget.keep(ours, log, entry.getIndex());
+            if (operation instanceof Operation command) {
+              budget.charge(command, log, entry.getIndex());
             }
           }
         });
@@ -89,9 +89,9 @@ public final class GroupStore implements RaftStore {
   public void persistSnapshotChunk(SnapshotChunk chunk) throws IOException {
     write(
         () -> {
-          SnapshotMetadata mark = chunks.add(chunk);
-          if (mark != null) {
-            log.saveSnapshotMetadata(mark);
+          SnapshotMetadata snapshot = chunks.add(chunk);
+          if (snapshot != null) {
+            log.saveSnapshotMetadata(snapshot);
           }
         });
   }
@@ -101,7 +101,7 @@ public final class GroupStore implements RaftStore {
     write(() -> log.truncateFrom(index));
   }
 
-  /** What consensus still has in memory may have to be read again; the engine has its say too. */
+  /** Keeps later entries readable for Raft. Earlier ones stay until the engine has synced them. */
   @Override
   public void truncateLogEntriesUntil(long index) {
     log.retainFrom(index + 1);
@@ -112,7 +112,7 @@ public final class GroupStore implements RaftStore {
     chunks.remove(index);
   }
 
-  /** Does nothing: the loop's barrier syncs for all groups. */
+  /** Does nothing, because the loop syncs the log for all groups. */
   @Override
   public void flush() {}
 

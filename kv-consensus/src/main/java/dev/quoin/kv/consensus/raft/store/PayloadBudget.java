@@ -5,31 +5,31 @@ import dev.quoin.kv.consensus.raft.codec.Operation;
 import java.util.ArrayDeque;
 
 /**
- * Bounds what the entries of all groups of a node take in memory. MicroRaft keeps an entry until
- * some thousands have followed it, however long they are; beyond the bound the oldest payloads are
- * let go of, and read from the log again for a follower that is far behind. Thread-safe.
+ * Limits the memory used by the entry payloads of all groups on a node. MicroRaft keeps thousands
+ * of entries regardless of their size. Above the limit, the oldest payloads are evicted, and are
+ * reloaded from the log if a lagging follower needs them. Thread-safe.
  */
 public final class PayloadBudget {
-  private record Kept(Operation operation, GroupLog log, long index) {}
+  private record Charged(Operation operation, GroupLog log, long index) {}
 
   private final long limitBytes;
-  private final ArrayDeque<Kept> oldestFirst = new ArrayDeque<>();
+  private final ArrayDeque<Charged> oldestFirst = new ArrayDeque<>();
   private long bytes;
 
-  /** Makes a budget of which nothing is used yet. */
+  /** Creates an unused budget. */
   public PayloadBudget(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
-  /** Takes account of an entry that is in its group's log. */
-  synchronized void keep(Operation operation, GroupLog log, long index) {
+  /** Charges an appended entry to the budget, and evicts the oldest payloads if it is exceeded. */
+  synchronized void charge(Operation operation, GroupLog log, long index) {
     if (operation.length() == 0) {
       return;
     }
-    oldestFirst.add(new Kept(operation, log, index));
+    oldestFirst.add(new Charged(operation, log, index));
     bytes += operation.length();
     while (bytes > limitBytes) {
-      Kept oldest = oldestFirst.remove();
+      Charged oldest = oldestFirst.remove();
       bytes -= oldest.operation.length();
       oldest.operation.release(() -> oldest.log.entry(oldest.index).data());
     }

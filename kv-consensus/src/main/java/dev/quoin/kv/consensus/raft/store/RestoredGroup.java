@@ -29,20 +29,20 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes what MicroRaft starts from of what a group has in the shared log. */
+/** Rebuilds MicroRaft's startup state from a group's records in the shared log. */
 public final class RestoredGroup {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   private RestoredGroup() {}
 
   /**
-   * Returns what a group goes on with, or {@code null} if it never began: a replica that was told
-   * neither who it is nor who the first members are has promised nothing to anybody.
+   * Returns the group's persisted Raft state, or null if the replica never started. A replica that
+   * has not saved its identity and initial members cannot have voted or acknowledged anything.
    *
-   * <p>Entries are those after the trim mark; what the group's engine still lacks of those before
-   * it is for {@link GroupLog#entries}. The term is 0 if the group's first term was never reached.
+   * <p>The result has the entries after the snapshot; earlier entries that the engine still needs
+   * are available from {@link GroupLog#entries}. The term is 0 before the first election.
    *
-   * @throws KvException DAMAGED
+   * @throws KvException DAMAGED if the state is incomplete or malformed
    */
   public static @Nullable RestoredRaftState of(GroupLog log) {
     GroupState state = log.state();
@@ -52,19 +52,20 @@ public final class RestoredGroup {
       }
       throw damaged(
           log,
-          "term %s and %s entries, but no identity or no first members"
+          "the log has term %s and %s entries, but the replica's identity or initial members are missing"
               .formatted(state.term(), log.lastIndex()),
           null);
     }
     try {
-      SnapshotMetadata mark = state.trimMark();
-      RaftGroupMembersView first = whole(state.members(), "members", RaftCodec::members);
-      List<LogEntry> entries = entries(log, mark);
+      SnapshotMetadata metadata = state.trimMark();
+      RaftGroupMembersView initialMembers =
+          decodeFully(state.members(), "members", RaftCodec::members);
+      List<LogEntry> entries = entries(log, metadata);
       return new RestoredRaftState(
-          identity(state.identity(), first, mark, entries),
-          first,
+          identity(state.identity(), initialMembers, metadata, entries),
+          initialMembers,
           term(state),
-          snapshot(mark),
+          snapshot(metadata),
           entries);
     } catch (KvException e) {
       throw e.code() == ErrorCode.INVALID_ARGUMENT
@@ -73,25 +74,30 @@ public final class RestoredGroup {
     }
   }
 
-  /** Returns who this replica of a group is, or {@code null} if it never began. */
+  /** Returns this replica's member id, or null if it never started. */
   public static @Nullable NodeId member(GroupLog log) {
     Bytes identity = log.state().identity();
     return identity == null ? null : RaftCodec.endpoint(new BinaryReader(identity, "identity"));
   }
 
   /**
-   * Whether this replica votes is told by the members it has, and not by the note that MicroRaft
-   * writes of it: a crash may have come between the two. One that voted without being a voter would
-   * elect itself beside a sole voter.
+   * Derives whether this replica votes from its latest membership, not from MicroRaft's persisted
+   * flag, because a crash can occur between the two writes. A learner that wrongly considered
+   * itself a voter could elect itself alongside a sole voter.
    */
   private static RaftEndpointPersistentState identity(
-      Bytes identity, RaftGroupMembersView first, SnapshotMetadata mark, List<LogEntry> entries) {
+      Bytes identity,
+      RaftGroupMembersView initialMembers,
+      SnapshotMetadata metadata,
+      List<LogEntry> entries) {
     BinaryReader in = new BinaryReader(identity, "identity");
     NodeId endpoint = RaftCodec.endpoint(in);
     in.flag("voting");
     in.end();
     RaftGroupMembersView known =
-        mark.index() > 0 ? whole(mark.members(), "members", RaftCodec::members) : first;
+        metadata.index() > 0
+            ? decodeFully(metadata.members(), "members", RaftCodec::members)
+            : initialMembers;
     Collection<RaftEndpoint> voters = known.getVotingMembers();
     for (LogEntry entry : entries) {
       if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
@@ -107,7 +113,7 @@ public final class RestoredGroup {
 
   private static RaftTermPersistentState term(GroupState state) {
     Bytes vote = state.vote();
-    NodeId votedFor = vote == null ? null : whole(vote, "vote", RaftCodec::endpoint);
+    NodeId votedFor = vote == null ? null : decodeFully(vote, "vote", RaftCodec::endpoint);
     return MODELS
         .createRaftTermPersistentStateBuilder()
         .setTerm(state.term())
@@ -115,40 +121,40 @@ public final class RestoredGroup {
         .build();
   }
 
-  private static @Nullable SnapshotEntry snapshot(SnapshotMetadata mark) {
-    if (mark.index() == 0) {
+  private static @Nullable SnapshotEntry snapshot(SnapshotMetadata metadata) {
+    if (metadata.index() == 0) {
       return null;
     }
-    RaftGroupMembersView members = whole(mark.members(), "members", RaftCodec::members);
+    RaftGroupMembersView members = decodeFully(metadata.members(), "members", RaftCodec::members);
     List<SnapshotChunk> chunks = new ArrayList<>();
-    for (Bytes payload : mark.chunks()) {
+    for (Bytes payload : metadata.chunks()) {
       chunks.add(
           MODELS
               .createSnapshotChunkBuilder()
-              .setIndex(mark.index())
-              .setTerm(mark.term())
+              .setIndex(metadata.index())
+              .setTerm(metadata.term())
               .setOperation(Operation.of(payload))
               .setSnapshotChunkIndex(chunks.size())
-              .setSnapshotChunkCount(mark.chunks().size())
+              .setSnapshotChunkCount(metadata.chunks().size())
               .setGroupMembersView(members)
               .build());
     }
     return MODELS
         .createSnapshotEntryBuilder()
-        .setIndex(mark.index())
-        .setTerm(mark.term())
+        .setIndex(metadata.index())
+        .setTerm(metadata.term())
         .setSnapshotChunks(chunks)
         .setGroupMembersView(members)
         .build();
   }
 
-  private static List<LogEntry> entries(GroupLog log, SnapshotMetadata mark) {
+  private static List<LogEntry> entries(GroupLog log, SnapshotMetadata metadata) {
     List<LogEntry> entries = new ArrayList<>();
-    for (long index = mark.index() + 1; index <= log.lastIndex(); index++) {
+    for (long index = metadata.index() + 1; index <= log.lastIndex(); index++) {
       LoggedEntry entry = log.entry(index);
       Object operation = RaftCodec.decode(entry.kind(), entry.data());
       if (operation instanceof Operation command) {
-        // Together they may be longer than the memory.
+        // Load payloads on demand, because they may not all fit in memory.
         long number = index;
         command.release(() -> log.entry(number).data());
       }
@@ -157,9 +163,9 @@ public final class RestoredGroup {
     return entries;
   }
 
-  private static <T> T whole(Bytes bytes, String what, Function<BinaryReader, T> take) {
+  private static <T> T decodeFully(Bytes bytes, String what, Function<BinaryReader, T> decoder) {
     BinaryReader in = new BinaryReader(bytes, what);
-    T value = take.apply(in);
+    T value = decoder.apply(in);
     in.end();
     return value;
   }
@@ -168,7 +174,7 @@ public final class RestoredGroup {
     return new KvException(
         ErrorCode.DAMAGED,
         Outcome.NOT_APPLIED,
-        "group %s in the shared log: %s".formatted(log.group(), why),
+        "cannot restore group %s from the shared log: %s".formatted(log.group(), why),
         cause);
   }
 }

@@ -11,17 +11,17 @@ import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.RaftGroupMembersView;
 import java.util.List;
 
-/** Begins a group whose state was made before there was a group: it has a snapshot, and no log. */
+/** Initializes a group from existing data, so that it starts with a snapshot and an empty log. */
 public final class SeededGroup {
   private static final int TERM = 1;
 
   private SeededGroup() {}
 
   /**
-   * Writes the beginning of one replica of a group.
+   * Writes the initial state of one replica.
    *
-   * @param index the entry up to which the snapshot stands for all
-   * @param chunks what the snapshot is made of
+   * @param index the last index that the snapshot covers
+   * @param chunks the snapshot's chunks
    */
   public static void write(
       GroupLog log, NodeId self, List<NodeId> voters, long index, List<Bytes> chunks) {
@@ -35,7 +35,7 @@ public final class SeededGroup {
     log.appliedDurably(index);
   }
 
-  /** Writes down who a replica is. */
+  /** Saves a replica's identity, as a voter. */
   public static void identify(GroupLog log, NodeId self) {
     BinaryWriter identity = new BinaryWriter();
     RaftCodec.endpoint(identity, self);

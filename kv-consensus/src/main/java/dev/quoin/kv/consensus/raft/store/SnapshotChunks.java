@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of snapshots that are not whole yet: of one that comes from the leader, and perhaps of
- * one that is taken here meanwhile. For one thread.
+ * Collects the chunks of incomplete snapshots. There can be two at once: one from the leader and
+ * one being taken locally. Not thread-safe.
  */
 final class SnapshotChunks {
   private final TreeMap<Long, @Nullable Bytes[]> byIndex = new TreeMap<>();
 
-  /** Takes a chunk; returns the mark of its snapshot if that is whole now, and forgets it. */
+  /** Adds a chunk. If that completes its snapshot, removes and returns the snapshot; else null. */
   @Nullable SnapshotMetadata add(SnapshotChunk chunk) {
     long index = chunk.getIndex();
     int number = chunk.getSnapshotChunkIndex();
@@ -29,13 +29,13 @@ final class SnapshotChunks {
     if (number < 0 || number >= count || count > SnapshotMetadata.MAX_CHUNKS) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "chunk %s of %s of the snapshot at %s (expected: below the count, which is <= %s)"
+          "invalid chunk %s of %s in the snapshot at index %s (expected: chunk < count <= %s)"
               .formatted(number, count, index, SnapshotMetadata.MAX_CHUNKS));
     }
     if (!(chunk.getOperation() instanceof Operation operation)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "chunk of the snapshot at %s: a %s (expected: Operation)"
+          "chunk type in the snapshot at index %s: %s (expected: Operation)"
               .formatted(index, chunk.getOperation().getClass().getName()));
     }
     @Nullable Bytes[] chunks = byIndex.get(index);
@@ -51,8 +51,8 @@ final class SnapshotChunks {
     byIndex.headMap(index, true).clear();
     BinaryWriter members = new BinaryWriter();
     RaftCodec.members(members, chunk.getGroupMembersView());
-    List<Bytes> whole = all.stream().map(Objects::requireNonNull).toList();
-    return new SnapshotMetadata(index, chunk.getTerm(), members.finish(), whole);
+    List<Bytes> complete = all.stream().map(Objects::requireNonNull).toList();
+    return new SnapshotMetadata(index, chunk.getTerm(), members.finish(), complete);
   }
 
   void remove(long index) {

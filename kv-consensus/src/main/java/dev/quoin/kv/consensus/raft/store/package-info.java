@@ -1,5 +1,5 @@
 /**
- * What a Raft node keeps, in the node's shared log.
+ * Persists Raft state in the node's shared log.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.raft.store.GroupStore}. May use {@code consensus.log},
  * {@code consensus.raft.codec} and MicroRaft.

@@ -12,30 +12,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What goes over a link at once.
+ * A batch of Raft messages that is sent over a link as one unit.
  *
  * <pre>
- *   format (1 byte) | from | to | letter | letter | … to the end
- *   letter:  number under which the sender joined the group | the same of the addressee | message
+ *   format (1 byte) | from | to | envelope | envelope | … to the end
+ *   envelope:  sender's join number | recipient's join number | message
  * </pre>
  *
- * @param from the node that speaks
- * @param to the node that is meant, with its incarnation: another one of the same name must not
- *     listen
- * @param letters in the order in which they were sent
+ * @param from the sending node
+ * @param to the receiving node and incarnation; other incarnations must ignore the frame
+ * @param envelopes the messages in sending order
  */
-record Frame(NodeId from, NodeId to, List<Letter> letters) {
-  /**
-   * A message.
-   *
-   * @param to the member who is meant
-   * @param message what he is told
-   */
-  record Letter(NodeId to, RaftMessage message) {}
+record Frame(NodeId from, NodeId to, List<Envelope> envelopes) {
+  /** A message and the group member that it is addressed to. */
+  record Envelope(NodeId to, RaftMessage message) {}
 
   private static final int FORMAT = 1;
 
-  /** Returns a writer that holds the beginning of a frame. */
+  /** Returns a writer that contains the frame header. */
   static BinaryWriter begin(NodeId from, NodeId to) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     RaftCodec.endpoint(out, from);
@@ -43,47 +37,42 @@ record Frame(NodeId from, NodeId to, List<Letter> letters) {
     return out;
   }
 
-  /**
-   * Puts a message.
-   *
-   * @param entries how many of its entries, from the first on, if it is a request to append
-   */
+  /** Writes a message, limiting an AppendEntries request to its first {@code entries} entries. */
   static void add(BinaryWriter out, NodeId to, RaftMessage message, int entries) {
     out.number(((NodeId) message.getSender()).joined()).number(to.joined());
     MessageCodec.encode(out, message, entries);
   }
 
   /**
-   * Returns the frame of these bytes; payloads in it are views of them.
+   * Decodes a frame. Its payloads are views of the input.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if they are none, FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT if the input is malformed; FORMAT_TOO_NEW
    */
   static Frame decode(Bytes bytes) {
-    BinaryReader in = new BinaryReader(bytes, "frame of Raft messages");
+    BinaryReader in = new BinaryReader(bytes, "Raft frame");
     int format = in.octet();
     if (format > FORMAT) {
       throw KvException.notApplied(
-          ErrorCode.FORMAT_TOO_NEW,
-          "frame of Raft messages of format " + format + " (expected: " + FORMAT + ")");
+          ErrorCode.FORMAT_TOO_NEW, "Raft frame format: " + format + " (expected: " + FORMAT + ")");
     }
     if (format != FORMAT) {
       throw in.malformed("format: " + format + " (expected: " + FORMAT + ")");
     }
     NodeId from = RaftCodec.endpoint(in);
     NodeId to = RaftCodec.endpoint(in);
-    List<Letter> letters = new ArrayList<>();
+    List<Envelope> envelopes = new ArrayList<>();
     while (in.remaining() > 0) {
       NodeId sender = member(in, from);
-      NodeId addressee = member(in, to);
-      letters.add(new Letter(addressee, MessageCodec.decode(in, sender)));
+      NodeId recipient = member(in, to);
+      envelopes.add(new Envelope(recipient, MessageCodec.decode(in, sender)));
     }
-    return new Frame(from, to, letters);
+    return new Frame(from, to, envelopes);
   }
 
   private static NodeId member(BinaryReader in, NodeId node) {
     long joined = in.number();
     if (joined < 0 || node.joined() != 0) {
-      throw in.malformed("member " + joined + " of " + node + " (expected: >= 0, of a node)");
+      throw in.malformed("join number " + joined + " is invalid for node " + node);
     }
     return joined == 0 ? node : node.joined(joined);
   }

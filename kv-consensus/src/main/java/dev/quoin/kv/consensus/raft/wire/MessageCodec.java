@@ -23,31 +23,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The form of a message in a frame: a byte of kind, group, term, and the fields of the kind in the
- * order in which they stand below. The sender stands in the frame. Kinds are never used again for
- * something else.
+ * Encodes a Raft message as a kind byte, the group, the term and the fields of that kind. The
+ * sender is stored in the {@link Frame}. Kind numbers are never reused.
  */
 final class MessageCodec {
   private static final int APPEND = 1;
-  private static final int APPENDED = 2;
-  private static final int REJECTED = 3;
+  private static final int APPEND_SUCCESS = 2;
+  private static final int APPEND_FAILURE = 3;
   private static final int INSTALL = 4;
-  private static final int INSTALLING = 5;
+  private static final int INSTALL_RESPONSE = 5;
   private static final int PRE_VOTE = 6;
-  private static final int PRE_VOTED = 7;
+  private static final int PRE_VOTE_RESPONSE = 7;
   private static final int VOTE = 8;
-  private static final int VOTED = 9;
-  private static final int LEAD = 10;
+  private static final int VOTE_RESPONSE = 9;
+  private static final int TRIGGER_ELECTION = 10;
 
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
   private MessageCodec() {}
 
-  /**
-   * Puts a message.
-   *
-   * @param entries how many of its entries, from the first on, if it is a request to append
-   */
+  /** Writes a message, limiting an AppendEntries request to its first {@code entries} entries. */
   static void encode(BinaryWriter out, RaftMessage message, int entries) {
     if (message instanceof AppendEntriesRequest append) {
       begin(out, APPEND, append).number(append.getPreviousLogIndex());
@@ -56,33 +51,33 @@ final class MessageCodec {
       out.number(entries);
       append.getLogEntries().subList(0, entries).forEach(entry -> RaftCodec.logEntry(out, entry));
     } else if (message instanceof AppendEntriesSuccessResponse appended) {
-      begin(out, APPENDED, appended).number(appended.getLastLogIndex());
+      begin(out, APPEND_SUCCESS, appended).number(appended.getLastLogIndex());
       out.number(appended.getQuerySequenceNumber()).number(appended.getFlowControlSequenceNumber());
     } else if (message instanceof AppendEntriesFailureResponse rejected) {
-      begin(out, REJECTED, rejected).number(rejected.getExpectedNextIndex());
+      begin(out, APPEND_FAILURE, rejected).number(rejected.getExpectedNextIndex());
       out.number(rejected.getQuerySequenceNumber()).number(rejected.getFlowControlSequenceNumber());
       out.number(retryFrom(rejected));
     } else if (message instanceof InstallSnapshotRequest install) {
       SnapshotCodec.encode(begin(out, INSTALL, install), install);
     } else if (message instanceof InstallSnapshotResponse installing) {
-      begin(out, INSTALLING, installing).number(installing.getSnapshotIndex());
+      begin(out, INSTALL_RESPONSE, installing).number(installing.getSnapshotIndex());
       out.number(installing.getRequestedSnapshotChunkIndex());
       out.number(installing.getQuerySequenceNumber());
       out.number(installing.getFlowControlSequenceNumber());
     } else if (message instanceof PreVoteRequest vote) {
-      log(begin(out, PRE_VOTE, vote), vote.getLastLogTerm(), vote.getLastLogIndex());
+      lastEntry(begin(out, PRE_VOTE, vote), vote.getLastLogTerm(), vote.getLastLogIndex());
     } else if (message instanceof PreVoteResponse voted) {
-      begin(out, PRE_VOTED, voted).number(voted.isGranted() ? 1 : 0);
+      begin(out, PRE_VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
     } else if (message instanceof VoteRequest vote) {
-      log(begin(out, VOTE, vote), vote.getLastLogTerm(), vote.getLastLogIndex());
+      lastEntry(begin(out, VOTE, vote), vote.getLastLogTerm(), vote.getLastLogIndex());
       out.number(vote.isSticky() ? 1 : 0);
     } else if (message instanceof VoteResponse voted) {
-      begin(out, VOTED, voted).number(voted.isGranted() ? 1 : 0);
+      begin(out, VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
     } else if (message instanceof TriggerLeaderElectionRequest lead) {
-      log(begin(out, LEAD, lead), lead.getLastLogTerm(), lead.getLastLogIndex());
+      lastEntry(begin(out, TRIGGER_ELECTION, lead), lead.getLastLogTerm(), lead.getLastLogIndex());
     } else {
       throw new IllegalArgumentException(
-          "message: a " + message.getClass().getName() + " (expected: one of MicroRaft 0.7)");
+          "message type: " + message.getClass().getName() + " (expected: a MicroRaft 0.7 message)");
     }
   }
 
@@ -90,24 +85,24 @@ final class MessageCodec {
     return out.octet(kind).number((Long) message.getGroupId()).number(message.getTerm());
   }
 
-  private static void log(BinaryWriter out, int term, long index) {
+  private static void lastEntry(BinaryWriter out, int term, long index) {
     out.number(term).number(index);
   }
 
   private static long retryFrom(AppendEntriesFailureResponse rejected) {
-    return rejected instanceof RejectedAppend ours
-        ? ours.retryFrom()
+    return rejected instanceof RejectedAppend hinted
+        ? hinted.retryFrom()
         : Math.max(0, rejected.getExpectedNextIndex() - 2);
   }
 
-  /** Takes a message of {@code sender}. */
+  /** Reads a message from {@code sender}. */
   static RaftMessage decode(BinaryReader in, RaftEndpoint sender) {
     int kind = in.octet();
     Long group = in.number();
     int term = RaftCodec.term(in);
     return switch (kind) {
       case APPEND -> append(in, sender, group, term);
-      case APPENDED ->
+      case APPEND_SUCCESS ->
           MODELS
               .createAppendEntriesSuccessResponseBuilder()
               .setGroupId(group)
@@ -117,7 +112,7 @@ final class MessageCodec {
               .setQuerySequenceNumber(RaftCodec.index(in))
               .setFlowControlSequenceNumber(RaftCodec.index(in))
               .build();
-      case REJECTED ->
+      case APPEND_FAILURE ->
           new RejectedAppend(
               group,
               sender,
@@ -127,7 +122,7 @@ final class MessageCodec {
               RaftCodec.index(in),
               RaftCodec.index(in));
       case INSTALL -> SnapshotCodec.decode(in, sender, group, term);
-      case INSTALLING ->
+      case INSTALL_RESPONSE ->
           MODELS
               .createInstallSnapshotResponseBuilder()
               .setGroupId(group)
@@ -147,7 +142,7 @@ final class MessageCodec {
               .setLastLogTerm(RaftCodec.term(in))
               .setLastLogIndex(RaftCodec.index(in))
               .build();
-      case PRE_VOTED ->
+      case PRE_VOTE_RESPONSE ->
           MODELS
               .createPreVoteResponseBuilder()
               .setGroupId(group)
@@ -165,7 +160,7 @@ final class MessageCodec {
               .setLastLogIndex(RaftCodec.index(in))
               .setSticky(in.flag("sticky"))
               .build();
-      case VOTED ->
+      case VOTE_RESPONSE ->
           MODELS
               .createVoteResponseBuilder()
               .setGroupId(group)
@@ -173,7 +168,7 @@ final class MessageCodec {
               .setTerm(term)
               .setGranted(in.flag("granted"))
               .build();
-      case LEAD ->
+      case TRIGGER_ELECTION ->
           MODELS
               .createTriggerLeaderElectionRequestBuilder()
               .setGroupId(group)

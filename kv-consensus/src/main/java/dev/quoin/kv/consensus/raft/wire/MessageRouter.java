@@ -17,23 +17,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way between this node's groups and the same groups on other nodes. Thread-safe.
+ * Routes Raft messages between this node's groups and their replicas on other nodes. Thread-safe.
  *
- * <p>Out: each loop has an {@link #outbox} of its own, over two links per node. In: a frame is
- * decoded on the transport's thread, and handed to each loop it concerns as one task. What is
- * malformed, meant for another incarnation of this node, for a group that is not here, or for
- * another member of it than this node is now, is dropped.
+ * <p>Each loop sends through its own {@link #outbox}, over two links per node. An incoming frame is
+ * decoded on the transport thread and passed to each affected loop as one task. Messages are
+ * dropped if they are malformed or addressed to another incarnation, an unknown group or another
+ * member id.
  */
 public final class MessageRouter implements PeerHandler {
   /**
    * The links to a node.
    *
-   * @param urgent for what is small: heartbeats, votes, acknowledgements
-   * @param bulk for long entries and snapshots
+   * @param urgent carries small messages: heartbeats, votes and acknowledgements
+   * @param bulk carries large entries and snapshots
    */
   public record Links(PeerLink urgent, PeerLink bulk) {}
 
-  /** A message and the group it is for. */
   private record Delivery(RaftGroup group, RaftMessage message) {}
 
   private static final System.Logger LOG = System.getLogger(MessageRouter.class.getName());
@@ -44,37 +43,37 @@ public final class MessageRouter implements PeerHandler {
   private final Map<NodeId, Links> peers = new ConcurrentHashMap<>();
 
   /**
-   * Makes a router without links and groups.
+   * Creates a router with no links or groups.
    *
    * @param self this node, with its incarnation
-   * @param channel the group number of {@link PeerLink#send} that all its frames go under
+   * @param channel the group number to pass to {@link PeerLink#send} for all frames
    */
   public MessageRouter(NodeId self, long channel) {
     this.self = self;
     this.channel = channel;
   }
 
-  /** Uses these links to a node from now on; they stay the caller's, who closes them. */
+  /** Sets the links to a node. The caller remains responsible for closing them. */
   public void connect(NodeId peer, Links links) {
     peers.put(peer, links);
   }
 
-  /** Sends nothing more to a node. */
+  /** Stops sending to a node. */
   public void disconnect(NodeId peer) {
     peers.remove(peer);
   }
 
-  /** Hands messages for this group to it from now on. */
+  /** Starts delivering messages to a group. */
   public void join(RaftGroup group) {
     groups.put(group.id(), group);
   }
 
-  /** Drops messages for this group from now on. */
+  /** Stops delivering messages to a group. */
   public void leave(RaftGroup group) {
     groups.remove(group.id(), group);
   }
 
-  /** Returns a new way out, for one loop. */
+  /** Returns a new outbox for use by one loop. */
   public Outbox outbox() {
     return new PeerOutbox(this);
   }
@@ -85,21 +84,28 @@ public final class MessageRouter implements PeerHandler {
     try {
       frame = Frame.decode(payload);
     } catch (KvException e) {
-      LOG.log(System.Logger.Level.WARNING, "a frame of {0} is dropped: {1}", node, e.getMessage());
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "dropping an unreadable Raft frame from {0}: {1}",
+          node,
+          e.getMessage());
       return;
     }
     if (!frame.to().equals(self)) {
       LOG.log(
-          System.Logger.Level.DEBUG, "a frame of {0} for {1} is dropped", frame.from(), frame.to());
+          System.Logger.Level.DEBUG,
+          "dropping a Raft frame from {0} addressed to another node or incarnation, {1}",
+          frame.from(),
+          frame.to());
       return;
     }
     Map<RaftLoop, List<Delivery>> perLoop = new LinkedHashMap<>();
-    for (Frame.Letter letter : frame.letters()) {
-      RaftGroup addressee = groups.get((Long) letter.message().getGroupId());
-      if (addressee != null && letter.to().equals(addressee.node().getLocalEndpoint())) {
+    for (Frame.Envelope envelope : frame.envelopes()) {
+      RaftGroup recipient = groups.get((Long) envelope.message().getGroupId());
+      if (recipient != null && envelope.to().equals(recipient.node().getLocalEndpoint())) {
         perLoop
-            .computeIfAbsent(addressee.loop(), loop -> new ArrayList<>())
-            .add(new Delivery(addressee, letter.message()));
+            .computeIfAbsent(recipient.loop(), loop -> new ArrayList<>())
+            .add(new Delivery(recipient, envelope.message()));
       }
     }
     perLoop.forEach((loop, deliveries) -> loop.execute(() -> deliver(deliveries)));
@@ -113,7 +119,7 @@ public final class MessageRouter implements PeerHandler {
     return self;
   }
 
-  /** Returns the group number that all its frames go under. */
+  /** Returns the group number that is passed to {@link PeerLink#send} for all frames. */
   public long channel() {
     return channel;
   }

@@ -17,27 +17,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loop's messages to other nodes, written into frames as they come: per node one for what is
- * small, which so holds the heartbeats of all groups, and one for what is not, on a link of its
- * own. A frame leaves at the end of the turn, or when it is large enough.
+ * Batches a loop's outgoing messages into two frames per node: one for small messages, such as the
+ * heartbeats of all groups, and one for large messages, which uses a separate link. A frame is sent
+ * at the end of the turn, or earlier if it grows large.
  *
- * <p>A request to append carries as many of its entries as fit: MicroRaft counts them, whatever
- * their size, and the follower's answer says how far they went.
+ * <p>MicroRaft limits an AppendEntries request by entry count only, so entries beyond a size limit
+ * are left out. The follower's response tells the leader where to continue.
  */
 final class PeerOutbox implements Outbox {
-  /** From how many bytes on a message would hold up small ones behind it. */
+  /** The size at which a message uses the bulk link, so that it does not delay small messages. */
   private static final int BULK_BYTES = 16 << 10;
 
-  /** From how many bytes on a frame is sent before the turn ends. */
+  /** The size at which a frame is sent without waiting for the end of the turn. */
   private static final int FRAME_BYTES = 256 << 10;
 
-  /** The most that the entries of one request may hold, unless it is one entry. */
+  /** The maximum size of the entries in one request. A single entry may be larger. */
   static final int MAX_ENTRY_BYTES = 4 << 20;
 
-  /** About what a message, or an entry of it, holds beside its payload. */
+  /** The estimated size of a message or entry, excluding its payload. */
   private static final int OVERHEAD_BYTES = 32;
 
-  /** The frames to one node. */
+  /** The pending frames for one node. */
   private final class Peer {
     final NodeId id;
     @Nullable BinaryWriter urgent;
@@ -50,7 +50,7 @@ final class PeerOutbox implements Outbox {
     }
 
     void add(NodeId member, RaftMessage message) {
-      int entries = message instanceof AppendEntriesRequest append ? fitting(append) : 0;
+      int entries = message instanceof AppendEntriesRequest append ? entriesThatFit(append) : 0;
       int bytes = OVERHEAD_BYTES + payload(message, entries);
       if (bytes >= BULK_BYTES) {
         bulk = bulk == null ? Frame.begin(router.self(), id) : bulk;
@@ -66,7 +66,7 @@ final class PeerOutbox implements Outbox {
       }
     }
 
-    /** Sends what is there; what a link does not take is lost, and asked for again. */
+    /** Sends the pending frames. A frame that a link rejects is dropped, and Raft retries. */
     void flush() {
       MessageRouter.Links links = router.linksTo(id);
       send(links == null ? null : links.urgent(), urgent);
@@ -108,7 +108,7 @@ final class PeerOutbox implements Outbox {
     return router.linksTo(((NodeId) target).node()) != null;
   }
 
-  private static int fitting(AppendEntriesRequest append) {
+  private static int entriesThatFit(AppendEntriesRequest append) {
     List<LogEntry> entries = append.getLogEntries();
     long bytes = 0;
     int count = 0;

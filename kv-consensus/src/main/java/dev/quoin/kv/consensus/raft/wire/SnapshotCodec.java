@@ -15,8 +15,8 @@ import io.microraft.model.message.RaftMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a request to install a snapshot, without a chunk or with one, whose index, term,
- * count and members are those of the request.
+ * Encodes an InstallSnapshot request. Its optional chunk shares the request's index, term, chunk
+ * count and members, so those are written only once.
  */
 final class SnapshotCodec {
   private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();

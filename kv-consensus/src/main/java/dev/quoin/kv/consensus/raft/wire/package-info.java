@@ -1,6 +1,6 @@
 /**
- * What Raft nodes say to each other, as bytes: the form of each message, frames that carry many of
- * them for many groups, and the way from a loop over links to the loops of other nodes.
+ * The network protocol between Raft nodes: message encoding, frames that batch the messages of many
+ * groups, and routing between the loops of different nodes.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.raft.wire.MessageRouter}. May use {@code raft.codec},
  * {@code raft.loop} and {@code spi.transport}.

@@ -3,16 +3,16 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import java.util.List;
 
 /**
- * A state that a peer holds still while somebody with an older state of the same group learns, page
- * by page, what is different.
+ * A snapshot that a peer holds open for an incremental transfer, in which a replica with an older
+ * state of the same group reads the differences page by page.
  *
- * @param id tells it from other states that the peer holds
- * @param index every entry of the log up to here is in it; there may be later ones
- * @param bytes about how many bytes of keys and values it has
+ * @param id identifies the snapshot on the peer
+ * @param index the snapshot includes at least the entries up to this index
+ * @param bytes the approximate size of its keys and values
  * @param tables the names of its tables
  */
 public record Difference(long id, long index, long bytes, List<String> tables) {
-  /** Keeps a copy of the list. */
+  /** Copies the list. */
   public Difference {
     tables = List.copyOf(tables);
   }

@@ -15,10 +15,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The binary form of what nodes say to each other about the difference of two states: a byte of
- * format and the fields of the record in their order, as {@link BinaryWriter} puts them; a page
- * stands behind a CRC32C of all that, as it says what is to be removed. Byte strings are views of
- * the input.
+ * Encodes the messages of an incremental snapshot transfer as a format byte followed by the
+ * record's fields in order. A page is preceded by its CRC32C, because it determines which keys are
+ * deleted. Decoded byte strings are views of the input.
  */
 public final class DifferenceCodec {
   private static final int FORMAT = 1;
@@ -26,7 +25,7 @@ public final class DifferenceCodec {
 
   private DifferenceCodec() {}
 
-  /** Returns the binary form of a state that is held. */
+  /** Encodes the description of an open snapshot. */
   public static Bytes encode(Difference difference) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(difference.id());
     out.number(difference.index()).number(difference.bytes()).number(difference.tables().size());
@@ -34,13 +33,13 @@ public final class DifferenceCodec {
     return out.finish();
   }
 
-  /** Returns the state of a binary form. */
+  /** Decodes the description of an open snapshot. */
   public static Difference difference(Bytes input) {
     BinaryReader in = open(input, "difference");
     long id = in.number();
     long index = in.number();
     long bytes = in.number();
-    // A name takes a byte at least: no list is made for more than can be there.
+    // A name takes at least one byte, which bounds the allocation for corrupt input.
     int count = in.number("tables", 0, in.remaining());
     List<String> tables = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -50,31 +49,31 @@ public final class DifferenceCodec {
     return new Difference(id, index, bytes, tables);
   }
 
-  /** Returns the binary form of a place, by which a page is asked for. */
-  public static Bytes encode(DifferencePage.Place place) {
+  /** Encodes a request for a page. */
+  public static Bytes encode(DifferencePage.Location location) {
     return new BinaryWriter()
         .octet(FORMAT)
-        .number(place.id())
-        .number(place.since())
-        .text(place.table())
-        .optional(place.after())
+        .number(location.id())
+        .number(location.since())
+        .text(location.table())
+        .optional(location.after())
         .finish();
   }
 
-  /** Returns the place of a binary form. */
-  public static DifferencePage.Place place(Bytes input) {
-    BinaryReader in = open(input, "place in a difference");
+  /** Decodes a request for a page. */
+  public static DifferencePage.Location location(Bytes input) {
+    BinaryReader in = open(input, "snapshot page request");
     long id = in.number();
     long since = in.number();
     String table = in.text("table", MAX_NAME_BYTES);
-    DifferencePage.Place place =
-        new DifferencePage.Place(
+    DifferencePage.Location location =
+        new DifferencePage.Location(
             id, since, table, in.optional("after", CommandCodec.MAX_KEY_BYTES));
     in.end();
-    return place;
+    return location;
   }
 
-  /** Returns the binary form of a page. */
+  /** Encodes a page. */
   public static Bytes encode(DifferencePage page) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).optional(page.end());
     out.number(page.written().size());
@@ -86,20 +85,20 @@ public final class DifferenceCodec {
   }
 
   /**
-   * Returns the page of a binary form.
+   * Decodes a page.
    *
-   * @throws KvException DAMAGED if it was changed on its way
+   * @throws KvException DAMAGED if its checksum does not match
    */
   public static DifferencePage page(Bytes input) {
     int head = Math.min(Integer.BYTES, input.length());
     Bytes body = input.slice(head, input.length());
     if (head < Integer.BYTES || input.asByteBuffer().getInt() != checksum(body)) {
       throw KvException.notApplied(
-          ErrorCode.DAMAGED, "page of a difference: it was changed on its way");
+          ErrorCode.DAMAGED, "snapshot page was corrupted in transit (checksum mismatch)");
     }
-    BinaryReader in = open(body, "page of a difference");
+    BinaryReader in = open(body, "snapshot page");
     Bytes end = in.optional("end", CommandCodec.MAX_KEY_BYTES);
-    // A key and a value take a byte each: no list is made for more than can be there.
+    // An entry takes at least two bytes, which bounds the allocation for corrupt input.
     int count = in.number("entries", 0, in.remaining() / 2);
     List<Stored> written = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

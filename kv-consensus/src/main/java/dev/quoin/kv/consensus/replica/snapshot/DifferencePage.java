@@ -5,29 +5,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a part of a table has, for somebody who has an older state of it. Whatever is in the table
- * and was not written since, he has as well, and is told only by its checksum; whatever else he has
- * there is gone.
+ * One key range of a table in an incremental transfer. Entries written after the receiver's applied
+ * index are sent in full. The receiver already has the others, so only their checksums are sent.
+ * The receiver deletes any other entry that it has in the range.
  *
- * @param end the last key of the part, or null if the table ends with it
- * @param written what was written since, in order of the keys
- * @param kept the checksums of the other entries, four bytes each, in order of their keys
- * @param keptKeys a CRC32C over the keys of those
- * @param bytes how many bytes of keys and values the part has
+ * @param end the last key of the range, or null if the range extends to the end of the table
+ * @param written the newer entries, in key order
+ * @param kept the four-byte checksums of the unchanged entries, in key order
+ * @param keptKeys a CRC32C of the keys of the unchanged entries
+ * @param bytes the size of all keys and values in the range
  */
 public record DifferencePage(
     @Nullable Bytes end, List<Stored> written, Bytes kept, int keptKeys, long bytes) {
-  /** Keeps a copy of the list. */
+  /** Copies the list. */
   public DifferencePage {
     written = List.copyOf(written);
   }
 
-  /**
-   * What an engine has for a key.
-   *
-   * @param key the key
-   * @param value the value, with the header in front of it
-   */
+  /** A key and its value as the engine stores it, including the value header. */
   public record Stored(Bytes key, Bytes value) {
     int bytes() {
       return key.length() + value.length();
@@ -35,17 +30,17 @@ public record DifferencePage(
   }
 
   /**
-   * Where a page begins: all that is needed to make it.
+   * Identifies a page, with everything that the sender needs to build it.
    *
-   * @param id the state
-   * @param since the last entry of the log that is in the older state
+   * @param id the snapshot's id
+   * @param since the receiver's applied index
    * @param table the name of the table
-   * @param after the key behind which it begins, or null for the first one
+   * @param after the key after which the page starts, or null for the first page
    */
-  public record Place(long id, long since, String table, @Nullable Bytes after) {}
+  public record Location(long id, long since, String table, @Nullable Bytes after) {}
 
-  /** Returns how many bytes go over the wire for it, but for a few. */
-  long movedBytes() {
+  /** Returns the approximate encoded size of this page. */
+  long transferredBytes() {
     return kept.length() + written.stream().mapToLong(Stored::bytes).sum();
   }
 }

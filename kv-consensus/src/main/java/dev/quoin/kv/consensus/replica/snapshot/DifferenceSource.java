@@ -24,26 +24,25 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states that a replica holds still for others to compare theirs with: snapshots of its engine,
- * one for each who asks, let go when nobody has read them for a while. Thread-safe; blocks on the
- * disk.
+ * Serves incremental transfers. Opens an engine snapshot for each requester, and closes it after a
+ * period without reads. Thread-safe; blocks on disk I/O.
  */
 final class DifferenceSource {
-  /** What a page says at most, unless it is one entry. */
+  /** A page ends once its full entries reach this size. */
   private static final int PAGE_BYTES = 512 << 10;
 
-  /** How much of the state a page is made of at most, so that a turn is short. */
+  /** A page also ends once this many bytes have been scanned, which keeps each task short. */
   private static final int READ_BYTES = 4 << 20;
 
-  /** How many states are held at once; the one that was not read for longest gives way. */
-  private static final int MAX_HELD = 4;
+  /** The maximum number of open snapshots. The least recently read one is evicted. */
+  private static final int MAX_OPEN = 4;
 
-  private static final class Held {
+  private static final class OpenSnapshot {
     final StorageEngine engine;
     final Snapshot snapshot;
     volatile long usedAtNanos;
 
-    Held(StorageEngine engine, long nowNanos) {
+    OpenSnapshot(StorageEngine engine, long nowNanos) {
       this.engine = engine;
       this.snapshot = engine.snapshot();
       this.usedAtNanos = nowNanos;
@@ -52,7 +51,7 @@ final class DifferenceSource {
 
   private final SnapshotSource.Origin origin;
   private final Platform platform;
-  private final Map<Long, Held> held = new HashMap<>();
+  private final Map<Long, OpenSnapshot> snapshots = new HashMap<>();
   private boolean closed;
 
   DifferenceSource(SnapshotSource.Origin origin, Platform platform) {
@@ -64,37 +63,38 @@ final class DifferenceSource {
     if (closed) {
       throw KvException.notApplied(ErrorCode.CLOSED, "the replica is closed");
     }
-    if (held.size() >= MAX_HELD) {
-      Held oldest = Collections.min(held.values(), Comparator.comparing(all -> all.usedAtNanos));
-      letGo(oldest::equals);
+    if (snapshots.size() >= MAX_OPEN) {
+      OpenSnapshot oldest =
+          Collections.min(snapshots.values(), Comparator.comparing(all -> all.usedAtNanos));
+      closeMatching(oldest::equals);
     }
-    // Asked for before, so that it is not ahead of what the snapshot has.
+    // Read the index first, so that it is not ahead of the snapshot.
     long index = origin.applied();
-    Held fresh = new Held(origin.engine(), platform.clock().nanos());
+    OpenSnapshot fresh = new OpenSnapshot(origin.engine(), platform.clock().nanos());
     long id = platform.random().nextLong() >>> 1;
-    held.put(id, fresh);
-    // Asked for behind, so that no table of the snapshot is missing.
+    snapshots.put(id, fresh);
+    // List the tables afterwards, so that none of the snapshot's tables is missed.
     List<String> tables = List.copyOf(fresh.engine.tableNames());
     return new Difference(id, index, fresh.engine.statistics().liveBytes(), tables);
   }
 
-  private synchronized Held find(long id) {
-    Held found = held.get(id);
+  private synchronized OpenSnapshot find(long id) {
+    OpenSnapshot found = snapshots.get(id);
     if (found == null) {
       throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, "state " + id + " is not held any more: ask for another");
+          ErrorCode.NOT_FOUND, "snapshot " + id + " is no longer open; request a new one");
     }
     found.usedAtNanos = platform.clock().nanos();
     return found;
   }
 
-  DifferencePage page(DifferencePage.Place place) {
-    Held state = find(place.id());
-    Bytes after = place.after();
+  DifferencePage page(DifferencePage.Location location) {
+    OpenSnapshot state = find(location.id());
+    Bytes after = location.after();
     KeyRange rest = after == null ? KeyRange.all() : KeyRange.atLeast(KeyRange.after(after));
-    Page page = new Page(place);
+    PageBuilder page = new PageBuilder(location);
     try (Cursor cursor =
-        state.snapshot.scan(state.engine.table(place.table()), ScanRange.forward(rest))) {
+        state.snapshot.scan(state.engine.table(location.table()), ScanRange.forward(rest))) {
       while (cursor.next()) {
         if (page.add(cursor.key(), cursor.value())) {
           return page.upTo(cursor.key());
@@ -104,14 +104,13 @@ final class DifferenceSource {
       if (e.code() != ErrorCode.NOT_FOUND) {
         throw e;
       }
-      // The table was made later than the snapshot, so that it has nothing in it.
+      // The table was created after the snapshot, so it is empty in the snapshot.
     }
     return page.upTo(null);
   }
 
-  /** A page that is being made. */
-  private static final class Page {
-    private final DifferencePage.Place place;
+  private static final class PageBuilder {
+    private final DifferencePage.Location location;
     private final boolean versioned;
     private final List<Stored> written = new ArrayList<>();
     private final BinaryWriter kept = new BinaryWriter();
@@ -119,16 +118,17 @@ final class DifferenceSource {
     private long writtenBytes;
     private long bytes;
 
-    Page(DifferencePage.Place place) {
-      this.place = place;
-      this.versioned = StoreLayout.isKeyspace(place.table());
+    PageBuilder(DifferencePage.Location location) {
+      this.location = location;
+      this.versioned = StoreLayout.isKeyspace(location.table());
     }
 
-    /** Adds an entry; returns whether that is enough for a page. */
+    /** Adds an entry, and returns whether the page is now full. */
     boolean add(Bytes key, Bytes value) {
       Stored entry = new Stored(key, value);
       bytes += entry.bytes();
-      if (versioned && ValueHeader.decode(place.table(), key, value).index() <= place.since()) {
+      if (versioned
+          && ValueHeader.decode(location.table(), key, value).index() <= location.since()) {
         int checksum = ValueHeader.checksum(value);
         for (int shift = 24; shift >= 0; shift -= 8) {
           kept.octet(checksum >>> shift);
@@ -146,26 +146,27 @@ final class DifferenceSource {
     }
   }
 
-  /** Lets go of the states that nobody has read for a while. */
+  /** Closes the snapshots that have not been read for {@code keepNanos}. */
   void tick(long keepNanos) {
     long now = platform.clock().nanos();
-    letGo(state -> now - state.usedAtNanos >= keepNanos);
+    closeMatching(state -> now - state.usedAtNanos >= keepNanos);
   }
 
   synchronized void close() {
     closed = true;
-    letGo(state -> true);
+    closeMatching(state -> true);
   }
 
-  private synchronized void letGo(Predicate<Held> which) {
-    held.values()
+  private synchronized void closeMatching(Predicate<OpenSnapshot> which) {
+    snapshots
+        .values()
         .removeIf(
             state -> {
-              boolean goes = which.test(state);
-              if (goes) {
+              boolean matches = which.test(state);
+              if (matches) {
                 state.snapshot.close();
               }
-              return goes;
+              return matches;
             });
   }
 }

@@ -13,19 +13,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a state over by what is different, for a replica that has most of it: makes a checkpoint of
- * its own engine, and turns that into the state of the peer, table by table and page by page.
+ * An incremental snapshot transfer, for a replica that already has most of the data. Checkpoints
+ * the local engine and updates the copy to the peer's state, table by table and page by page.
  */
 final class DifferenceTransfer extends Transfer {
-  /** What is read to be compared goes through the throttle at this part of what is moved. */
+  /** Bytes that are only compared, not sent, count one quarter toward the throttle. */
   private static final int READ_SHARE = 4;
 
   private @Nullable StorageEngine incoming;
 
-  /** Of the one step that is under way. */
+  /** The transfer's progress, here and below, is accessed only by the running step. */
   private long compared;
 
-  private long moved;
+  private long transferred;
 
   DifferenceTransfer(Parts parts, Consumer<Throwable> onFailure) {
     super(parts, onFailure);
@@ -33,34 +33,34 @@ final class DifferenceTransfer extends Transfer {
 
   @Override
   void start() throws IOException {
-    Path directory = parts.engine().home().vacate();
+    Path directory = parts.engine().home().clearIncoming();
     parts.engine().checkpoint(directory);
     ReplicaEngine.Opener opener = parts.engine().opener();
-    StorageEngine own = opener.open(directory);
-    incoming = own;
-    long since = KeyspaceStateMachine.open(own, StoreLayout.unlogged(own)).appliedIndex();
+    StorageEngine local = opener.open(directory);
+    incoming = local;
+    long since = KeyspaceStateMachine.open(local, StoreLayout.unlogged(local)).appliedIndex();
     open(
         () -> parts.peer().compare(parts.index()),
         difference -> {
-          check(own, difference);
-          new Walk(own, difference, since).next(0);
+          check(local, difference);
+          new PageWalker(local, difference, since).next(0);
         });
   }
 
-  private void check(StorageEngine own, Difference difference) {
+  private void check(StorageEngine local, Difference difference) {
     checkIndex(difference.index());
-    long here = own.statistics().liveBytes();
-    if (here < difference.bytes() / 2) {
+    long localBytes = local.statistics().liveBytes();
+    if (localBytes < difference.bytes() / 2) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "only %s of about %s bytes are here: it is cheaper to copy files"
-              .formatted(here, difference.bytes()));
+          "a full copy is cheaper than an incremental transfer because this replica has only %s of about %s bytes"
+              .formatted(localBytes, difference.bytes()));
     }
   }
 
-  /** The way through the tables of the peer's state. */
-  private final class Walk {
-    private final StorageEngine own;
+  /** Iterates over the pages of the peer's tables. */
+  private final class PageWalker {
+    private final StorageEngine local;
     private final Difference difference;
     private final long since;
     private final DifferenceWriter writer;
@@ -68,18 +68,18 @@ final class DifferenceTransfer extends Transfer {
     private @Nullable String table;
     private @Nullable Bytes after;
 
-    Walk(StorageEngine own, Difference difference, long since) {
-      this.own = own;
+    PageWalker(StorageEngine local, Difference difference, long since) {
+      this.local = local;
       this.difference = difference;
       this.since = since;
-      this.writer = new DifferenceWriter(own, StoreLayout.unlogged(own));
+      this.writer = new DifferenceWriter(local, StoreLayout.unlogged(local));
       this.tables = difference.tables().iterator();
     }
 
     /**
-     * Asks for the next page, or ends.
+     * Requests the next page, or finishes the transfer.
      *
-     * @param cost what the page before is to count for the throttle
+     * @param cost the bytes to charge to the throttle for the previous page
      */
     void next(int cost) throws IOException {
       if (table == null && tables.hasNext()) {
@@ -88,23 +88,23 @@ final class DifferenceTransfer extends Transfer {
       }
       if (table == null) {
         writer.dropAllBut(difference.tables());
-        own.sync();
+        local.sync();
         release();
         finish();
         return;
       }
-      var place = new DifferencePage.Place(difference.id(), since, table, after);
-      fetch(cost, () -> parts.peer().page(place), page -> take(place, page));
+      var location = new DifferencePage.Location(difference.id(), since, table, after);
+      fetch(cost, () -> parts.peer().page(location), page -> take(location, page));
     }
 
-    private void take(DifferencePage.Place place, DifferencePage page) throws IOException {
-      writer.write(place, page);
+    private void take(DifferencePage.Location location, DifferencePage page) throws IOException {
+      writer.write(location, page);
       after = page.end();
       table = after == null ? null : table;
       compared += page.bytes();
-      moved += page.movedBytes();
-      parts.listener().compared(compared, difference.bytes(), moved);
-      next((int) (page.movedBytes() + page.bytes() / READ_SHARE));
+      transferred += page.transferredBytes();
+      parts.listener().compared(compared, difference.bytes(), transferred);
+      next((int) (page.transferredBytes() + page.bytes() / READ_SHARE));
     }
   }
 

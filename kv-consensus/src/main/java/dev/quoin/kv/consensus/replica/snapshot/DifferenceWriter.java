@@ -20,21 +20,21 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What turns an older state of a group into a newer one, page by page.
+ * Updates an older state of a group to a newer one, page by page.
  *
- * <p>Both are what the group's log makes of nothing, up to some entry. So what the newer one has
- * and was not written since is in the older one as well, the very same, and in the same order: a
- * checksum is enough to tell it from what is gone. Should that ever not hold, the checksums do not
- * come out, and the state is refused.
+ * <p>Both states result from applying a prefix of the same log. Every entry of the newer state that
+ * was written before the older state's index therefore exists unchanged, and in the same order, in
+ * the older state, and a checksum suffices to tell it from a deleted entry. If that assumption is
+ * violated, the checksums do not match and the transfer fails.
  */
 final class DifferenceWriter {
-  /** How much is written at once. */
+  /** The size at which a write batch is flushed. */
   private static final long BATCH_BYTES = 4 << 20;
 
   private final StorageEngine engine;
   private final Durability durability;
 
-  /** Makes what changes an engine that nobody else uses. */
+  /** Creates a writer, which needs exclusive use of the engine. */
   DifferenceWriter(StorageEngine engine, Durability durability) {
     this.engine = engine;
     this.durability = durability;
@@ -50,14 +50,14 @@ final class DifferenceWriter {
   }
 
   /**
-   * Brings the part of a table that a page speaks of to what it says.
+   * Updates a page's key range to match the page.
    *
-   * @throws KvException DAMAGED if the states are not of one log, and as the engine
+   * @throws KvException DAMAGED if the two states come from different logs; any engine failure
    */
-  void write(DifferencePage.Place place, DifferencePage page) {
-    Table table = engine.table(place.table());
+  void write(DifferencePage.Location location, DifferencePage page) {
+    Table table = engine.table(location.table());
     try (WriteBatch batch = engine.newBatch()) {
-      removeGone(table, range(place.after(), page.end()), page, batch);
+      deleteRemovedKeys(table, range(location.after(), page.end()), page, batch);
       for (Stored entry : page.written()) {
         batch.put(table, entry.key(), entry.value());
         flush(batch, BATCH_BYTES);
@@ -71,22 +71,23 @@ final class DifferenceWriter {
         after == null ? null : KeyRange.after(after), end == null ? null : KeyRange.after(end));
   }
 
-  private void removeGone(Table table, KeyRange range, DifferencePage page, WriteBatch batch) {
+  private void deleteRemovedKeys(
+      Table table, KeyRange range, DifferencePage page, WriteBatch batch) {
     boolean versioned = StoreLayout.isKeyspace(table.name());
     ByteBuffer kept = page.kept().asByteBuffer();
     CRC32C keptKeys = new CRC32C();
     Iterator<Stored> written = page.written().iterator();
     Stored next = written.hasNext() ? written.next() : null;
-    try (Cursor own = engine.scan(table, ScanRange.forward(range))) {
-      while (own.next()) {
-        Bytes key = own.key();
+    try (Cursor local = engine.scan(table, ScanRange.forward(range))) {
+      while (local.next()) {
+        Bytes key = local.key();
         while (next != null && next.key().compareTo(key) < 0) {
           next = written.hasNext() ? written.next() : null;
         }
         if (next != null && next.key().equals(key)) {
           continue;
         }
-        if (versioned && isNext(kept, table, key, own.value())) {
+        if (versioned && isNext(kept, table, key, local.value())) {
           kept.getInt();
           keptKeys.update(key.asByteBuffer());
         } else {
@@ -98,7 +99,7 @@ final class DifferenceWriter {
     if (kept.hasRemaining() || (int) keptKeys.getValue() != page.keptKeys()) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "table %s: %s entries that the peer has since before are not here"
+          "table %s does not match the peer's copy: %s unchanged entries are missing locally, or their keys differ"
               .formatted(table.name(), kept.remaining() / Integer.BYTES));
     }
   }

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a state over whole: the files of a checkpoint, written to disk in chunks as they come. */
+/** A full snapshot transfer, which downloads the files of a checkpoint chunk by chunk. */
 final class FileTransfer extends Transfer {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,254}");
 
   private final ReplicaDirectory home;
   private final FileStore files;
 
-  /** Of the one step that is under way. */
+  /** The transfer's progress, here and below, is accessed only by the running step. */
   private @Nullable SnapshotManifest manifest;
 
   private int file;
@@ -47,27 +47,31 @@ final class FileTransfer extends Transfer {
       boolean plain = NAME.matcher(each.name()).matches();
       if (!plain || each.length() < 0 || !names.add(each.name())) {
         throw KvException.notApplied(
-            ErrorCode.DAMAGED, "snapshot file " + each + " (expected: a name of its own)");
+            ErrorCode.DAMAGED,
+            "invalid file in the snapshot manifest: "
+                + each
+                + " (expected: a unique plain name and a length >= 0)");
       }
     }
     manifest = opened;
-    files.createDirectories(home.vacate());
+    files.createDirectories(home.clearIncoming());
     next();
   }
 
-  /** Asks for the next chunk, or ends. Empty files have none. */
+  /** Requests the next chunk, or finishes the transfer. Empty files have no chunks. */
   private void next() throws IOException {
-    SnapshotManifest whole = Objects.requireNonNull(manifest);
-    while (file < whole.files().size()) {
-      SnapshotFile current = whole.files().get(file);
+    SnapshotManifest listing = Objects.requireNonNull(manifest);
+    while (file < listing.files().size()) {
+      SnapshotFile current = listing.files().get(file);
       if (target == null) {
         target = files.open(home.incoming().resolve(current.name()), OpenMode.CREATE);
         position = 0;
       }
       if (position < current.length()) {
         int length = (int) Math.min(SnapshotChunk.MAX_BYTES, current.length() - position);
-        SnapshotChunk.Place place = new SnapshotChunk.Place(whole.id(), file, position, length);
-        fetch(length, () -> parts.peer().read(place), chunk -> write(place, chunk));
+        SnapshotChunk.Location location =
+            new SnapshotChunk.Location(listing.id(), file, position, length);
+        fetch(length, () -> parts.peer().read(location), chunk -> write(location, chunk));
         return;
       }
       target.sync();
@@ -78,16 +82,16 @@ final class FileTransfer extends Transfer {
     finish();
   }
 
-  private void write(SnapshotChunk.Place asked, SnapshotChunk chunk) throws IOException {
-    if (!chunk.isWhole(asked)) {
+  private void write(SnapshotChunk.Location requested, SnapshotChunk chunk) throws IOException {
+    if (!chunk.isValidFor(requested)) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "chunk %s is not what was asked for (%s), or was changed on its way"
-              .formatted(chunk.place(), asked));
+          "snapshot chunk %s does not match the request %s or was corrupted in transit"
+              .formatted(chunk.location(), requested));
     }
     Objects.requireNonNull(target).write(chunk.content().asByteBuffer(), position);
-    position += asked.length();
-    received += asked.length();
+    position += requested.length();
+    received += requested.length();
     parts.listener().received(received, Objects.requireNonNull(manifest).bytes());
     next();
   }

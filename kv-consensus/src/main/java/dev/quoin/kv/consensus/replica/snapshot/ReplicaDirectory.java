@@ -12,24 +12,23 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The directory of one replica's data: its engine, and what is under way to take its place.
+ * A replica's data directory, which holds its engine and any snapshots in transfer.
  *
  * <pre>
- *   current       which engine-N counts: replaced in one step
- *   engine-N      the engine
- *   engine-N+1    a state that is being received
+ *   current       names the active engine-N; replaced atomically
+ *   engine-N      the active engine
+ *   engine-N+1    a snapshot that is being received
  *   snapshot-M    a checkpoint that is being sent
  * </pre>
  *
- * A state that is received is nothing until {@link #adopt}, and everything afterwards: there is no
- * moment at which half of it could be read. What else a crash leaves behind is removed on opening.
- * For one thread at a time.
+ * A received snapshot becomes active atomically in {@link #adopt}, so a partial one is never
+ * visible. Opening the directory removes whatever a crash left behind. Not thread-safe.
  */
 public final class ReplicaDirectory {
   private static final Bytes CURRENT = Bytes.utf8("current");
   private static final String ENGINE = "engine-";
   private static final String SNAPSHOT = "snapshot-";
-  private static final String GONE = ".gone";
+  private static final String DELETED_SUFFIX = ".gone";
 
   private final FileStore files;
   private final Path root;
@@ -42,9 +41,9 @@ public final class ReplicaDirectory {
   }
 
   /**
-   * Opens a home, which is made if there is none, and removes what does not count.
+   * Opens or creates the directory, and removes inactive engines and checkpoints.
    *
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW, IO_ERROR
+   * @throws KvException DAMAGED, FORMAT_TOO_NEW or IO_ERROR
    */
   public static ReplicaDirectory open(FileStore files, Path root) {
     try {
@@ -62,39 +61,37 @@ public final class ReplicaDirectory {
     }
   }
 
-  /** Returns the directory of the engine that counts. */
+  /** Returns the directory of the active engine. */
   public Path engine() {
     return root.resolve(ENGINE + number);
   }
 
-  /**
-   * Returns the file of the saved history. Earlier releases delete it with the home, by its prefix.
-   */
+  /** Returns the history file. The "current" prefix makes older releases delete it too. */
   public Path history() {
     return root.resolve(CURRENT.toUtf8() + "-history");
   }
 
-  /** Returns the directory of a checkpoint to be sent. */
+  /** Returns the directory for an outgoing checkpoint. */
   Path snapshot(long id) {
     return root.resolve(SNAPSHOT + Long.toUnsignedString(id));
   }
 
-  /** Removes whatever an attempt to receive a state has left; returns where another one may go. */
-  Path vacate() throws IOException {
+  /** Removes the remains of an earlier transfer, and returns the directory for a new one. */
+  Path clearIncoming() throws IOException {
     remove(incoming());
     return incoming();
   }
 
-  /** Returns the directory of a state that is being received. */
+  /** Returns the directory of the snapshot that is being received. */
   Path incoming() {
     return root.resolve(ENGINE + (number + 1));
   }
 
   /**
-   * Lets the state that was received, which is durable, take the place of the engine, which is
+   * Makes the received snapshot the active engine. The snapshot must be durable and the old engine
    * closed.
    *
-   * @throws KvException IO_ERROR (IN_DOUBT): a restart finds the one or the other
+   * @throws KvException IO_ERROR (IN_DOUBT); a restart then finds either the old or the new engine
    */
   public void adopt() {
     try {
@@ -105,11 +102,12 @@ public final class ReplicaDirectory {
       number = next;
       remove(old);
     } catch (IOException e) {
-      throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot adopt a state in " + root, e);
+      throw KvException.inDoubt(
+          ErrorCode.IO_ERROR, "cannot switch to the received snapshot in " + root, e);
     }
   }
 
-  /** Removes a directory of files, if it is there. */
+  /** Removes a directory and its files, if it exists. Does not descend into subdirectories. */
   void remove(Path directory) throws IOException {
     remove(files, directory);
   }
@@ -124,31 +122,31 @@ public final class ReplicaDirectory {
   }
 
   /**
-   * Removes the home with all that is in it; nobody uses it any more. It is gone at once, whenever
-   * this ends: what is left behind is for {@link #removeLeftovers}.
+   * Deletes this directory, which must no longer be in use. It is renamed first, so deletion
+   * appears atomic; {@link #removeLeftovers} cleans up after a crash.
    *
    * @throws KvException IO_ERROR (IN_DOUBT)
    */
   public void destroy() {
     try {
-      Path gone = root.resolveSibling(root.getFileName() + GONE);
-      files.rename(root, gone);
-      removeGone(files, gone);
+      Path deleted = root.resolveSibling(root.getFileName() + DELETED_SUFFIX);
+      files.rename(root, deleted);
+      removeDeleted(files, deleted);
     } catch (IOException e) {
       throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot remove " + root, e);
     }
   }
 
-  /** Removes what is left of homes in a directory that were destroyed. */
+  /** Removes the partly deleted replica directories in {@code directory}. */
   public static void removeLeftovers(FileStore files, Path directory) throws IOException {
     for (Path home : files.list(directory)) {
-      if (home.getFileName().toString().endsWith(GONE)) {
-        removeGone(files, home);
+      if (home.getFileName().toString().endsWith(DELETED_SUFFIX)) {
+        removeDeleted(files, home);
       }
     }
   }
 
-  private static void removeGone(FileStore files, Path home) throws IOException {
+  private static void removeDeleted(FileStore files, Path home) throws IOException {
     for (Path path : files.list(home)) {
       if (path.getFileName().toString().startsWith(CURRENT.toUtf8())) {
         files.delete(path);
@@ -166,8 +164,8 @@ public final class ReplicaDirectory {
   private void removeOthers() throws IOException {
     for (Path path : files.list(root)) {
       String name = path.getFileName().toString();
-      boolean ours = name.startsWith(ENGINE) || name.startsWith(SNAPSHOT);
-      if (ours && !path.equals(engine())) {
+      boolean isEngineOrSnapshot = name.startsWith(ENGINE) || name.startsWith(SNAPSHOT);
+      if (isEngineOrSnapshot && !path.equals(engine())) {
         remove(path);
       }
     }

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * The engine of one replica, which another state may take the place of. Thread-safe; {@link #adopt}
- * is called by the thread that applies.
+ * Holds a replica's engine, which a received snapshot can replace. Thread-safe; only the apply
+ * thread calls {@link #adopt}.
  */
 public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable {
-  /** Opens engines of one kind. */
+  /** Opens storage engines of one type. */
   public interface Opener {
     /**
-     * Opens or makes an engine.
+     * Opens or creates an engine.
      *
-     * @throws dev.quoin.kv.KvException as the factory of the engine says
+     * @throws dev.quoin.kv.KvException if the engine's factory fails
      */
     StorageEngine open(Path directory);
   }
@@ -31,9 +31,9 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   private volatile long diskBytes;
 
   /**
-   * Opens the engine that counts.
+   * Opens the active engine.
    *
-   * @throws dev.quoin.kv.KvException as the engine, and as the state machine
+   * @throws dev.quoin.kv.KvException if the engine or its state machine cannot be opened
    */
   public ReplicaEngine(ReplicaDirectory home, Opener opener) {
     this.home = home;
@@ -43,7 +43,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     this.applied = () -> machine.appliedIndex();
   }
 
-  /** Goes by what a replica says that it has applied: it may do so with another state machine. */
+  /** Sets the source of the applied index, because the replica may reopen its state machine. */
   public void follow(LongSupplier appliedIndex) {
     applied = appliedIndex;
   }
@@ -61,7 +61,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     }
   }
 
-  /** Returns the state machine on the engine that counts. */
+  /** Returns the state machine that was opened on the active engine. */
   public KeyspaceStateMachine machine() {
     return machine;
   }
@@ -71,7 +71,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     return engine;
   }
 
-  /** Returns the size on disk, or the last one known while another state takes this one's place. */
+  /** Returns the size on disk, or the last known size while the engine is being replaced. */
   public long diskBytes() {
     try {
       diskBytes = engine.statistics().diskBytes();
@@ -84,10 +84,10 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   }
 
   /**
-   * Closes the engine and opens the state that a {@link SnapshotInstall} has received: what {@code
-   * Replica.replace} is handed.
+   * Closes the engine and opens the snapshot that a {@link SnapshotInstall} has received. Pass this
+   * method to {@code Replica.replace}.
    *
-   * @throws dev.quoin.kv.KvException if that fails; the replica must stop
+   * @throws dev.quoin.kv.KvException if the switch fails; the replica must then stop
    */
   public KeyspaceStateMachine adopt() {
     engine.close();
@@ -115,7 +115,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
     engine.checkpoint(target);
   }
 
-  /** Closes the engine. May be called twice. */
+  /** Closes the engine. Idempotent. */
   @Override
   public void close() {
     engine.close();

@@ -6,45 +6,45 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A part of a file of a snapshot.
+ * A piece of a snapshot file.
  *
- * @param place where it belongs
- * @param content its bytes
- * @param checksum a CRC32C over place and content, made where they were read
+ * @param location the chunk's location in the snapshot
+ * @param content the chunk's bytes
+ * @param checksum a CRC32C of the location and content, computed by the sender
  */
-public record SnapshotChunk(Place place, Bytes content, int checksum) {
-  /** The most bytes of one chunk. */
+public record SnapshotChunk(Location location, Bytes content, int checksum) {
+  /** The maximum size of a chunk. */
   public static final int MAX_BYTES = 512 << 10;
 
   /**
-   * Where a chunk belongs: all that is needed to read it.
+   * Identifies a chunk, with everything that the sender needs to read it.
    *
-   * @param id the snapshot
-   * @param file the file's place in the manifest
-   * @param position the first byte
-   * @param length how many bytes
+   * @param id the snapshot's id
+   * @param file the file's index in the manifest
+   * @param position the offset in the file
+   * @param length the length in bytes
    */
-  public record Place(long id, int file, long position, int length) {}
+  public record Location(long id, int file, long position, int length) {}
 
-  static SnapshotChunk of(Place place, Bytes content) {
-    return new SnapshotChunk(place, content, checksum(place, content));
+  static SnapshotChunk of(Location location, Bytes content) {
+    return new SnapshotChunk(location, content, checksum(location, content));
   }
 
-  /** Returns whether it is what was asked for and was not changed on its way. */
-  boolean isWhole(Place asked) {
-    return place.equals(asked)
-        && content.length() == asked.length()
-        && checksum == checksum(place, content);
+  /** Returns whether this is the requested chunk and its checksum matches. */
+  boolean isValidFor(Location requested) {
+    return location.equals(requested)
+        && content.length() == requested.length()
+        && checksum == checksum(location, content);
   }
 
-  private static int checksum(Place place, Bytes content) {
+  private static int checksum(Location location, Bytes content) {
     CRC32C crc = new CRC32C();
     crc.update(
         ByteBuffer.allocate(24)
-            .putLong(place.id())
-            .putInt(place.file())
-            .putLong(place.position())
-            .putInt(place.length())
+            .putLong(location.id())
+            .putInt(location.file())
+            .putLong(location.position())
+            .putInt(location.length())
             .flip());
     crc.update(UnsafeBytes.array(content), UnsafeBytes.offset(content), content.length());
     return (int) crc.getValue();

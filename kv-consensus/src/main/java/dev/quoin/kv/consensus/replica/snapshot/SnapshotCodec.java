@@ -10,20 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of what nodes say to each other about snapshots: a byte of format, a byte of
- * kind, and the fields of the record in their order, as {@link BinaryWriter} puts them. Decoding
- * throws INVALID_ARGUMENT with the place, or FORMAT_TOO_NEW; byte strings are views of the input.
+ * Encodes the messages of a full snapshot transfer as a format byte, a kind byte and the record's
+ * fields in order. Decoding throws INVALID_ARGUMENT for malformed input, or FORMAT_TOO_NEW. Decoded
+ * byte strings are views of the input.
  */
 public final class SnapshotCodec {
   private static final int FORMAT = 1;
   private static final int MANIFEST = 1;
-  private static final int PLACE = 2;
+  private static final int LOCATION = 2;
   private static final int CHUNK = 3;
   private static final int MAX_NAME_BYTES = 255;
 
   private SnapshotCodec() {}
 
-  /** Returns the binary form of a manifest. */
+  /** Encodes a manifest. */
   public static Bytes encode(SnapshotManifest manifest) {
     BinaryWriter out = begin(MANIFEST).number(manifest.id()).number(manifest.index());
     out.number(manifest.files().size());
@@ -33,72 +33,72 @@ public final class SnapshotCodec {
     return out.finish();
   }
 
-  /** Returns the binary form of a place, by which a chunk is asked for. */
-  public static Bytes encode(SnapshotChunk.Place place) {
-    return put(begin(PLACE), place).finish();
+  /** Encodes a request for a chunk. */
+  public static Bytes encode(SnapshotChunk.Location location) {
+    return put(begin(LOCATION), location).finish();
   }
 
-  /** Returns the binary form of a chunk. */
+  /** Encodes a chunk. */
   public static Bytes encode(SnapshotChunk chunk) {
-    return put(begin(CHUNK), chunk.place())
+    return put(begin(CHUNK), chunk.location())
         .number(Integer.toUnsignedLong(chunk.checksum()))
         .bytes(chunk.content())
         .finish();
   }
 
-  /** Returns the manifest of a binary form. */
+  /** Decodes a manifest. */
   public static SnapshotManifest manifest(Bytes input) {
     BinaryReader in = open(input, MANIFEST, "snapshot manifest");
     long id = in.number();
-    long index = natural("index", in);
-    // A name and a length take a byte each: no list is made for more than can be there.
+    long index = nonNegative("index", in);
+    // A file takes at least two bytes, which bounds the allocation for corrupt input.
     int count = in.number("files", 0, in.remaining() / 2);
     List<SnapshotFile> files = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       String name = in.text("name", MAX_NAME_BYTES);
-      files.add(new SnapshotFile(name, natural("length", in)));
+      files.add(new SnapshotFile(name, nonNegative("length", in)));
     }
     in.end();
     return new SnapshotManifest(id, index, files);
   }
 
-  /** Returns the place of a binary form. */
-  public static SnapshotChunk.Place place(Bytes input) {
-    BinaryReader in = open(input, PLACE, "snapshot place");
-    SnapshotChunk.Place place = place(in);
+  /** Decodes a request for a chunk. */
+  public static SnapshotChunk.Location location(Bytes input) {
+    BinaryReader in = open(input, LOCATION, "snapshot chunk request");
+    SnapshotChunk.Location location = location(in);
     in.end();
-    return place;
+    return location;
   }
 
-  /** Returns the chunk of a binary form. */
+  /** Decodes a chunk. */
   public static SnapshotChunk chunk(Bytes input) {
     BinaryReader in = open(input, CHUNK, "snapshot chunk");
-    SnapshotChunk.Place place = place(in);
+    SnapshotChunk.Location location = location(in);
     long checksum = in.number();
     if (checksum >>> 32 != 0) {
       throw in.malformed("checksum: " + checksum + " (expected: 32 bits)");
     }
     Bytes content = in.bytes("content", SnapshotChunk.MAX_BYTES);
     in.end();
-    return new SnapshotChunk(place, content, (int) checksum);
+    return new SnapshotChunk(location, content, (int) checksum);
   }
 
   private static BinaryWriter begin(int kind) {
     return new BinaryWriter().octet(FORMAT).octet(kind);
   }
 
-  private static BinaryWriter put(BinaryWriter out, SnapshotChunk.Place place) {
-    return out.number(place.id())
-        .number(place.file())
-        .number(place.position())
-        .number(place.length());
+  private static BinaryWriter put(BinaryWriter out, SnapshotChunk.Location location) {
+    return out.number(location.id())
+        .number(location.file())
+        .number(location.position())
+        .number(location.length());
   }
 
-  private static SnapshotChunk.Place place(BinaryReader in) {
+  private static SnapshotChunk.Location location(BinaryReader in) {
     long id = in.number();
     int file = in.number("file", 0, Integer.MAX_VALUE);
-    long position = natural("position", in);
-    return new SnapshotChunk.Place(
+    long position = nonNegative("position", in);
+    return new SnapshotChunk.Location(
         id, file, position, in.number("length", 0, SnapshotChunk.MAX_BYTES));
   }
 
@@ -108,7 +108,7 @@ public final class SnapshotCodec {
     if (format > FORMAT) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
-          "%s of format %s (expected: <= %s)".formatted(what, format, FORMAT));
+          "%s format: %s (expected: <= %s)".formatted(what, format, FORMAT));
     }
     int found = in.octet();
     if (format < FORMAT || found != kind) {
@@ -118,7 +118,7 @@ public final class SnapshotCodec {
     return in;
   }
 
-  private static long natural(String name, BinaryReader in) {
+  private static long nonNegative(String name, BinaryReader in) {
     long value = in.number();
     if (value < 0) {
       throw in.malformed(name + ": " + value + " (expected: >= 0)");

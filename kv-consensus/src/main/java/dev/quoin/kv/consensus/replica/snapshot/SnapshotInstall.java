@@ -6,12 +6,11 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One attempt to take over the state of another replica of the same group: by what is different if
- * there is something here to compare with, and whole if not, or if that has failed. What is
- * received is written to disk as it comes, each part asked for when the one before is written and
- * the throttle lets it, and every checksum of the result is checked. The engine in use is not
- * touched; {@link ReplicaEngine#adopt} puts the new state into its place. An attempt that fails
- * leaves nothing that counts, and another one begins anew.
+ * One attempt to fetch a snapshot from another replica of the group. It tries an incremental
+ * transfer if this replica has data, and otherwise, or if that fails, copies the files. Parts are
+ * requested one at a time, throttled and written straight to disk, and the result is fully
+ * verified. The active engine is untouched until {@link ReplicaEngine#adopt}. A failed attempt has
+ * no effect, and the next one starts from scratch.
  *
  * <p>Runs on the scheduler.
  */
@@ -23,8 +22,8 @@ public final class SnapshotInstall implements AutoCloseable {
   /**
    * Prepares an attempt.
    *
-   * @param engine whose place the state is to take; the peer has one of the same kind
-   * @param index the entry up to which the state is wanted at least
+   * @param engine the engine to be replaced; the peer's engine must be of the same type
+   * @param index the minimum index that the snapshot must cover
    */
   public SnapshotInstall(
       ReplicaEngine engine,
@@ -37,14 +36,14 @@ public final class SnapshotInstall implements AutoCloseable {
         new Transfer.Parts(
             engine, peer, throttle, scheduler, listener, index, new CompletableFuture<>());
     this.copy = new FileTransfer(parts, parts.done()::completeExceptionally);
-    this.difference = new DifferenceTransfer(parts, this::copyAfter);
+    this.difference = new DifferenceTransfer(parts, this::fallBackToCopy);
   }
 
   /**
-   * Begins the attempt; called once.
+   * Starts the attempt. Must be called only once.
    *
-   * @return the last entry that the received state holds, when it is complete, checked and durable;
-   *     what the peer says, DAMAGED, NO_SPACE, IO_ERROR, CLOSED
+   * @return the snapshot's applied index, once it is complete, verified and durable; fails with the
+   *     peer's failure, DAMAGED, NO_SPACE, IO_ERROR or CLOSED
    */
   public CompletableFuture<Long> begin() {
     if (parts.engine().applied() == 0) {
@@ -55,7 +54,7 @@ public final class SnapshotInstall implements AutoCloseable {
     return parts.done();
   }
 
-  private void copyAfter(Throwable why) {
+  private void fallBackToCopy(Throwable why) {
     if (!parts.done().isDone()) {
       parts.listener().copying(why);
       copy.begin();
@@ -63,15 +62,15 @@ public final class SnapshotInstall implements AutoCloseable {
   }
 
   /**
-   * Gives the attempt up if it has not ended. Blocks until nothing of it touches the disk any more,
-   * so that the directory may be removed or opened by others. May be called twice.
+   * Cancels the attempt if it is still running. Blocks until it no longer accesses the disk, so
+   * that the directory can be removed or reopened. Idempotent.
    */
   @Override
   public void close() {
     parts
         .done()
         .completeExceptionally(
-            KvException.notApplied(ErrorCode.CLOSED, "the state is not wanted any more"));
+            KvException.notApplied(ErrorCode.CLOSED, "the snapshot transfer was cancelled"));
     difference.end();
     copy.end();
   }

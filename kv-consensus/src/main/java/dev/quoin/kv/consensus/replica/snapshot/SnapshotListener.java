@@ -3,40 +3,40 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import dev.quoin.kv.KvException;
 import java.nio.file.Path;
 
-/** Is told of snapshots, for metrics. Called by their threads, which it must not hold up. */
+/** Receives snapshot events, for metrics. Methods run on transfer threads and must not block. */
 public interface SnapshotListener {
-  /** Hears nothing. */
+  /** A listener that ignores all events. */
   SnapshotListener NONE = new SnapshotListener() {};
 
   /**
-   * A checkpoint was made to be sent.
+   * Called after a checkpoint is created for sending.
    *
-   * @param index the entry it holds at least
-   * @param bytes how many bytes it has
-   * @param nanos how long it took
+   * @param index the minimum index that it covers
+   * @param bytes its size
+   * @param nanos the time taken
    */
   default void taken(long index, long bytes, long nanos) {}
 
   /**
-   * A part of a snapshot was written to disk.
+   * Called after a received chunk is written to disk.
    *
-   * @param bytes how many bytes of it are here
-   * @param ofBytes how many it has
+   * @param bytes the bytes received so far
+   * @param totalBytes the size of the snapshot
    */
-  default void received(long bytes, long ofBytes) {}
+  default void received(long bytes, long totalBytes) {}
 
   /**
-   * A part of the state that is here was compared with another replica's.
+   * Called after a page of an incremental transfer is processed.
    *
-   * @param bytes how many bytes of keys and values were compared
-   * @param ofBytes about how many there are
-   * @param moved how many bytes came from the other replica
+   * @param bytes the bytes of keys and values compared so far
+   * @param totalBytes the approximate size of the peer's keys and values
+   * @param transferred the bytes received from the peer so far
    */
-  default void compared(long bytes, long ofBytes, long moved) {}
+  default void compared(long bytes, long totalBytes, long transferred) {}
 
-  /** A state is copied whole, as it could not be taken over by what is different. */
+  /** Called when an incremental transfer fails and a full copy starts instead. */
   default void copying(Throwable why) {}
 
-  /** A snapshot that nobody reads any more could not be removed; the next start removes it. */
-  default void leftBehind(Path directory, KvException failure) {}
+  /** Called when an unused snapshot cannot be deleted. The next startup removes it. */
+  default void deleteFailed(Path directory, KvException failure) {}
 }

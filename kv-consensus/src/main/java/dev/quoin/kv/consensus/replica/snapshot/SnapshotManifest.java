@@ -3,27 +3,22 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import java.util.List;
 
 /**
- * What a snapshot consists of. Its files are read in chunks, when they are wanted.
+ * Lists the files of a snapshot, which the receiver then requests in chunks.
  *
- * @param id tells it from other snapshots of the same source
- * @param index every entry of the log up to here is in it; there may be later ones
- * @param files its files
+ * @param id identifies the snapshot on its source
+ * @param index the snapshot includes at least the entries up to this index
+ * @param files the snapshot's files
  */
 public record SnapshotManifest(long id, long index, List<SnapshotFile> files) {
-  /** Keeps a copy of the list. */
+  /** Copies the list. */
   public SnapshotManifest {
     files = List.copyOf(files);
   }
 
-  /**
-   * A file of a snapshot.
-   *
-   * @param name its name, without a directory
-   * @param length how many bytes it has
-   */
+  /** A snapshot file's name, without a directory, and its length in bytes. */
   public record SnapshotFile(String name, long length) {}
 
-  /** Returns how many bytes all files have. */
+  /** Returns the total size of the files. */
   public long bytes() {
     return files.stream().mapToLong(SnapshotFile::length).sum();
   }

@@ -2,35 +2,35 @@ package dev.quoin.kv.consensus.replica.snapshot;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A replica that can be asked for its state, near or far. Its futures fail with KvExceptions. */
+/** A local or remote replica that serves snapshots. Futures fail with KvExceptions. */
 public interface SnapshotPeer {
   /**
-   * Asks for a snapshot; several who ask may be given the same one.
+   * Opens a snapshot for a full transfer. Several callers may get the same snapshot.
    *
-   * @param index the entry that must be in it
-   * @return what it consists of; UNAVAILABLE if the peer has not applied that entry
+   * @param index the minimum index that the snapshot must cover
+   * @return the manifest; fails with UNAVAILABLE if the peer has not applied {@code index}
    */
   CompletableFuture<SnapshotManifest> open(long index);
 
   /**
-   * Reads a part of a snapshot.
+   * Reads a chunk of a snapshot.
    *
-   * @return the chunk; NOT_FOUND if the peer does not have the snapshot any more
+   * @return the chunk; fails with NOT_FOUND if the peer no longer has the snapshot
    */
-  CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place);
+  CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location);
 
   /**
-   * Asks for a state that is held still, to be compared with an older one of the same group.
+   * Opens a snapshot for an incremental transfer.
    *
-   * @param index the entry that must be in it
-   * @return what it has; UNAVAILABLE if the peer has not applied that entry
+   * @param index the minimum index that the snapshot must cover
+   * @return its description; fails with UNAVAILABLE if the peer has not applied {@code index}
    */
   CompletableFuture<Difference> compare(long index);
 
   /**
-   * Reads what is different in a part of such a state.
+   * Reads a page of an incremental transfer.
    *
-   * @return the page; NOT_FOUND if the peer does not hold the state any more
+   * @return the page; fails with NOT_FOUND if the peer no longer has the snapshot
    */
-  CompletableFuture<DifferencePage> page(DifferencePage.Place place);
+  CompletableFuture<DifferencePage> page(DifferencePage.Location location);
 }

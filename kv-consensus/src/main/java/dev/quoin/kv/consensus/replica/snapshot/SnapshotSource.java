@@ -21,22 +21,21 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What hands a replica's state to others: one checkpoint of its engine at a time, shared by all who
- * ask, read in chunks as they are wanted, and removed when nobody has read it for a while; and what
- * is different, to those who have an older state.
+ * Serves a replica's snapshots to other replicas. Full transfers share one engine checkpoint, which
+ * is deleted after a period without reads. Incremental transfers use {@link DifferenceSource}.
  *
- * <p>Thread-safe. Checkpoints are made and chunks are read on the platform's scheduler.
+ * <p>Thread-safe. Checkpoints are created and read on the platform's scheduler.
  */
 public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
-  /** The state that snapshots are taken of. */
+  /** The replica state that snapshots are taken from. */
   public interface Origin {
-    /** Returns the last entry of the log that was applied. */
+    /** Returns the index of the last applied entry. */
     long applied();
 
-    /** Writes a checkpoint into a directory that does not exist. */
+    /** Writes a checkpoint to a directory that does not exist yet. */
     void checkpoint(Path target);
 
-    /** Returns the engine that counts. */
+    /** Returns the active engine. */
     StorageEngine engine();
   }
 
@@ -46,18 +45,18 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   private final long keepNanos;
   private final SnapshotListener listener;
   private final DifferenceSource differences;
-  private @Nullable CompletableFuture<SnapshotManifest> making;
-  private @Nullable Held held;
+  private @Nullable CompletableFuture<SnapshotManifest> creating;
+  private @Nullable Checkpoint current;
   private long usedAtNanos;
   private boolean closed;
 
-  private record Held(SnapshotManifest manifest, Path directory, List<StorageFile> files) {}
+  private record Checkpoint(SnapshotManifest manifest, Path directory, List<StorageFile> files) {}
 
   /**
-   * Makes a source that holds nothing yet.
+   * Creates a source with no checkpoint.
    *
-   * @param home where checkpoints are put
-   * @param keep how long one is kept that nobody reads
+   * @param home the directory in which checkpoints are created
+   * @param keep how long a snapshot is kept after its last read
    */
   public SnapshotSource(
       ReplicaDirectory home,
@@ -76,51 +75,52 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   @Override
   public synchronized CompletableFuture<SnapshotManifest> open(long index) {
     usedAtNanos = platform.clock().nanos();
-    if (held != null && held.manifest().index() >= index) {
-      return CompletableFuture.completedFuture(held.manifest());
+    if (current != null && current.manifest().index() >= index) {
+      return CompletableFuture.completedFuture(current.manifest());
     }
-    if (making != null) {
-      return making.copy();
+    if (creating != null) {
+      return creating.copy();
     }
-    CompletableFuture<SnapshotManifest> made = new CompletableFuture<>();
-    making = made;
-    platform.scheduler().execute(() -> make(index, made));
-    return made.copy();
+    CompletableFuture<SnapshotManifest> created = new CompletableFuture<>();
+    creating = created;
+    platform.scheduler().execute(() -> create(index, created));
+    return created.copy();
   }
 
-  private void make(long index, CompletableFuture<SnapshotManifest> made) {
+  private void create(long index, CompletableFuture<SnapshotManifest> created) {
     try {
-      Held fresh = take(checkApplied(index));
+      Checkpoint fresh = take(checkApplied(index));
       synchronized (this) {
-        making = null;
-        letGo();
-        held = fresh;
+        creating = null;
+        releaseCheckpoint();
+        current = fresh;
         usedAtNanos = platform.clock().nanos();
         if (closed) {
-          letGo();
+          releaseCheckpoint();
         }
       }
-      made.complete(fresh.manifest());
+      created.complete(fresh.manifest());
     } catch (RuntimeException | IOException e) {
       synchronized (this) {
-        making = null;
+        creating = null;
       }
-      made.completeExceptionally(known(e));
+      created.completeExceptionally(known(e));
     }
   }
 
-  /** Returns the last entry that was applied, if {@code index} was. */
+  /** Returns the applied index, or throws UNAVAILABLE if it is below {@code index}. */
   private long checkApplied(long index) {
     long applied = origin.applied();
     if (applied < index) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "this replica has applied entry %s (expected: >= %s)".formatted(applied, index));
+          "this replica has only applied entries up to %s, but the snapshot must cover entry %s"
+              .formatted(applied, index));
     }
     return applied;
   }
 
-  private Held take(long applied) throws IOException {
+  private Checkpoint take(long applied) throws IOException {
     long id = platform.random().nextLong() >>> 1;
     Path directory = home.snapshot(id);
     List<StorageFile> opened = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
           list.add(new SnapshotFile(name, file.size()));
         }
       }
-      Held fresh = new Held(new SnapshotManifest(id, applied, list), directory, opened);
+      Checkpoint fresh = new Checkpoint(new SnapshotManifest(id, applied, list), directory, opened);
       listener.taken(applied, fresh.manifest().bytes(), platform.clock().nanos() - began);
       taken = true;
       return fresh;
@@ -149,13 +149,13 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
-    return later(() -> readNow(place));
+  public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
+    return async(() -> readNow(location));
   }
 
   @Override
   public CompletableFuture<Difference> compare(long index) {
-    return later(
+    return async(
         () -> {
           checkApplied(index);
           return differences.open();
@@ -163,15 +163,15 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
-    return later(() -> differences.page(place));
+  public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
+    return async(() -> differences.page(location));
   }
 
-  private interface Reading<T> {
+  private interface Read<T> {
     T read() throws IOException;
   }
 
-  private <T> CompletableFuture<T> later(Reading<T> reading) {
+  private <T> CompletableFuture<T> async(Read<T> reading) {
     CompletableFuture<T> read = new CompletableFuture<>();
     platform
         .scheduler()
@@ -186,54 +186,57 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     return read;
   }
 
-  private synchronized SnapshotChunk readNow(SnapshotChunk.Place place) throws IOException {
-    Held here = held;
-    if (here == null || here.manifest().id() != place.id()) {
+  private synchronized SnapshotChunk readNow(SnapshotChunk.Location location) throws IOException {
+    Checkpoint available = current;
+    if (available == null || available.manifest().id() != location.id()) {
       throw KvException.notApplied(
-          ErrorCode.NOT_FOUND, "snapshot " + place.id() + " is not kept any more: ask for another");
+          ErrorCode.NOT_FOUND,
+          "snapshot " + location.id() + " is no longer available; request a new one");
     }
     usedAtNanos = platform.clock().nanos();
-    checkPlace(place, here.manifest().files());
-    ByteBuffer content = ByteBuffer.allocate(place.length());
-    here.files().get(place.file()).read(content, place.position());
+    checkLocation(location, available.manifest().files());
+    ByteBuffer content = ByteBuffer.allocate(location.length());
+    available.files().get(location.file()).read(content, location.position());
     if (content.hasRemaining()) {
-      throw KvException.notApplied(ErrorCode.DAMAGED, place + ": the file has become shorter");
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "the snapshot file is shorter than its manifest says; cannot read chunk " + location);
     }
     Bytes bytes = UnsafeBytes.wrap(content.array());
-    return SnapshotChunk.of(place, bytes);
+    return SnapshotChunk.of(location, bytes);
   }
 
-  private static void checkPlace(SnapshotChunk.Place place, List<SnapshotFile> files) {
+  private static void checkLocation(SnapshotChunk.Location location, List<SnapshotFile> files) {
     boolean inside =
-        place.file() >= 0
-            && place.file() < files.size()
-            && place.length() >= 0
-            && place.length() <= SnapshotChunk.MAX_BYTES
-            && place.position() >= 0
-            && place.position() <= files.get(place.file()).length() - place.length();
+        location.file() >= 0
+            && location.file() < files.size()
+            && location.length() >= 0
+            && location.length() <= SnapshotChunk.MAX_BYTES
+            && location.position() >= 0
+            && location.position() <= files.get(location.file()).length() - location.length();
     if (!inside) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, place + " (expected: within the snapshot's files)");
+          ErrorCode.INVALID_ARGUMENT, "chunk " + location + " is outside the snapshot's files");
     }
   }
 
-  /** Removes what nobody has read for a while. To be called now and then. */
+  /** Removes the snapshots that have not been read recently. Call it regularly. */
   public synchronized void tick() {
     differences.tick(keepNanos);
-    if (held != null && platform.clock().nanos() - usedAtNanos >= keepNanos) {
-      letGo();
+    if (current != null && platform.clock().nanos() - usedAtNanos >= keepNanos) {
+      releaseCheckpoint();
     }
   }
 
-  /** Returns whether there is a snapshot on disk. */
+  /** Returns whether a checkpoint is available on disk. */
   public synchronized boolean holds() {
-    return held != null;
+    return current != null;
   }
 
-  /** What cannot be removed now is removed when the home is opened again. */
-  private void letGo() {
-    Held old = held;
-    held = null;
+  /** Deletes the checkpoint in the background. If that fails, the next startup deletes it. */
+  private void releaseCheckpoint() {
+    Checkpoint old = current;
+    current = null;
     if (old == null) {
       return;
     }
@@ -247,7 +250,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
       }
       home.remove(directory);
     } catch (IOException e) {
-      listener.leftBehind(directory, ReplicaDirectory.failed(directory, e));
+      listener.deleteFailed(directory, ReplicaDirectory.failed(directory, e));
     }
   }
 
@@ -255,14 +258,14 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
     return e instanceof KvException known
         ? known
         : new KvException(
-            ErrorCode.IO_ERROR, Outcome.NOT_APPLIED, "the snapshot cannot be read: " + e, e);
+            ErrorCode.IO_ERROR, Outcome.NOT_APPLIED, "cannot read the snapshot: " + e, e);
   }
 
-  /** Removes the snapshot; whoever reads it is told NOT_FOUND. May be called twice. */
+  /** Removes the snapshots, so that later reads fail with NOT_FOUND. Idempotent. */
   @Override
   public synchronized void close() {
     closed = true;
-    letGo();
+    releaseCheckpoint();
     differences.close();
   }
 }

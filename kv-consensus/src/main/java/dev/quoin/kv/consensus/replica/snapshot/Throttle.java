@@ -3,15 +3,13 @@ package dev.quoin.kv.consensus.replica.snapshot;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A rate that transfers share, so that they leave the disk and the network to others. Thread-safe.
- */
+/** A shared rate limit that keeps transfers from saturating the disk and network. Thread-safe. */
 public final class Throttle {
   private final Clock clock;
   private final long bytesPerSecond;
   private long freeAtNanos;
 
-  /** Makes a throttle through which nothing has gone yet. */
+  /** Creates an idle throttle. */
   public Throttle(Clock clock, long bytesPerSecond) {
     if (bytesPerSecond < 1) {
       throw new IllegalArgumentException("bytesPerSecond: " + bytesPerSecond + " (expected: > 0)");
@@ -21,7 +19,7 @@ public final class Throttle {
     this.freeAtNanos = clock.nanos();
   }
 
-  /** Takes room for so many bytes and returns after how many nanoseconds they may go. */
+  /** Reserves {@code bytes} and returns the nanoseconds to wait before transferring them. */
   public synchronized long take(int bytes) {
     long now = clock.nanos();
     if (freeAtNanos - now < 0) {

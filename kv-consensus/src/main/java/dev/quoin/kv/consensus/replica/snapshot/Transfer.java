@@ -14,21 +14,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One way of taking over the state of another replica: in steps on the scheduler, one at a time,
- * each of which asks for a part and goes on with it. The engine in use is not touched.
+ * The base class of full and incremental snapshot transfers. A transfer runs as sequential steps on
+ * the scheduler, each of which requests and processes one part. The active engine is untouched.
  */
 abstract class Transfer {
   /**
-   * What every way works with.
+   * The dependencies of a transfer.
    *
-   * @param engine the engine whose place the state is to take
-   * @param peer who has the state
-   * @param throttle what the transfer goes through
-   * @param scheduler runs it
-   * @param listener is told how far it is
-   * @param index the entry up to which the state is wanted at least
-   * @param done is told the last entry of the state that was received, when it is complete, checked
-   *     and durable; when others complete it, the transfer ends
+   * @param engine the engine to be replaced
+   * @param peer the replica that serves the snapshot
+   * @param throttle limits the transfer rate
+   * @param scheduler runs the steps
+   * @param listener receives progress events
+   * @param index the minimum index that the snapshot must cover
+   * @param done completes with the snapshot's applied index once it is verified and durable;
+   *     completing it externally cancels the transfer
    */
   record Parts(
       ReplicaEngine engine,
@@ -39,8 +39,8 @@ abstract class Transfer {
       long index,
       CompletableFuture<Long> done) {}
 
-  /** Something to be done with what was asked for. */
-  interface Use<T> {
+  /** Processes a response from the peer. */
+  interface PartHandler<T> {
     void take(T part) throws IOException;
   }
 
@@ -48,54 +48,46 @@ abstract class Transfer {
     void run() throws IOException;
   }
 
-  /** How often a part is asked for that nobody answers. */
-  private static final int ATTEMPTS = 5;
+  /** The maximum number of attempts to fetch a part after retryable failures. */
+  private static final int MAX_ATTEMPTS = 5;
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** What is left of the disk to the engine in use and the log. */
-  private static final long LEFT_BYTES = 64L << 20;
+  /** The disk space that a transfer leaves free for the active engine and the log. */
+  private static final long MIN_FREE_BYTES = 64L << 20;
 
   final Parts parts;
   private final Consumer<Throwable> onFailure;
 
-  /**
-   * Prepares a transfer.
-   *
-   * @param onFailure is told, on the scheduler, that it has failed
-   */
+  /** Prepares a transfer. If it fails, {@code onFailure} runs on the scheduler. */
   Transfer(Parts parts, Consumer<Throwable> onFailure) {
     this.parts = parts;
     this.onFailure = onFailure;
   }
 
-  /** Begins; called once. */
+  /** Starts the transfer. Must be called only once. */
   final void begin() {
     run(this::start);
   }
 
-  /** The first step. */
+  /** Runs the first step. */
   abstract void start() throws IOException;
 
-  /** Closes what is open, when the last step was done or one has failed. May be called twice. */
+  /** Closes open resources after the last step or a failure. Must be idempotent. */
   abstract void release() throws IOException;
 
-  /** Asks for what a transfer begins with, once. */
-  final <T> void open(Supplier<CompletableFuture<T>> question, Use<T> use) {
-    ask(question, use, 1);
+  /** Sends the request that opens the snapshot, without retries. */
+  final <T> void open(Supplier<CompletableFuture<T>> request, PartHandler<T> handler) {
+    send(request, handler, 1);
   }
 
-  /**
-   * Asks for a part when the throttle lets it, and again if nobody answers.
-   *
-   * @param bytes what it counts
-   */
-  final <T> void fetch(int bytes, Supplier<CompletableFuture<T>> question, Use<T> use) {
+  /** Requests a part once the throttle admits {@code bytes}, and retries on retryable failures. */
+  final <T> void fetch(int bytes, Supplier<CompletableFuture<T>> request, PartHandler<T> handler) {
     Duration delay = Duration.ofNanos(parts.throttle().take(bytes));
     Step next =
         () -> {
           checkRoom();
-          ask(question, use, ATTEMPTS);
+          send(request, handler, MAX_ATTEMPTS);
         };
     parts.scheduler().schedule(() -> step(next), delay);
   }
@@ -103,28 +95,29 @@ abstract class Transfer {
   private void checkRoom() throws IOException {
     ReplicaDirectory home = parts.engine().home();
     long usable = home.files().usableBytes(home.engine());
-    if (usable < LEFT_BYTES) {
+    if (usable < MIN_FREE_BYTES) {
       throw KvException.notApplied(
           ErrorCode.NO_SPACE,
-          "%s bytes are free on the disk (expected: >= %s, for a state to be taken over)"
-              .formatted(usable, LEFT_BYTES));
+          "not enough disk space to receive a snapshot: %s bytes are free, but %s must stay free"
+              .formatted(usable, MIN_FREE_BYTES));
     }
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then is told by another future.
-  private <T> void ask(Supplier<CompletableFuture<T>> question, Use<T> use, int attempts) {
-    question
+  @SuppressWarnings("FutureReturnValueIgnored") // the outcome is reported through parts.done()
+  private <T> void send(
+      Supplier<CompletableFuture<T>> request, PartHandler<T> handler, int attempts) {
+    request
         .get()
         .whenComplete(
             (part, failure) -> {
               if (failure == null) {
-                run(() -> use.take(part));
+                run(() -> handler.take(part));
               } else if (attempts > 1
                   && Futures.unwrap(failure) instanceof KvException e
                   && e.isRetryable()) {
                 parts
                     .scheduler()
-                    .schedule(() -> step(() -> ask(question, use, attempts - 1)), PAUSE);
+                    .schedule(() -> step(() -> send(request, handler, attempts - 1)), PAUSE);
               } else {
                 parts.scheduler().execute(() -> fail(Futures.unwrap(failure)));
               }
@@ -149,7 +142,7 @@ abstract class Transfer {
     }
   }
 
-  /** Ends a transfer that was given up, once the step that is under way has ended. */
+  /** Releases the resources of a cancelled transfer, after the current step has finished. */
   final synchronized void end() {
     try {
       release();
@@ -161,7 +154,7 @@ abstract class Transfer {
   private synchronized void fail(Throwable failure) {
     try {
       release();
-      parts.engine().home().vacate();
+      parts.engine().home().clearIncoming();
     } catch (IOException | RuntimeException e) {
       failure.addSuppressed(e);
     }
@@ -169,8 +162,8 @@ abstract class Transfer {
   }
 
   /**
-   * Ends with the state that was received and is closed. Reads all of it, so that one that is
-   * damaged never takes the place of one that is not.
+   * Completes the transfer. The received engine must be closed. Verifies all of it, so that a
+   * damaged snapshot never replaces an intact engine.
    */
   final void finish() {
     ReplicaEngine.Opener opener = parts.engine().opener();
@@ -183,17 +176,19 @@ abstract class Transfer {
     if (applied < parts.index()) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "the state received holds entry %s (expected: >= %s)".formatted(applied, parts.index()));
+          "the received snapshot ends at entry %s, but must cover entry %s"
+              .formatted(applied, parts.index()));
     }
     parts.done().complete(applied);
   }
 
-  /** Refuses a state that has less than is wanted. */
+  /** Rejects a snapshot that does not cover the required index. */
   final void checkIndex(long offered) {
     if (offered < parts.index()) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "the snapshot holds entry %s (expected: >= %s)".formatted(offered, parts.index()));
+          "the peer's snapshot ends at entry %s, but must cover entry %s"
+              .formatted(offered, parts.index()));
     }
   }
 }

@@ -193,7 +193,7 @@ public final class ThroughputMain {
                 report -> {});
         RaftGroup group =
             RaftGroup.create(
-                number, driver.loop(), GroupOptions.usual().mostPending(4_096), parts, id, members);
+                number, driver.loop(), GroupOptions.usual().maxPending(4_096), parts, id, members);
         groups.add(group);
         router.join(group);
         group.start().join();

@@ -126,7 +126,7 @@ class RaftCodecTest {
     refused(RaftCodec::endpoint, "01ff", "UTF-8");
     refused(RaftCodec::endpoint, "0561", "the rest");
     refused(RaftCodec::endpoints, "41", "endpoints: 65 (expected: 0 to 64)");
-    refused(RaftCodec::members, "00" + "02" + "016100" + "016101", "twice");
+    refused(RaftCodec::members, "00" + "02" + "016100" + "016101", "duplicate member");
     refused(RaftCodec::members, "ffffffffffffffffff01" + "00", "index: -1");
     refused(RaftCodec::logEntry, "01" + "8080808008" + "0100", "term");
     refused(RaftCodec::logEntry, "01" + "01" + "0300", "kind: 3");

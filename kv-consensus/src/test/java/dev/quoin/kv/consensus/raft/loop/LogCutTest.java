@@ -80,9 +80,9 @@ class LogCutTest {
   @Test
   void aLogIsNotCutTwiceWithinWhatIsKeptBelowASnapshot() {
     GroupOptions options = GroupOptions.usual().snapshotEvery(100);
-    assertThat(options.mayCutAt(450)).isTrue();
-    assertThat(options.mayCutAt(451)).isFalse();
-    assertThat(options.mayCutAt(500)).isTrue();
+    assertThat(options.canSnapshotAt(450)).isTrue();
+    assertThat(options.canSnapshotAt(451)).isFalse();
+    assertThat(options.canSnapshotAt(500)).isTrue();
   }
 
   private void acknowledge(NodeId follower) {

@@ -266,7 +266,7 @@ class GroupStoreTest {
   void whatMakesNoSenseIsDamage() {
     GroupLog log = world.log.group(7);
     log.saveTerm(1, null);
-    damaged(log, "no identity");
+    damaged(log, "identity or initial members are missing");
     log.saveIdentity(utf8("?"));
     log.saveMembers(utf8("?"));
     damaged(log, "malformed members");

@@ -231,9 +231,9 @@ class FrameTest {
     Frame frame = Frame.decode(bytes(HEAD + golden.hex));
     assertThat(frame.from()).isEqualTo(A);
     assertThat(frame.to()).isEqualTo(B);
-    RaftMessage taken = frame.letters().get(0).message();
-    assertThat(frame.letters()).hasSize(1);
-    assertThat(frame.letters().get(0).to()).isEqualTo(B);
+    RaftMessage taken = frame.envelopes().get(0).message();
+    assertThat(frame.envelopes()).hasSize(1);
+    assertThat(frame.envelopes().get(0).to()).isEqualTo(B);
     assertThat(taken.getGroupId()).isEqualTo(300L);
     assertThat(taken.getSender()).isEqualTo(A);
     assertThat(hex(encode(List.of(taken)))).isEqualTo(HEAD + golden.hex);
@@ -246,7 +246,7 @@ class FrameTest {
     SnapshotChunk taken =
         ((InstallSnapshotRequest)
                 Frame.decode(encode(List.of(install(chunk(utf8("xyz"))))))
-                    .letters()
+                    .envelopes()
                     .get(0)
                     .message())
             .getSnapshotChunk();
@@ -279,13 +279,13 @@ class FrameTest {
     Frame.add(out, B.joined(200), answer, 0);
     Bytes frame = out.finish();
     assertThat(hex(frame)).isEqualTo(NODES + "39" + "c801" + "09ac0207" + "01");
-    Frame.Letter taken = Frame.decode(frame).letters().get(0);
+    Frame.Envelope taken = Frame.decode(frame).envelopes().get(0);
     assertThat(taken.to()).isEqualTo(B.joined(200));
     assertThat(taken.message().getSender()).isEqualTo(A.joined(57));
   }
 
   private static List<RaftMessage> messages(Frame frame) {
-    return frame.letters().stream().map(Frame.Letter::message).toList();
+    return frame.envelopes().stream().map(Frame.Envelope::message).toList();
   }
 
   @Test
@@ -329,10 +329,10 @@ class FrameTest {
 
   private static Bytes encode(Frame frame) {
     BinaryWriter out = Frame.begin(frame.from(), frame.to());
-    for (Frame.Letter letter : frame.letters()) {
-      RaftMessage message = letter.message();
+    for (Frame.Envelope envelope : frame.envelopes()) {
+      RaftMessage message = envelope.message();
       int entries = message instanceof AppendEntriesRequest a ? a.getLogEntries().size() : 0;
-      Frame.add(out, letter.to(), message, entries);
+      Frame.add(out, envelope.to(), message, entries);
     }
     return out.finish();
   }

@@ -54,7 +54,7 @@ class MessageRouterTest {
   }
 
   private static int entries(RecordingLink link) {
-    RaftMessage only = link.frames().get(0).letters().get(0).message();
+    RaftMessage only = link.frames().get(0).envelopes().get(0).message();
     return ((AppendEntriesRequest) only).getLogEntries().size();
   }
 
@@ -67,7 +67,7 @@ class MessageRouterTest {
     assertThat(urgent.sent).isEmpty();
     outbox.flush();
     assertThat(urgent.frames()).hasSize(1);
-    assertThat(urgent.frames().get(0).letters()).hasSize(200);
+    assertThat(urgent.frames().get(0).envelopes()).hasSize(200);
     assertThat(urgent.sent.get(0).length()).isLessThan(200 * 16);
     assertThat(urgent.channels).containsExactly(CHANNEL);
     assertThat(bulk.sent).isEmpty();
@@ -81,8 +81,8 @@ class MessageRouterTest {
     outbox.send(B, append(A, 1, 100_000));
     outbox.send(B, append(A, 2, 100));
     outbox.flush();
-    assertThat(urgent.frames()).singleElement().matches(frame -> frame.letters().size() == 1);
-    assertThat(bulk.frames()).singleElement().matches(frame -> frame.letters().size() == 1);
+    assertThat(urgent.frames()).singleElement().matches(frame -> frame.envelopes().size() == 1);
+    assertThat(bulk.frames()).singleElement().matches(frame -> frame.envelopes().size() == 1);
     outbox.send(B, append(A, 1, 300_000));
     assertThat(bulk.sent).as("a large frame does not wait").hasSize(2);
   }
@@ -146,9 +146,9 @@ class MessageRouterTest {
         .singleElement()
         .satisfies(
             answer ->
-                assertThat(answer.letters())
+                assertThat(answer.envelopes())
                     .singleElement()
-                    .extracting(Frame.Letter::message)
+                    .extracting(Frame.Envelope::message)
                     .isInstanceOf(AppendEntriesSuccessResponse.class)
                     .extracting(RaftMessage::getGroupId)
                     .isEqualTo(4L));

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class DifferenceCodecTest {
   private static final Difference DIFFERENCE = new Difference(5, 300, 9, List.of("d1", "meta"));
-  private static final DifferencePage.Place PLACE =
-      new DifferencePage.Place(5, 300, "d1", utf8("k"));
+  private static final DifferencePage.Location PLACE =
+      new DifferencePage.Location(5, 300, "d1", utf8("k"));
   private static final DifferencePage PAGE =
       new DifferencePage(
           utf8("k"), List.of(new Stored(utf8("a"), utf8("bc"))), utf8("1234"), -1, 300);
@@ -31,7 +31,7 @@ class DifferenceCodecTest {
   void whatGoesInComesOutAndTheFormIsFrozen() {
     assertThat(DifferenceCodec.difference(DifferenceCodec.encode(DIFFERENCE)))
         .isEqualTo(DIFFERENCE);
-    assertThat(DifferenceCodec.place(DifferenceCodec.encode(PLACE))).isEqualTo(PLACE);
+    assertThat(DifferenceCodec.location(DifferenceCodec.encode(PLACE))).isEqualTo(PLACE);
     assertThat(DifferenceCodec.page(DifferenceCodec.encode(PAGE))).isEqualTo(PAGE);
     assertThat(hex(DifferenceCodec.encode(DIFFERENCE)))
         .isEqualTo("01" + "05ac0209" + "02" + "026431" + "046d657461");
@@ -50,7 +50,7 @@ class DifferenceCodecTest {
           .isInstanceOfSatisfying(
               KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED));
     }
-    assertThatThrownBy(() -> DifferenceCodec.page(utf8("abc"))).hasMessageContaining("changed");
+    assertThatThrownBy(() -> DifferenceCodec.page(utf8("abc"))).hasMessageContaining("corrupted");
   }
 
   @Test
@@ -66,7 +66,7 @@ class DifferenceCodecTest {
       }
       Bytes input = UnsafeBytes.wrap(bytes);
       try {
-        assertThat(kind == 0 ? DifferenceCodec.difference(input) : DifferenceCodec.place(input))
+        assertThat(kind == 0 ? DifferenceCodec.difference(input) : DifferenceCodec.location(input))
             .isNotNull();
       } catch (KvException e) {
         assertThat(e.code()).isIn(ErrorCode.INVALID_ARGUMENT, ErrorCode.FORMAT_TOO_NEW);

@@ -224,7 +224,7 @@ class DifferenceTest {
 
   private static boolean read(Node node, CompletableFuture<Difference> held) {
     CompletableFuture<DifferencePage> page =
-        node.source.page(new DifferencePage.Place(held.join().id(), 0, "d1", null));
+        node.source.page(new DifferencePage.Location(held.join().id(), 0, "d1", null));
     node.scheduler.runAll();
     return !page.isCompletedExceptionally();
   }

@@ -33,7 +33,7 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
   int valueBytes = 30_000;
 
   /** What the node is told of transfers: how many bytes came, and why a state was copied whole. */
-  long moved;
+  long transferred;
 
   final List<Throwable> copies = new ArrayList<>();
 
@@ -91,8 +91,8 @@ final class Node implements AutoCloseable, ReplicaEngine.Opener, SnapshotListene
   }
 
   @Override
-  public void compared(long bytes, long ofBytes, long movedBytes) {
-    moved = movedBytes;
+  public void compared(long bytes, long totalBytes, long transferredBytes) {
+    transferred = transferredBytes;
   }
 
   @Override

@@ -18,15 +18,15 @@ class SnapshotCodecTest {
   private static final SnapshotManifest MANIFEST =
       new SnapshotManifest(
           5, 300, List.of(new SnapshotFile("QUOIN", 40), new SnapshotFile("0001.seg", 1L << 33)));
-  private static final SnapshotChunk.Place PLACE = new SnapshotChunk.Place(5, 1, 1L << 32, 3);
+  private static final SnapshotChunk.Location PLACE = new SnapshotChunk.Location(5, 1, 1L << 32, 3);
   private static final SnapshotChunk CHUNK = SnapshotChunk.of(PLACE, Bytes.utf8("abc"));
 
   @Test
   void whatGoesInComesOut() {
     assertThat(SnapshotCodec.manifest(SnapshotCodec.encode(MANIFEST))).isEqualTo(MANIFEST);
-    assertThat(SnapshotCodec.place(SnapshotCodec.encode(PLACE))).isEqualTo(PLACE);
+    assertThat(SnapshotCodec.location(SnapshotCodec.encode(PLACE))).isEqualTo(PLACE);
     assertThat(SnapshotCodec.chunk(SnapshotCodec.encode(CHUNK))).isEqualTo(CHUNK);
-    assertThat(CHUNK.isWhole(PLACE)).isTrue();
+    assertThat(CHUNK.isValidFor(PLACE)).isTrue();
   }
 
   @Test
@@ -45,7 +45,7 @@ class SnapshotCodecTest {
   void whatIsNewerOrSomethingElseIsToldApart() {
     byte[] newer = SnapshotCodec.encode(PLACE).toByteArray();
     newer[0] = 2;
-    assertThatThrownBy(() -> SnapshotCodec.place(UnsafeBytes.wrap(newer)))
+    assertThatThrownBy(() -> SnapshotCodec.location(UnsafeBytes.wrap(newer)))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     assertThatThrownBy(() -> SnapshotCodec.chunk(SnapshotCodec.encode(PLACE)))
@@ -73,7 +73,7 @@ class SnapshotCodecTest {
         Object record =
             switch (kind) {
               case 0 -> SnapshotCodec.manifest(input);
-              case 1 -> SnapshotCodec.place(input);
+              case 1 -> SnapshotCodec.location(input);
               default -> SnapshotCodec.chunk(input);
             };
         assertThat(record).isNotNull();

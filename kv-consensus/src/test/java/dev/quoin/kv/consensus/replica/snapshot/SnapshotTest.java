@@ -133,7 +133,7 @@ class SnapshotTest {
       assertThat(fresh.join().index()).isEqualTo(20);
       assertThat(tooNew.join()).as("what is being made is shared; who asked decides").isNotNull();
       CompletableFuture<SnapshotChunk> gone =
-          ahead.source.read(new SnapshotChunk.Place(old.join().id(), 0, 0, 1));
+          ahead.source.read(new SnapshotChunk.Location(old.join().id(), 0, 0, 1));
       CompletableFuture<SnapshotManifest> missing = ahead.source.open(21);
       ahead.scheduler.runAll();
       assertFailed(gone, ErrorCode.NOT_FOUND);
@@ -149,16 +149,16 @@ class SnapshotTest {
       ahead.scheduler.runAll();
       long id = opened.join().id();
       long length = opened.join().files().get(0).length();
-      for (SnapshotChunk.Place place :
+      for (SnapshotChunk.Location location :
           List.of(
-              new SnapshotChunk.Place(id, -1, 0, 1),
-              new SnapshotChunk.Place(id, opened.join().files().size(), 0, 1),
-              new SnapshotChunk.Place(id, 0, -1, 1),
-              new SnapshotChunk.Place(id, 0, length, 1),
-              new SnapshotChunk.Place(id, 0, Long.MAX_VALUE, 2),
-              new SnapshotChunk.Place(id, 0, 0, -1),
-              new SnapshotChunk.Place(id, 0, 0, SnapshotChunk.MAX_BYTES + 1))) {
-        CompletableFuture<SnapshotChunk> read = ahead.source.read(place);
+              new SnapshotChunk.Location(id, -1, 0, 1),
+              new SnapshotChunk.Location(id, opened.join().files().size(), 0, 1),
+              new SnapshotChunk.Location(id, 0, -1, 1),
+              new SnapshotChunk.Location(id, 0, length, 1),
+              new SnapshotChunk.Location(id, 0, Long.MAX_VALUE, 2),
+              new SnapshotChunk.Location(id, 0, 0, -1),
+              new SnapshotChunk.Location(id, 0, 0, SnapshotChunk.MAX_BYTES + 1))) {
+        CompletableFuture<SnapshotChunk> read = ahead.source.read(location);
         ahead.scheduler.runAll();
         assertFailed(read, ErrorCode.INVALID_ARGUMENT);
       }
@@ -175,8 +175,8 @@ class SnapshotTest {
     }
 
     @Override
-    public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
-      CompletableFuture<SnapshotChunk> read = honest.read(place);
+    public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
+      CompletableFuture<SnapshotChunk> read = honest.read(location);
       return n.incrementAndGet() == at ? read.thenApply(lie) : read;
     }
 
@@ -186,15 +186,15 @@ class SnapshotTest {
     }
 
     @Override
-    public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
-      return honest.page(place);
+    public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
+      return honest.page(location);
     }
   }
 
   private static SnapshotChunk flipped(SnapshotChunk chunk) {
     byte[] content = chunk.content().toByteArray();
     content[content.length / 2] ^= 4;
-    return new SnapshotChunk(chunk.place(), UnsafeBytes.wrap(content), chunk.checksum());
+    return new SnapshotChunk(chunk.location(), UnsafeBytes.wrap(content), chunk.checksum());
   }
 
   @ParameterizedTest
@@ -210,11 +210,12 @@ class SnapshotTest {
               SnapshotTest::flipped,
               chunk ->
                   SnapshotChunk.of(
-                      new SnapshotChunk.Place(chunk.place().id(), 0, 0, chunk.place().length()),
+                      new SnapshotChunk.Location(
+                          chunk.location().id(), 0, 0, chunk.location().length()),
                       chunk.content()),
               // Sent as it was read, but from a disk that had changed it: the engine finds it.
-              chunk -> SnapshotChunk.of(chunk.place(), flipped(chunk).content()),
-              chunk -> SnapshotChunk.of(chunk.place(), Bytes.EMPTY));
+              chunk -> SnapshotChunk.of(chunk.location(), flipped(chunk).content()),
+              chunk -> SnapshotChunk.of(chunk.location(), Bytes.EMPTY));
       for (UnaryOperator<SnapshotChunk> lie : lies) {
         Liar liar = new Liar(ahead.source, 2, lie, new AtomicInteger());
         CompletableFuture<Long> done = behind.install(liar, 200).begin();
@@ -279,7 +280,7 @@ class SnapshotTest {
       }
 
       @Override
-      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
+      public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
         return CompletableFuture.failedFuture(new IllegalStateException("nothing to read"));
       }
 
@@ -289,7 +290,7 @@ class SnapshotTest {
       }
 
       @Override
-      public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
+      public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
         return CompletableFuture.failedFuture(new IllegalStateException("nothing to compare"));
       }
     };

@@ -29,8 +29,8 @@ final class Wire implements SnapshotPeer {
   }
 
   @Override
-  public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Place place) {
-    return peer.read(place)
+  public CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location) {
+    return peer.read(location)
         .thenApply(chunk -> SnapshotCodec.chunk(count(SnapshotCodec.encode(chunk))));
   }
 
@@ -42,9 +42,9 @@ final class Wire implements SnapshotPeer {
   }
 
   @Override
-  public CompletableFuture<DifferencePage> page(DifferencePage.Place place) {
+  public CompletableFuture<DifferencePage> page(DifferencePage.Location location) {
     pages++;
-    return peer.page(DifferenceCodec.place(count(DifferenceCodec.encode(place))))
+    return peer.page(DifferenceCodec.location(count(DifferenceCodec.encode(location))))
         .thenApply(
             page -> DifferenceCodec.page(disturbance.apply(count(DifferenceCodec.encode(page)))));
   }

@@ -11,21 +11,17 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Hands what is committed on to the replica that applies it, by position; so its snapshots are
- * marks that hold nothing. On the group's loop.
+ * The Raft state machine of a group, which passes committed entries to the {@link Replica} that
+ * applies them. Its snapshots are empty markers. Runs on the group's loop.
  */
-final class CommittedEntries implements MarkedStateMachine, InternalCommitAware {
+final class ReplicaStateMachine implements MarkedStateMachine, InternalCommitAware {
   private static final Operation NOTHING = Operation.of(Bytes.EMPTY);
 
   private final Replica replica;
   private final LongPredicate state;
 
-  /**
-   * Makes the state machine of a group.
-   *
-   * @param state see {@link #holds}
-   */
-  CommittedEntries(Replica replica, LongPredicate state) {
+  /** Creates a state machine that implements {@link #hasState} with the given predicate. */
+  ReplicaStateMachine(Replica replica, LongPredicate state) {
     this.replica = replica;
     this.state = state;
   }
@@ -52,11 +48,11 @@ final class CommittedEntries implements MarkedStateMachine, InternalCommitAware 
   }
 
   @Override
-  public boolean holds(long index) {
+  public boolean hasState(long index) {
     return state.test(index);
   }
 
-  /** What the engine lacks of it after a restart the log has. */
+  /** After a restart, the replica replays from the log any entries that its engine lacks. */
   @Override
   public void installSnapshot(long index, List<Object> chunks) {
     replica.committedTo(index);

@@ -8,27 +8,28 @@ import dev.quoin.kv.spi.runtime.FailureLatch;
 import java.nio.ByteBuffer;
 
 /**
- * The way of all groups to the physical log. It closes with the first failure: a replica that went
- * on could count an entry, or a vote, that is not there. Thread-safe.
+ * Appends the records of all groups to the physical log. After the first failure it rejects all
+ * writes, because a replica that continued could count an entry or a vote that was never stored.
+ * Thread-safe.
  */
-final class Appends {
+final class LogAppender {
   private final FailureLatch latch = new FailureLatch("the shared log");
   private final PhysicalLog log;
-  private final Extent extent;
+  private final SizeEstimator sizes;
 
-  Appends(PhysicalLog log, Extent extent, SharedLogListener listener) {
+  LogAppender(PhysicalLog log, SizeEstimator sizes, SharedLogListener listener) {
     this.log = log;
-    this.extent = extent;
+    this.sizes = sizes;
     latch.onFailure(listener::failed);
   }
 
-  /** Appends a record, and returns where it is. */
+  /** Appends a record and returns its position. */
   long append(ByteBuffer record) {
     check(Outcome.NOT_APPLIED);
     int bytes = record.remaining();
     try {
       long position = log.append(record);
-      extent.appended(position, bytes);
+      sizes.appended(position, bytes);
       return position;
     } catch (RuntimeException | Error e) {
       throw fail(e);
@@ -44,13 +45,14 @@ final class Appends {
     }
   }
 
-  /** Lets nothing through any more, and returns the failure to be thrown. */
+  /** Records a failure, which rejects all later writes, and returns the exception to throw. */
   KvException fail(Throwable cause) {
     KvException failed =
         cause instanceof KvException known
             ? known
-            : KvException.inDoubt(ErrorCode.INTERNAL, "shared log: " + cause, cause);
-    // A log that was closed, and a record that is too long, are refused without a change.
+            : KvException.inDoubt(
+                ErrorCode.INTERNAL, "cannot write to the shared log: " + cause, cause);
+    // A closed log and an oversized record are rejected before anything is written.
     boolean harmless = failed.code() == ErrorCode.CLOSED || failed.code() == ErrorCode.TOO_LARGE;
     if (!harmless) {
       latch.set(failed);
@@ -58,9 +60,9 @@ final class Appends {
     return failed;
   }
 
-  /** Lets nothing through any more, as a caller broke the rules of consensus. */
-  KvException refuse(String why) {
-    return fail(KvException.notApplied(ErrorCode.INTERNAL, why));
+  /** Like {@link #fail}, for a write that would violate a Raft invariant. */
+  KvException violation(String message) {
+    return fail(KvException.notApplied(ErrorCode.INTERNAL, message));
   }
 
   void check(Outcome outcome) {

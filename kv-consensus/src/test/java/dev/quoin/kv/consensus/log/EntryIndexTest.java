@@ -7,13 +7,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class EntryRunTest {
+class EntryIndexTest {
   private record Place(long position, int term, int bytes) {}
 
   @Test
   void anyHistoryMatchesAMap() {
-    SplittableRandom random = new SplittableRandom(Seeds.next("EntryRunTest"));
-    EntryRun run = new EntryRun(1);
+    SplittableRandom random = new SplittableRandom(Seeds.next("EntryIndexTest"));
+    EntryIndex run = new EntryIndex(1);
     TreeMap<Long, Place> model = new TreeMap<>();
     long first = 1;
     long next = 1;
