@@ -257,7 +257,7 @@ final class BackupTest extends Fixture {
     Instant moment = backUp().moment();
     try (EmbeddedKv other = store(engine())) {
       assertFails(
-          ErrorCode.INVALID_ARGUMENT, "a place of its own", () -> Backup.of(other).to(backups));
+          ErrorCode.INVALID_ARGUMENT, "a separate location", () -> Backup.of(other).to(backups));
     }
     Path file = Files.writeString(directory.resolve("file"), "");
     assertFails(

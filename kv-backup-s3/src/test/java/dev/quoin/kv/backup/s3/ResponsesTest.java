@@ -136,7 +136,7 @@ class ResponsesTest {
     Thread caller = Thread.currentThread();
     SteppedClock clock = new SteppedClock(() -> Thread.currentThread().equals(caller) ? 0 : 10);
     try (BackupTarget slow = clock.open("s3://abc", server.getAddress().getPort())) {
-      assertFails(ErrorCode.DEADLINE_EXCEEDED, "after 10 minutes", () -> slow.read("f", "n"));
+      assertFails(ErrorCode.DEADLINE_EXCEEDED, "within 10 minutes", () -> slow.read("f", "n"));
       assertThat(hungUp).succeedsWithin(Duration.ofMinutes(1));
     }
   }

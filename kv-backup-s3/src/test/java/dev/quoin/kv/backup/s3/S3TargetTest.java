@@ -164,7 +164,7 @@ class S3TargetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"CUT, UNAVAILABLE, the connection broke", "STALL, DEADLINE_EXCEEDED, no progress"})
+  @CsvSource({"CUT, UNAVAILABLE, the connection failed", "STALL, DEADLINE_EXCEEDED, no progress"})
   void halfADownloadFails(FaultyLink.Fault fault, ErrorCode code, String text) throws Exception {
     target.write("down", "n", LARGE.slice(0, 500_000));
     try (FaultyLink link = new FaultyLink(server.getPort(), fault);

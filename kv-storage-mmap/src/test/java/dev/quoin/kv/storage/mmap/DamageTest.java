@@ -170,7 +170,7 @@ class DamageTest {
       assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED);
       assertThat(e).hasMessageContaining(segment.toString()).hasMessageContaining("40");
     }
-    assertThat(told).containsExactly(segment + " at " + SegmentHeader.BYTES);
+    assertThat(told).containsExactly(segment + " at offset " + SegmentHeader.BYTES);
   }
 
   /** Returns whether the damage was told. */
