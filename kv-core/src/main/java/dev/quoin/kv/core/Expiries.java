@@ -3,6 +3,8 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.core.command.ExpirySweep;
+import dev.quoin.kv.core.command.ExpirySweep.Due;
 import dev.quoin.kv.core.command.KeyspaceReader;
 import dev.quoin.kv.core.command.LeaseIndex;
 import dev.quoin.kv.core.command.StoredEntry;
@@ -22,9 +24,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Expiries {
   private static final System.Logger LOG = System.getLogger(Expiries.class.getName());
-  private static final Duration PERIOD = Duration.ofSeconds(1);
+
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   /** How long others may write the same keys before they are left for later. */
@@ -48,9 +48,6 @@ final class Expiries {
 
   /** Records that are looked for at once: engines prepare each scan. */
   private static final int FOUND = 8 * STEP;
-
-  /** How much later a record may come than its time says: others write while this looks. */
-  private static final long LATE_MILLIS = 60_000;
 
   private final StorageEngine engine;
   private final Platform platform;
@@ -71,8 +68,6 @@ final class Expiries {
 
   /** What was found and is not removed yet, in order; for the thread that removes. */
   private final Deque<Due> due = new ArrayDeque<>();
-
-  private record Due(Bytes record, ExpiryIndex.Place place) {}
 
   Expiries(
       StorageEngine engine,
@@ -110,7 +105,7 @@ final class Expiries {
         StoreLayout.EMBEDDED.keepForExpiry(engine);
         known = engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE));
         index = known;
-        later(PERIOD);
+        later(ExpirySweep.PERIOD);
       }
       return known;
     } finally {
@@ -156,9 +151,9 @@ final class Expiries {
     if (closed) {
       return;
     }
-    Duration delay = PERIOD;
+    Duration delay = ExpirySweep.PERIOD;
     try {
-      delay = removeSome(index()) ? PAUSE : PERIOD;
+      delay = removeSome(index()) ? PAUSE : ExpirySweep.PERIOD;
       followJump();
     } catch (RuntimeException e) {
       if (!closed) {
@@ -194,7 +189,7 @@ final class Expiries {
   private void find(Table table) {
     long now = HybridLogicalClock.millis(time.now());
     from = now < from ? 0 : from;
-    nextFrom = Math.max(0, now - LATE_MILLIS);
+    nextFrom = Math.max(0, now - ExpirySweep.LOOKBACK_MILLIS);
     try (Cursor cursor = engine.scan(table, ScanRange.forward(ExpiryIndex.due(from, now)))) {
       while (due.size() < FOUND && cursor.next()) {
         Bytes record = cursor.key();
@@ -221,24 +216,11 @@ final class Expiries {
     boolean written = false;
     try {
       batch.clear();
-      next.forEach(each -> batch.delete(table, each.record()));
-      // One that was written several times has several records.
-      Set<ExpiryIndex.Place> removed = new HashSet<>();
-      for (Due each : next) {
-        ExpiryIndex.Place place = each.place();
-        KeyspaceTable keyspace = directory.find(place.keyspace());
-        if (place.keyspace() == ExpiryIndex.KEYSPACE) {
-          if (removed.add(place)) {
-            ValueHeader stamp = new ValueHeader(0, 0, time.now(), ValueHeader.NEVER);
-            LeaseIndex.reap(place.key(), new IndexView(engine, () -> table, batch, () -> stamp));
-          }
-        } else if (keyspace != null && hasExpired(keyspace, place.key()) && removed.add(place)) {
-          if (told != null) {
-            told.expire(keyspace, place.key());
-          }
-          batch.delete(keyspace.table(), place.key());
-        }
-      }
+      ValueHeader stamp = new ValueHeader(0, 0, time.now(), ValueHeader.NEVER);
+      ExpirySweep.remove(
+          next,
+          new IndexView(engine, () -> table, batch, () -> stamp),
+          place -> removeIfExpired(place, batch, told));
       engine.write(batch, Durability.BUFFERED);
       written = true;
     } finally {
@@ -247,6 +229,19 @@ final class Expiries {
       }
       locks.unlock(stripes);
     }
+  }
+
+  private boolean removeIfExpired(
+      ExpiryIndex.Place place, WriteBatch batch, WriteFeed.@Nullable Write told) {
+    KeyspaceTable keyspace = directory.find(place.keyspace());
+    if (keyspace == null || !hasExpired(keyspace, place.key())) {
+      return false;
+    }
+    if (told != null) {
+      told.expire(keyspace, place.key());
+    }
+    batch.delete(keyspace.table(), place.key());
+    return true;
   }
 
   /** A damaged entry stays for whoever looks for damage, and keeps no other one from going. */

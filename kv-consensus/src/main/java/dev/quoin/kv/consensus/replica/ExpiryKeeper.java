@@ -2,6 +2,7 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.ExpirySweep;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -15,11 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * number of entries, so that other writes are not delayed for long. Thread-safe.
  */
 final class ExpiryKeeper {
-  /** The interval between checks while no entries have expired. */
-  private static final Duration PERIOD = Duration.ofSeconds(1);
-
-  /** How long after its expiry time a record may still be added to the expiry index. */
-  private static final long LOOKBACK_MILLIS = 60_000;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -45,7 +41,7 @@ final class ExpiryKeeper {
   private long first(KeyspaceStateMachine machine) {
     long now = HybridLogicalClock.millis(hybridClock.now());
     // Rescan the recent past, because its index records may have been written late.
-    long from = Math.max(0, doneMillis - LOOKBACK_MILLIS);
+    long from = Math.max(0, doneMillis - ExpirySweep.LOOKBACK_MILLIS);
     try {
       long first = machine.firstExpired(from, now);
       doneMillis = first == KeyspaceStateMachine.NOTHING_EXPIRED ? now : first;
@@ -66,7 +62,7 @@ final class ExpiryKeeper {
     }
     long first = first(machine);
     if (first == KeyspaceStateMachine.NOTHING_EXPIRED) {
-      pauseUntilNanos = now + PERIOD.toNanos();
+      pauseUntilNanos = now + ExpirySweep.PERIOD.toNanos();
       inFlight.set(false);
       return;
     }
@@ -78,7 +74,7 @@ final class ExpiryKeeper {
                   applied != null
                       && applied.result() instanceof Result.Deleted deleted
                       && deleted.more();
-              pauseUntilNanos = more ? clock.nanos() : clock.nanos() + PERIOD.toNanos();
+              pauseUntilNanos = more ? clock.nanos() : clock.nanos() + ExpirySweep.PERIOD.toNanos();
               inFlight.set(false);
             });
   }

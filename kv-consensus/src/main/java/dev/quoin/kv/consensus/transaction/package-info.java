@@ -1,8 +1,9 @@
 /**
  * Transactions that span several shards, which use two-phase commit.
  *
- * <p>{@link dev.quoin.kv.consensus.transaction.UnresolvedTransactions} completes the transactions
- * of failed coordinators. May use {@code consensus.cluster}, but not its subpackages.
+ * <p>{@link dev.quoin.kv.consensus.transaction.TransactionCoordinator} commits them, and {@link
+ * dev.quoin.kv.consensus.transaction.UnresolvedTransactions} completes the transactions of failed
+ * coordinators. May use {@code consensus.cluster}, but not its subpackages.
  */
 @NullMarked
 package dev.quoin.kv.consensus.transaction;

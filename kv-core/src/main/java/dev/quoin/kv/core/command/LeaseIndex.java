@@ -182,7 +182,7 @@ public final class LeaseIndex {
    * @param view only its index is used
    * @return whether more is due now
    */
-  public static boolean reap(Bytes lease, WriteView view) {
+  static boolean reap(Bytes lease, WriteView view) {
     State state = state(lease, view);
     long now = now(view);
     if (state == null || state.endMillis() > now) {

@@ -20,12 +20,11 @@ final class Session {
   private final long number;
   private final String client;
   private final ReentrantLock lock = new ReentrantLock();
-  private final TreeMap<Long, Slot> window = new TreeMap<>();
+  private final SessionWindow<Slot> window = new SessionWindow<>(slot -> !slot.isInFlight());
 
   /** What became of writes for whose records there was no room. */
   private final TreeMap<Long, Result> unwritten = new TreeMap<>();
 
-  private long acknowledged;
   private long lastUsedNanos;
   private boolean registered;
   private boolean ended;
@@ -68,7 +67,7 @@ final class Session {
   long acknowledged() {
     lock.lock();
     try {
-      return acknowledged;
+      return window.acknowledged();
     } finally {
       lock.unlock();
     }
@@ -119,9 +118,13 @@ final class Session {
         throw Result.Refused.expired(number).toException();
       }
       lastUsedNanos = nowNanos;
-      acknowledge(seen);
-      if (sequence <= acknowledged) {
-        throw Result.Refused.forgotten(sequence, acknowledged).toException();
+      window.acknowledge(seen);
+      if (!unwritten.isEmpty()) {
+        unwritten.headMap(seen, true).clear();
+      }
+      Result.Refused refusal = window.refusal(sequence);
+      if (refusal != null) {
+        throw refusal.toException();
       }
       Slot earlier = window.get(sequence);
       if (earlier != null) {
@@ -137,24 +140,12 @@ final class Session {
   }
 
   private void checkRoom(long sequence) {
-    long free = acknowledged;
-    if (!window.isEmpty()) {
-      free = Math.min(free, window.firstKey() - 1);
-    }
-    if (sequence - free > SessionRecords.WINDOW) {
+    long free = window.settled();
+    if (sequence - free > SessionWindow.SIZE) {
       throw KvException.notApplied(
           ErrorCode.OVERLOADED,
           "sequence %s: the answers of the session are acknowledged up to %s (expected: within %s)"
-              .formatted(sequence, free, SessionRecords.WINDOW));
-    }
-  }
-
-  /** Writes under way stay in the window: their records are still to be written. */
-  private void acknowledge(long seen) {
-    if (seen > acknowledged) {
-      acknowledged = seen;
-      window.headMap(seen, true).values().removeIf(slot -> !slot.isInFlight());
-      unwritten.headMap(seen, true).clear();
+              .formatted(sequence, free, SessionWindow.SIZE));
     }
   }
 
@@ -194,9 +185,7 @@ final class Session {
     try {
       lastUsedNanos = nowNanos;
       slot.ended(result);
-      if (sequence <= acknowledged) {
-        window.remove(sequence);
-      }
+      window.put(sequence, slot);
     } finally {
       lock.unlock();
     }
@@ -211,7 +200,7 @@ final class Session {
     try {
       lastUsedNanos = nowNanos;
       slot.failed(failure);
-      if (failure.outcome() == Outcome.NOT_APPLIED || sequence <= acknowledged) {
+      if (failure.outcome() == Outcome.NOT_APPLIED || sequence <= window.acknowledged()) {
         window.remove(sequence);
       }
     } finally {
@@ -223,7 +212,7 @@ final class Session {
   boolean endIdle(long nowNanos, long idleNanos, Runnable removal) {
     lock.lock();
     try {
-      boolean busy = window.values().stream().anyMatch(Slot::isInFlight);
+      boolean busy = window.hasInFlight();
       if (ended || busy || nowNanos - lastUsedNanos < idleNanos) {
         return false;
       }
@@ -244,7 +233,6 @@ final class Session {
   /** Takes in a record of a write, on opening. */
   void restore(SessionRecords.Write write) {
     window.put(write.sequence(), new Slot(write.result()));
-    acknowledged = Math.max(acknowledged, write.acknowledged());
-    window.headMap(acknowledged, true).clear();
+    window.acknowledge(write.acknowledged());
   }
 }

@@ -12,14 +12,12 @@ import java.nio.ByteBuffer;
  * The records of sessions in the table {@code session}, each in the frame of a {@link MetaRecord}:
  * under the session's number (8 bytes) the millisecond at which it was registered, and under number
  * and place (8 and 2 bytes) a write and its result. The place of a write is its sequence modulo
- * {@link #WINDOW}, so that its record is overwritten by that of a later one and never removed.
+ * {@link SessionWindow#SIZE}, so that its record is overwritten by that of a later one and never
+ * removed.
  */
 final class SessionRecords {
   /** The name of the table. */
   static final String TABLE = StoreLayout.SESSIONS;
-
-  /** How far a session's writes may go beyond what its client has acknowledged. */
-  static final int WINDOW = 1024;
 
   private static final int FIXED_BYTES = 3 * Long.BYTES;
 
@@ -40,7 +38,7 @@ final class SessionRecords {
   }
 
   static Bytes key(long session, long sequence) {
-    short place = (short) (sequence % WINDOW);
+    short place = (short) (sequence % SessionWindow.SIZE);
     return UnsafeBytes.wrap(
         ByteBuffer.allocate(Long.BYTES + Short.BYTES).putLong(session).putShort(place).array());
   }

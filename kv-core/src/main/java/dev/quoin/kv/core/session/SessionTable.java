@@ -225,12 +225,7 @@ public final class SessionTable implements AutoCloseable {
    */
   public Attempt attempt(RequestContext context, Function<Receipt, Result> write) {
     long sequence = context.sequence();
-    if (sequence < 1 || context.acknowledged() < 0 || context.acknowledged() >= sequence) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "sequence: %s, acknowledged: %s (expected: 0 <= acknowledged < sequence)"
-              .formatted(sequence, context.acknowledged()));
-    }
+    SessionWindow.checkSequence(context);
     Session session = sessions.get(context.session());
     if (session == null) {
       throw Result.Refused.expired(context.session()).toException();

@@ -20,6 +20,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -54,7 +55,7 @@ public final class KeyspaceStateMachine {
   private final StorageEngine engine;
   private final Durability durability;
   private final Tables tables;
-  private final Sessions sessions;
+  private final ReplicaSessions sessions;
   private final PreparedTransactions transactions;
   private volatile long appliedIndex;
   private volatile long appliedTimestamp;
@@ -75,7 +76,7 @@ public final class KeyspaceStateMachine {
       appliedTimestamp = fields.getLong();
       visibleIndex = appliedIndex;
     }
-    this.sessions = new Sessions(engine, tables.session());
+    this.sessions = new ReplicaSessions(engine, tables.session());
     this.transactions =
         new PreparedTransactions(engine, tables.hasTransactions() ? tables.transaction() : null);
   }
@@ -238,7 +239,7 @@ public final class KeyspaceStateMachine {
       overlay.beginCommand(new ValueHeader(entry.index(), ordinal, now, ValueHeader.NEVER));
       results.add(once(submissions.get(ordinal), now, overlay));
     }
-    sessions.save(overlay);
+    sessions.save(overlay::session);
     return results;
   }
 
@@ -365,7 +366,7 @@ public final class KeyspaceStateMachine {
       sessions.register(register.session(), now);
       return new Result.Done();
     } else if (command instanceof Command.ExpireSessions expire) {
-      return sessions.expire(expire.idleSince(), overlay);
+      return sessions.expire(expire.idleSince(), overlay::session);
     } else if (command instanceof Command.RemoveExpired expired) {
       return overlay.removeExpired(expired.from(), transactions);
     } else if (command instanceof Command.Advance) {

@@ -1,12 +1,12 @@
 package dev.quoin.kv.core.state;
 
-
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.ExpirySweep;
 import dev.quoin.kv.core.command.LeaseIndex;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.StoredEntry;
@@ -23,14 +23,12 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -144,8 +142,7 @@ final class Overlay implements WriteView {
    * @return how many there were, and whether there are more
    */
   Result removeExpired(long from, PreparedTransactions held) {
-    List<ExpiryIndex.Place> places = new ArrayList<>();
-    List<Bytes> records = new ArrayList<>();
+    List<ExpirySweep.Due> records = new ArrayList<>();
     long bytes = 0;
     boolean more = false;
     long now = HybridLogicalClock.millis(stamp.timestamp());
@@ -164,31 +161,22 @@ final class Overlay implements WriteView {
             record.length() + place.key().length() + (isEndedLease ? LeaseIndex.maxReapBytes() : 0);
         more = records.size() == EXPIRED_PER_STEP || !hasRoom(2 * records.size() + 2, bytes);
         if (!more) {
-          records.add(record);
-          places.add(place);
+          records.add(new ExpirySweep.Due(record, place));
         }
       }
     }
-    int count = 0;
-    Set<Bytes> reaped = new HashSet<>();
-    for (int i = 0; i < records.size(); i++) {
-      ExpiryIndex.Place place = places.get(i);
-      remove(ExpiryIndex.KEYSPACE, records.get(i));
-      if (place.keyspace() == ExpiryIndex.KEYSPACE) {
-        // A second step in one command would remove the lease before its entries.
-        if (reaped.add(place.key())) {
-          more |= LeaseIndex.reap(place.key(), this);
-        }
-        continue;
-      }
-      StoredEntry entry = stored(place.keyspace(), place.key());
-      if (entry != null && isExpired(place.keyspace(), entry.header())) {
-        remove(place.keyspace(), place.key());
-        told.expired(entry);
-        count++;
-      }
+    Result.Deleted swept = ExpirySweep.remove(records, this, this::removeIfExpired);
+    return new Result.Deleted(swept.count(), more || swept.more());
+  }
+
+  private boolean removeIfExpired(ExpiryIndex.Place place) {
+    StoredEntry entry = stored(place.keyspace(), place.key());
+    if (entry == null || !isExpired(place.keyspace(), entry.header())) {
+      return false;
     }
-    return new Result.Deleted(count, more);
+    remove(place.keyspace(), place.key());
+    told.expired(entry);
+    return true;
   }
 
   /** Extends leases by the jump from a hybrid time to that of the present command. */

@@ -13,6 +13,7 @@ import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.session.ReplicaSessions;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -125,17 +126,17 @@ class JoinedEntriesTest {
     try (Counting engine = new Counting(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       List<Submission> register = new ArrayList<>();
-      for (int i = 1; i <= Sessions.EXPIRED_RECORDS + 10; i++) {
+      for (int i = 1; i <= ReplicaSessions.EXPIRED_RECORDS + 10; i++) {
         register.add(Submission.of(new Command.RegisterSession(i)));
       }
       machine.apply(List.of(new LogEntry(1, HybridLogicalClock.at(5), register)));
-      assertThat(machine.sessions()).isEqualTo(Sessions.EXPIRED_RECORDS + 10);
+      assertThat(machine.sessions()).isEqualTo(ReplicaSessions.EXPIRED_RECORDS + 10);
       assertThat(machine.hasSessionsIdleSince(HybridLogicalClock.at(5))).isFalse();
       long later = HybridLogicalClock.at(6);
       assertThat(machine.hasSessionsIdleSince(later)).isTrue();
       List<Submission> expire = List.of(Submission.of(new Command.ExpireSessions(later)));
       assertThat(machine.apply(List.of(new LogEntry(2, later, expire))).get(0))
-          .containsExactly(new Result.Deleted(Sessions.EXPIRED_RECORDS, true));
+          .containsExactly(new Result.Deleted(ReplicaSessions.EXPIRED_RECORDS, true));
       assertThat(machine.apply(List.of(new LogEntry(3, later, expire))).get(0))
           .containsExactly(new Result.Deleted(10, false));
       assertThat(machine.sessions()).isZero();

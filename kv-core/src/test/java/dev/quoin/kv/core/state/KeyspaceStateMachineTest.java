@@ -23,6 +23,7 @@ import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -262,13 +263,14 @@ class KeyspaceStateMachineTest {
   void theWindowIsBounded() {
     apply(new Command.RegisterSession(5));
     List<Submission> many = new ArrayList<>();
-    for (int i = 1; i <= Sessions.WINDOW + 1; i++) {
+    for (int i = 1; i <= SessionWindow.SIZE + 1; i++) {
       many.add(new Submission(5, i, 0, put(A, "" + i)));
     }
     List<Result> results = apply(machine, ++index, 0, many);
-    assertRefused(results.get(Sessions.WINDOW), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-    assertThat(value(A)).isEqualTo("" + Sessions.WINDOW);
-    assertThat(submit(5, Sessions.WINDOW + 1, 1, put(A, "in"))).isInstanceOf(Result.Written.class);
+    assertRefused(results.get(SessionWindow.SIZE), ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+    assertThat(value(A)).isEqualTo("" + SessionWindow.SIZE);
+    assertThat(submit(5, SessionWindow.SIZE + 1, 1, put(A, "in")))
+        .isInstanceOf(Result.Written.class);
   }
 
   @Test

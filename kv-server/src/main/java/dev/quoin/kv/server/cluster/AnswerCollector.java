@@ -2,6 +2,7 @@ package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ReadToken;
 import java.util.ArrayList;

@@ -1,7 +1,11 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
+import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
@@ -13,10 +17,12 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
+import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -31,7 +37,7 @@ public final class ClusterRequests implements RequestService {
   private final MultiShardOperations wide;
   private final CatalogVerbs catalog;
   private final SessionOpening sessions;
-  private final ClusterTransactions transactions;
+  private final TransactionCoordinator transactions;
   private final ClusterWatches watches;
   private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
@@ -65,7 +71,7 @@ public final class ClusterRequests implements RequestService {
     this.wide = new MultiShardOperations(shards);
     this.catalog = new CatalogVerbs(cluster, keyspaces.valueLimitBytes());
     this.sessions = new SessionOpening(shards, clock);
-    this.transactions = new ClusterTransactions(shards, cluster.node(), clock);
+    this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
     this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.most());
     this.watches = new ClusterWatches(shards, unknown, clock);
@@ -121,7 +127,7 @@ public final class ClusterRequests implements RequestService {
           .thenCompose(
               found ->
                   found
-                      ? answer(asked.by(shards.map()), request)
+                      ? answer(asked.withMap(shards.map()), request)
                       : completed(EmptyKeyspace.answer(request)));
     }
     return switch (type) {
@@ -158,17 +164,32 @@ public final class ClusterRequests implements RequestService {
             .find(asked, missing)
             .thenCompose(
                 found ->
-                    found ? transact(asked.by(shards.map()), transact) : commit(asked, transact));
+                    found
+                        ? transact(asked.withMap(shards.map()), transact)
+                        : commit(asked, transact));
   }
 
   private CompletableFuture<Answer> commit(RoutingContext asked, Request.Transact transact) {
     // A client that gets UNSUPPORTED falls back to counted fencing tokens, which are smaller. A
     // stale copy of the catalog must not cause that.
     return transact.needsLeases() && !shards.hasLevel(Feature.LEASES.level())
-        ? barrier
-            .pass(asked.deadlineNanos())
-            .thenCompose(current -> transactions.transact(asked, transact))
-        : transactions.transact(asked, transact);
+        ? barrier.pass(asked.deadlineNanos()).thenCompose(current -> route(asked, transact))
+        : route(asked, transact);
+  }
+
+  private CompletableFuture<Answer> route(RoutingContext asked, Request.Transact transact) {
+    shards.checkFeatures(transact);
+    TransactionPlan.keyspaces(transact)
+        .forEach(name -> shards.checkOrdered(asked.keyspace(name), "a transaction"));
+    SortedSet<Long> groups = TransactionPlan.groups(asked, transact);
+    long last = groups.last();
+    return groups.size() > 1
+        ? transactions.commit(asked, transact, last)
+        : shards.writeOne(
+            asked,
+            new ShardMap.Shard(last, List.of(), null),
+            transact,
+            TransactionPlan.ofOneGroup(asked, transact, last));
   }
 
   /** All at once; each has a result of its own, and each write its own place in the session. */

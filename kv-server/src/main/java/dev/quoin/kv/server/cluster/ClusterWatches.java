@@ -4,6 +4,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.spi.message.Arguments;
@@ -160,7 +162,7 @@ final class ClusterWatches {
             Math.min(request.waitMillis(), Query.ReadChanges.LOOK_MILLIS));
     return shards
         .changes(any.group(), pause, asked.deadlineNanos())
-        .handle((done, failure) -> asked.by(shards.map()))
+        .handle((done, failure) -> asked.withMap(shards.map()))
         .thenCompose(
             now -> {
               if (now.map().keyspaces().containsKey(request.keyspace())) {

@@ -4,6 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.server.dispatch.RequestService;
@@ -86,7 +88,7 @@ final class MergedPages implements RequestService.Pages {
             .whenComplete(
                 (answer, failure) -> {
                   if (failure == null) {
-                    asked = asked.having(answer.seen());
+                    asked = asked.withSeen(answer.seen());
                     caller.answer(asked.envelope(answer));
                   } else {
                     caller.fail(Futures.unwrap(failure));

@@ -5,6 +5,8 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.KeyspaceLimits;

@@ -3,6 +3,8 @@ package dev.quoin.kv.server.cluster;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;
@@ -88,7 +90,7 @@ final class SessionOpening {
     boolean isLast = end - asked.deadlineNanos() >= 0;
     return shards
         .write(
-            isLast ? asked : asked.until(end),
+            isLast ? asked : asked.withDeadline(end),
             shard,
             open,
             new Command.RegisterSession(open.session()))

@@ -6,14 +6,14 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
-import dev.quoin.kv.consensus.cluster.ClusterTime;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.command.Submission;
-import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
@@ -76,10 +76,6 @@ final class Shards {
                 .formatted(feature.description(), feature.level(), level));
       }
     }
-  }
-
-  ClusterTime time() {
-    return cluster.time();
   }
 
   /** Returns whether all nodes understand a feature level. */
@@ -193,11 +189,6 @@ final class Shards {
   /** Has a part of a transaction carried out by the group that it concerns, whoever leads it. */
   CompletableFuture<Applied> submit(long group, Submission submission, long deadlineNanos) {
     return cluster.shard(group).submit(submission, deadlineNanos);
-  }
-
-  /** As {@link Cluster#coordinate}. */
-  Runnable coordinate(TransactionId id) {
-    return cluster.coordinate(id);
   }
 
   /** Answers what has changed in a shard, as {@link Shard#changes}. */

@@ -1,6 +1,8 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.spi.message.Request;

@@ -5,6 +5,8 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
+import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;

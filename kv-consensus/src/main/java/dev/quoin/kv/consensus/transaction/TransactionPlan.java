@@ -1,8 +1,11 @@
-package dev.quoin.kv.server.cluster;
+package dev.quoin.kv.consensus.transaction;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.command.Operation;
 import dev.quoin.kv.core.command.Precondition;
+import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.command.TransactOperation;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -13,14 +16,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Which group does what for one branch of a transaction.
  *
  * @param parts what each group does, by its number; the last one decides
  */
-record TransactionPlan(SortedMap<Long, Part> parts) {
+public record TransactionPlan(SortedMap<Long, Part> parts) {
   /**
    * What one group does.
    *
@@ -94,15 +99,35 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
   }
 
   /** Returns the names of all keyspaces in a transaction. */
-  static Set<String> keyspaces(Request.Transact request) {
+  public static Set<String> keyspaces(Request.Transact request) {
     Set<String> names = new LinkedHashSet<>();
     request.checks().forEach(check -> names.add(check.keyspace()));
     request.parts().forEach(part -> names.add(String.valueOf(part.keyspace())));
     return names;
   }
 
+  /** Returns the groups that a transaction reads or writes. */
+  public static SortedSet<Long> groups(RoutingContext asked, Request.Transact request) {
+    SortedSet<Long> groups = new TreeSet<>();
+    request.checks().forEach(check -> groups.addAll(groups(asked, check)));
+    for (Request part : request.parts()) {
+      KeyspaceRoute keyspace = asked.keyspace(String.valueOf(part.keyspace()));
+      groups.add(group(asked, keyspace, Objects.requireNonNull(part.key())));
+    }
+    return groups;
+  }
+
+  /** Returns the single operation that executes a transaction confined to one group. */
+  public static Operation ofOneGroup(RoutingContext asked, Request.Transact request, long group) {
+    Part then =
+        of(asked, request.checks(), request.then(), Result.Transacted.ALL_HOLD, group).of(group);
+    Part otherwise =
+        of(asked, List.of(), request.otherwise(), Result.Transacted.ALL_HOLD, group).of(group);
+    return new TransactOperation(then.checks(), then.steps(), otherwise.steps());
+  }
+
   /** Returns the groups that a check concerns. */
-  static List<Long> groups(RoutingContext asked, Check check) {
+  private static List<Long> groups(RoutingContext asked, Check check) {
     KeyspaceRoute keyspace = asked.keyspace(check.keyspace());
     return check instanceof Check.Unchanged one
         ? List.of(group(asked, keyspace, one.key()))
@@ -111,7 +136,7 @@ record TransactionPlan(SortedMap<Long, Part> parts) {
             .toList();
   }
 
-  static long group(RoutingContext asked, KeyspaceRoute keyspace, Bytes key) {
+  private static long group(RoutingContext asked, KeyspaceRoute keyspace, Bytes key) {
     return asked.map().shard(keyspace, key).group();
   }
 }

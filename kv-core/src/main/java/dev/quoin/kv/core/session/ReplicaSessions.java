@@ -1,4 +1,4 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -24,60 +24,64 @@ import org.jspecify.annotations.Nullable;
  * <p>Held in memory and, by the same batch as what the commands changed, in the table {@code
  * session}. Changed by one thread; {@link #count} and {@link #hasIdleSince} are for any.
  */
-final class Sessions {
-  /** How many results a session may leave unacknowledged. */
-  static final int WINDOW = 1024;
+public final class ReplicaSessions {
+  /** Adds changes of the session table to the batch of the log entry that is being applied. */
+  public interface RecordWriter {
+    /** Writes a record, or deletes it if {@code record} is null. */
+    void write(Bytes key, @Nullable Bytes record);
+  }
 
   /** After how many records one command ends no further session: an entry has to stay small. */
-  static final int EXPIRED_RECORDS = 8192;
+  public static final int EXPIRED_RECORDS = 8192;
 
-  private final ConcurrentSkipListMap<Long, Session> sessions = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, ReplicaSession> sessions =
+      new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
 
   /** Those that the entry which is being applied has used. */
-  private final Set<Session> used = new LinkedHashSet<>();
+  private final Set<ReplicaSession> used = new LinkedHashSet<>();
 
-  Sessions(StorageEngine engine, Table table) {
+  public ReplicaSessions(StorageEngine engine, Table table) {
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       while (cursor.next()) {
         Bytes key = cursor.key();
-        of(Session.numberOf(key)).restore(key, cursor.value());
+        of(ReplicaSession.numberOf(key)).restore(key, cursor.value());
       }
     }
   }
 
-  private Session of(long number) {
-    Session known = sessions.get(number);
+  private ReplicaSession of(long number) {
+    ReplicaSession known = sessions.get(number);
     if (known != null) {
       return known;
     }
-    Session made = new Session(number);
+    ReplicaSession made = new ReplicaSession(number);
     sessions.put(number, made);
     count.incrementAndGet();
     return made;
   }
 
-  private void use(Session session, long now) {
+  private void use(ReplicaSession session, long now) {
     session.use(now);
     used.add(session);
   }
 
-  void register(long number, long now) {
+  public void register(long number, long now) {
     use(of(number), now);
   }
 
-  int count() {
+  public int count() {
     return count.get();
   }
 
-  boolean hasIdleSince(long hybridTime) {
+  public boolean hasIdleSince(long hybridTime) {
     return sessions.values().stream().anyMatch(session -> session.lastUsed() < hybridTime);
   }
 
   /** Returns a time before which so many sessions were last used, and a few more at most. */
-  long idleSince(int sessionCount) {
+  public long idleSince(int sessionCount) {
     return sessions.values().stream()
-        .map(Session::lastUsed)
+        .map(ReplicaSession::lastUsed)
         .sorted()
         .skip(Math.max(0, sessionCount - 1))
         .findFirst()
@@ -86,19 +90,19 @@ final class Sessions {
   }
 
   /** Ends sessions that were last used before {@code idleSince}, by number, up to a bound. */
-  Result.Deleted expire(long idleSince, Overlay overlay) {
+  public Result.Deleted expire(long idleSince, RecordWriter writer) {
     long ended = 0;
     int records = 0;
-    Iterator<Session> all = sessions.values().iterator();
+    Iterator<ReplicaSession> all = sessions.values().iterator();
     while (all.hasNext()) {
-      Session session = all.next();
+      ReplicaSession session = all.next();
       if (session.lastUsed() >= idleSince) {
         continue;
       }
       if (records >= EXPIRED_RECORDS) {
         return new Result.Deleted(ended, true);
       }
-      records += session.remove(overlay);
+      records += session.remove(writer);
       used.remove(session);
       all.remove();
       count.decrementAndGet();
@@ -111,40 +115,41 @@ final class Sessions {
    * Takes note of what the client has seen, and returns the answer to a command that is not to be
    * executed: the one it was given before, or a refusal; null if it is to be executed.
    */
-  @Nullable Result answered(Submission submission, long now) {
-    Session session = sessions.get(submission.session());
+  public @Nullable Result answered(Submission submission, long now) {
+    ReplicaSession session = sessions.get(submission.session());
     if (session == null) {
       return Result.Refused.expired(submission.session());
     }
     use(session, now);
-    session.acknowledge(submission.acknowledged());
-    long sequence = submission.sequence();
-    if (sequence <= session.acknowledged()) {
-      return Result.Refused.forgotten(sequence, session.acknowledged());
+    SessionWindow<Result> window = session.window;
+    window.acknowledge(submission.acknowledged());
+    Result refusal = window.refusal(submission.sequence());
+    if (refusal != null) {
+      return refusal;
     }
-    Result earlier = session.result(sequence);
-    if (earlier == null && session.results() >= WINDOW) {
+    Result earlier = window.get(submission.sequence());
+    if (earlier == null && window.size() >= SessionWindow.SIZE) {
       return new Result.Refused(
           ErrorCode.OVERLOADED,
           Outcome.NOT_APPLIED,
           "the session has %s results that were not acknowledged (expected: < %s)"
-              .formatted(session.results(), WINDOW));
+              .formatted(window.size(), SessionWindow.SIZE));
     }
     return earlier;
   }
 
   /** Remembers what became of a command that {@link #answered} let through. */
-  void remember(Submission submission, Result result) {
-    Session session = sessions.get(submission.session());
+  public void remember(Submission submission, Result result) {
+    ReplicaSession session = sessions.get(submission.session());
     if (session != null) {
       session.remember(submission.sequence(), result);
     }
   }
 
   /** Writes down what an entry has changed, when all its commands were executed. */
-  void save(Overlay overlay) {
-    for (Session session : used) {
-      session.save(overlay);
+  public void save(RecordWriter writer) {
+    for (ReplicaSession session : used) {
+      session.save(writer);
     }
     used.clear();
   }

@@ -1,4 +1,4 @@
-package dev.quoin.kv.core.state;
+package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -13,9 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One session of a replica: the results that its client has not acknowledged, and the records that
@@ -25,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For one thread but for {@link #lastUsed}.
  */
-final class Session {
+final class ReplicaSession {
   /** What a record's key has: the session's number and the record's place. */
   private static final int KEY_BYTES = Long.BYTES + Short.BYTES;
 
   private static final int MAX_RESULT_BYTES = 1 << 20;
 
   private final long number;
-  private final TreeMap<Long, Result> window = new TreeMap<>();
+  final SessionWindow<Result> window = new SessionWindow<>(result -> true);
 
   /** The last sequence that the record at each place tells of, or 0. */
   private final List<Long> places = new ArrayList<>();
@@ -41,9 +39,8 @@ final class Session {
   private final TreeMap<Long, Result> added = new TreeMap<>();
 
   private volatile long lastUsed;
-  private long acknowledged;
 
-  Session(long number) {
+  ReplicaSession(long number) {
     this.number = number;
   }
 
@@ -69,14 +66,13 @@ final class Session {
     }
     BinaryReader in = new BinaryReader(Bytes.copyOf(MetaRecord.open(key, record)), "session");
     lastUsed = Math.max(lastUsed, in.number());
-    acknowledged = Math.max(acknowledged, in.number());
+    window.acknowledge(in.number());
     long last = 0;
     while (in.remaining() > 0) {
       last = in.number();
       window.put(last, ResultCodec.decode(in.bytes("result", MAX_RESULT_BYTES)));
     }
     places.add(last);
-    forget();
   }
 
   long lastUsed() {
@@ -87,41 +83,14 @@ final class Session {
     lastUsed = now;
   }
 
-  /** Returns up to which sequence the client has seen all results. */
-  long acknowledged() {
-    return acknowledged;
-  }
-
-  void acknowledge(long sequence) {
-    if (sequence > acknowledged) {
-      acknowledged = sequence;
-      forget();
-    }
-  }
-
-  private void forget() {
-    SortedMap<Long, Result> seen = window.headMap(acknowledged, true);
-    if (!seen.isEmpty()) {
-      seen.clear();
-    }
-  }
-
-  @Nullable Result result(long sequence) {
-    return window.get(sequence);
-  }
-
-  /** Returns how many results are remembered. */
-  int results() {
-    return window.size();
-  }
-
   void remember(long sequence, Result result) {
     window.put(sequence, result);
     added.put(sequence, result);
   }
 
   /** Writes down what an entry has changed. */
-  void save(Overlay overlay) {
+  void save(ReplicaSessions.RecordWriter records) {
+    long acknowledged = window.acknowledged();
     int place = 0;
     while (place < places.size() && places.get(place) > acknowledged) {
       place++;
@@ -133,7 +102,7 @@ final class Session {
     Bytes content = out.finish();
     Bytes key = key(place);
     ByteBuffer fields = ByteBuffer.allocate(content.length()).put(content.asByteBuffer());
-    overlay.session(key, MetaRecord.seal(key, fields));
+    records.write(key, MetaRecord.seal(key, fields));
     long last = added.isEmpty() ? 0 : added.lastKey();
     if (place == places.size()) {
       places.add(last);
@@ -144,9 +113,9 @@ final class Session {
   }
 
   /** Removes all records, and returns how many there were. */
-  int remove(Overlay overlay) {
+  int remove(ReplicaSessions.RecordWriter records) {
     for (int place = 0; place < places.size(); place++) {
-      overlay.session(key(place), null);
+      records.write(key(place), null);
     }
     return places.size();
   }

@@ -1,21 +1,22 @@
-package dev.quoin.kv.server.cluster;
+package dev.quoin.kv.consensus.transaction;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.consensus.cluster.Answer;
+import dev.quoin.kv.consensus.cluster.Cluster;
+import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.core.command.Command;
 import dev.quoin.kv.core.command.Precondition;
 import dev.quoin.kv.core.command.Result;
 import dev.quoin.kv.core.command.Submission;
-import dev.quoin.kv.core.command.TransactOperation;
 import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.spi.message.Check;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ReadToken;
-import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,9 +24,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,7 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Whatever happens to this node, what is prepared is resolved by the groups themselves.
  */
-final class ClusterTransactions {
+public final class TransactionCoordinator {
   /** How long a transaction may be prepared before it can be decided no more. */
   private static final Duration DECIDING = Duration.ofSeconds(10);
 
@@ -55,7 +54,7 @@ final class ClusterTransactions {
 
   private record Heard(long decider, TransactionId id) {}
 
-  private final Shards shards;
+  private final Cluster cluster;
   private final Clock clock;
 
   /** With the time beside them no other node has the same, and none before a restart. */
@@ -64,41 +63,20 @@ final class ClusterTransactions {
   /** Decisions that all have heard of. */
   private final Queue<Heard> heard = new ConcurrentLinkedQueue<>();
 
-  ClusterTransactions(Shards shards, String node, Clock clock) {
-    this.shards = shards;
+  public TransactionCoordinator(Cluster cluster, Clock clock) {
+    this.cluster = cluster;
     this.clock = clock;
-    this.numbers = new AtomicLong(KeyHash.of(Bytes.utf8(node)));
+    this.numbers = new AtomicLong(KeyHash.of(Bytes.utf8(cluster.node())));
   }
 
-  CompletableFuture<Answer> transact(RoutingContext asked, Request.Transact request) {
-    shards.checkFeatures(request);
-    TransactionPlan.keyspaces(request)
-        .forEach(name -> shards.checkOrdered(asked.keyspace(name), "a transaction"));
-    TreeSet<Long> groups = new TreeSet<>();
-    request.checks().forEach(check -> groups.addAll(TransactionPlan.groups(asked, check)));
-    for (Request part : request.parts()) {
-      ShardMap.KeyspaceRoute keyspace = asked.keyspace(String.valueOf(part.keyspace()));
-      groups.add(TransactionPlan.group(asked, keyspace, Objects.requireNonNull(part.key())));
-    }
-    return groups.size() == 1
-        ? ofOneGroup(asked, request, groups.first())
-        : new Attempt(asked, request, groups.last(), Result.Transacted.ALL_HOLD).begin();
+  /** Commits a transaction over several groups, of which {@code decider} has the highest number. */
+  public CompletableFuture<Answer> commit(
+      RoutingContext asked, Request.Transact request, long decider) {
+    return new Attempt(asked, request, decider, Result.Transacted.ALL_HOLD).begin();
   }
 
-  private CompletableFuture<Answer> ofOneGroup(
-      RoutingContext asked, Request.Transact request, long group) {
-    TransactionPlan.Part then =
-        TransactionPlan.of(
-                asked, request.checks(), request.then(), Result.Transacted.ALL_HOLD, group)
-            .of(group);
-    TransactionPlan.Part otherwise =
-        TransactionPlan.of(asked, List.of(), request.otherwise(), Result.Transacted.ALL_HOLD, group)
-            .of(group);
-    return shards.writeOne(
-        asked,
-        new ShardMap.Shard(group, List.of(), null),
-        request,
-        new TransactOperation(then.checks(), then.steps(), otherwise.steps()));
+  private CompletableFuture<Applied> send(long group, Submission submission, long deadlineNanos) {
+    return cluster.shard(group).submit(submission, deadlineNanos);
   }
 
   /**
@@ -112,8 +90,7 @@ final class ClusterTransactions {
     }
     long deadline = clock.nanos() + TELLING.toNanos();
     for (Heard next = heard.poll(); next != null; next = heard.poll()) {
-      var unused =
-          shards.submit(next.decider(), Submission.of(new Command.Forget(next.id())), deadline);
+      var unused = send(next.decider(), Submission.of(new Command.Forget(next.id())), deadline);
     }
   }
 
@@ -145,10 +122,10 @@ final class ClusterTransactions {
       this.plan = TransactionPlan.of(asked, request.checks(), steps(), refuted, decider);
       this.id =
           new TransactionId(
-              HybridLogicalClock.at(shards.time().latestMillis() + DECIDING.toMillis()),
+              HybridLogicalClock.at(cluster.time().latestMillis() + DECIDING.toMillis()),
               numbers.getAndIncrement());
       this.results = new ArrayList<>(Collections.nCopies(steps().size(), new Result.Done()));
-      this.stopCoordinating = shards.coordinate(id);
+      this.stopCoordinating = cluster.coordinate(id);
     }
 
     private List<Request> steps() {
@@ -180,9 +157,8 @@ final class ClusterTransactions {
               decider,
               part.checks(),
               part.steps(),
-              shards.hasLevel(FeatureLevel.POINT_IN_TIME));
-      return shards
-          .submit(group, Submission.of(prepare), asked.deadlineNanos())
+              cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level());
+      return send(group, Submission.of(prepare), asked.deadlineNanos())
           .thenCompose(
               applied -> {
                 see(group, applied);
@@ -245,8 +221,7 @@ final class ClusterTransactions {
       Command decide =
           new Command.Decide(
               id, prepared, refuted, checks, part.steps(), results, part.stepOf(), preparedAt);
-      return shards
-          .submit(decider, asked.submission(decide), asked.deadlineNanos())
+      return send(decider, asked.submission(decide), asked.deadlineNanos())
           .thenCompose(
               applied -> {
                 see(decider, applied);
@@ -318,8 +293,7 @@ final class ClusterTransactions {
       Result.Transacted done = new Result.Transacted(check, List.of());
       return asked.context().session() == RequestContext.NO_SESSION
           ? CompletableFuture.completedFuture(answer(done))
-          : shards
-              .submit(
+          : send(
                   decider,
                   asked.submission(new Command.Decline(REMEMBERED + check)),
                   asked.deadlineNanos())
@@ -365,7 +339,7 @@ final class ClusterTransactions {
     }
 
     private CompletableFuture<Applied> submit(long group, Command command, long deadline) {
-      return shards.submit(group, Submission.of(command), deadline);
+      return send(group, Submission.of(command), deadline);
     }
   }
 }

@@ -1,0 +1,16 @@
+package dev.quoin.kv.consensus.cluster;
+
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ReadToken;
+
+/**
+ * The response of one or more shards.
+ *
+ * @param seen the log positions that the response reflects
+ */
+public record Answer(Response response, ReadToken seen) {
+  /** Wraps a response that depends on no shard's log. */
+  public static Answer of(Response response) {
+    return new Answer(response, ReadToken.NOTHING);
+  }
+}

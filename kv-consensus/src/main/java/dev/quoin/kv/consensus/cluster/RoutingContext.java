@@ -1,0 +1,74 @@
+package dev.quoin.kv.consensus.cluster;
+
+import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.session.SessionWindow;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ReadToken;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+
+/**
+ * A request's context and the shard map that it is served with. Immutable.
+ *
+ * @param map the shard map that this node had when the request arrived
+ * @param seen the log positions that the caller has already seen
+ */
+public record RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
+  /** Throws INVALID_ARGUMENT if the context has a malformed read token. */
+  public static RoutingContext of(RequestContext context, ShardMap map) {
+    return new RoutingContext(
+        context,
+        map,
+        context.readToken() == null ? ReadToken.NOTHING : ReadToken.decode(context.readToken()));
+  }
+
+  public RoutingContext withSequence(long sequence) {
+    return new RoutingContext(
+        context.withSession(context.session(), sequence, context.acknowledged()), map, seen);
+  }
+
+  public RoutingContext withDeadline(long nanos) {
+    return new RoutingContext(context.withDeadline(nanos), map, seen);
+  }
+
+  public RoutingContext withMap(ShardMap newer) {
+    return new RoutingContext(context, newer, seen);
+  }
+
+  /** Returns this context with {@code more} merged into what the caller has seen. */
+  public RoutingContext withSeen(ReadToken more) {
+    return more.seen().isEmpty() ? this : new RoutingContext(context, map, seen.merge(more));
+  }
+
+  public RoutingContext withoutSession() {
+    return new RoutingContext(context.withSession(RequestContext.NO_SESSION, 0, 0), map, seen);
+  }
+
+  public long deadlineNanos() {
+    return context.deadlineNanos();
+  }
+
+  /** Returns a keyspace of the map, or throws NOT_FOUND. */
+  public KeyspaceRoute keyspace(String name) {
+    return map.keyspace(name);
+  }
+
+  /** Returns a command with the caller's trace, session and sequence number. */
+  public Submission submission(Command untraced) {
+    Command command = Command.Traced.of(untraced, context.trace());
+    if (context.session() == RequestContext.NO_SESSION) {
+      return Submission.of(command);
+    }
+    SessionWindow.checkSequence(context);
+    return new Submission(context.session(), context.sequence(), context.acknowledged(), command);
+  }
+
+  /** Returns the response to send, with an updated read token if the request carried one. */
+  public Response envelope(Answer answer) {
+    return context.readToken() == null || answer.response() instanceof Response.Moved
+        ? answer.response()
+        : new Response.Seen(answer.response(), seen.merge(answer.seen()).encode());
+  }
+}
