@@ -7,7 +7,7 @@ module dev.quoin.kv.core {
   requires static com.google.guice;
 
   exports dev.quoin.kv.core;
-  exports dev.quoin.kv.core.command;
+  exports dev.quoin.kv.core.operation;
   exports dev.quoin.kv.core.entry;
   exports dev.quoin.kv.core.export;
   exports dev.quoin.kv.core.history;

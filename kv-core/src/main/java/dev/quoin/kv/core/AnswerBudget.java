@@ -4,7 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.core.command.KeyspaceReader;
+import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import java.util.ArrayList;

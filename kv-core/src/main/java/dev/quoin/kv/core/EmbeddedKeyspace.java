@@ -14,7 +14,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.Watch;
 import dev.quoin.kv.WatchOptions;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.internal.Edits;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Edit;

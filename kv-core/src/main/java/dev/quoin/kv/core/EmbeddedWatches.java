@@ -3,7 +3,7 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -35,7 +35,8 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
         throw KvException.notApplied(
             ErrorCode.HISTORY_GONE,
             "the store was opened again since the watch was there, and keeps changes in memory"
-                + " (expected: a token from after that); read the entries anew, and watch from then on");
+                + " (expected: a token from after that); read the entries anew, and watch from then"
+                + " on");
       }
     }
     Query.ReadChanges query =

@@ -1,6 +1,6 @@
 package dev.quoin.kv.core;
 
-import dev.quoin.kv.core.command.KeyspaceReader;
+import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;

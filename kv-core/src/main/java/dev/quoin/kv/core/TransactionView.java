@@ -2,11 +2,11 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.StoredEntry;
-import dev.quoin.kv.core.command.WriteView;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.StoredEntry;
+import dev.quoin.kv.core.operation.WriteView;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

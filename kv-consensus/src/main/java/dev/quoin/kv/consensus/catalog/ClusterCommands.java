@@ -11,7 +11,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
 import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
-import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Collection;

@@ -4,7 +4,7 @@
  *
  * <p>Start at {@link dev.quoin.kv.consensus.catalog.Catalog}; {@link
  * dev.quoin.kv.consensus.catalog.CatalogCommand} is what can be asked of it. May use {@code
- * consensus.placement}, {@code raft.codec} for the names of members, {@code core.command} for its
+ * consensus.placement}, {@code raft.codec} for the names of members, {@code core.operation} for its
  * limits, {@code kv-spi} and {@code kv-api} only.
  *
  * <h2>Who decides what</h2>

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster;
 
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.session.SessionWindow;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;

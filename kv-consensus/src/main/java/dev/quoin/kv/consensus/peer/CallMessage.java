@@ -4,8 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.ResultCodec;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.ResultCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 

@@ -1,9 +1,9 @@
 package dev.quoin.kv.consensus.peer;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.CommandCodec;
-import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.List;

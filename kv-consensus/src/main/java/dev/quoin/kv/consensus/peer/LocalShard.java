@@ -6,9 +6,9 @@ import dev.quoin.kv.consensus.replica.Applied;
 import dev.quoin.kv.consensus.replica.ReadResult;
 import dev.quoin.kv.consensus.replica.TracedEntry;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
-import dev.quoin.kv.core.command.Query;
-import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.history.HistoryPage;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.Submission;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.replica;
 
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Result;
 
 /**
  * The outcome of an applied command.

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.Command;
+import dev.quoin.kv.core.operation.Command;
 import java.util.concurrent.CompletableFuture;
 
 /** An admitted command that is waiting for its result. */

@@ -2,8 +2,8 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -2,10 +2,10 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;

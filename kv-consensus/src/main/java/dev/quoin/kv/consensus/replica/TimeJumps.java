@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.replica;
 
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

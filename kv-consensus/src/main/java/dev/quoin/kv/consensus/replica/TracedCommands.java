@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.replica;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.trace.Span;
 import java.util.concurrent.CompletableFuture;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record TracedEntry(long timestamp, List<String> traces) {
   private static final int FORMAT = 1;
 
-  /** The maximum UTF-8 length of a {@link dev.quoin.kv.core.command.Command.Traced} context. */
+  /** The maximum UTF-8 length of a {@link dev.quoin.kv.core.operation.Command.Traced} context. */
   public static final int MAX_TRACE_BYTES = 4096;
 
   /** Copies the list. */

@@ -2,10 +2,10 @@ package dev.quoin.kv.consensus.transaction;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.core.command.Operation;
-import dev.quoin.kv.core.command.Precondition;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.TransactOperation;
+import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.operation.Precondition;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.TransactOperation;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap;

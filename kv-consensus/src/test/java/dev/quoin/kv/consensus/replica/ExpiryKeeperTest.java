@@ -3,8 +3,8 @@ package dev.quoin.kv.consensus.replica;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.core.command.PutOperation;
 import dev.quoin.kv.core.entry.Condition;
+import dev.quoin.kv.core.operation.PutOperation;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;

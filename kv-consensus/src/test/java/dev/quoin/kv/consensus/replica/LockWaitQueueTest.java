@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import java.nio.file.Path;

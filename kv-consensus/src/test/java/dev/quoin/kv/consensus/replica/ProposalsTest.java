@@ -7,13 +7,13 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.command.BatchOperation;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.DeleteOperation;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.Submission;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.operation.BatchOperation;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.DeleteOperation;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.core.state.LogEntry;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;
@@ -249,7 +249,7 @@ class ProposalsTest {
         EntryCodec.encode(
             future,
             List.of(
-                dev.quoin.kv.core.command.CommandCodec.encode(
+                dev.quoin.kv.core.operation.CommandCodec.encode(
                     Submission.of(TestGroup.put("a", "1")))));
     group.log.add(foreign);
     group.replica.committed(1, foreign, null);

@@ -3,12 +3,12 @@ package dev.quoin.kv.consensus.replica;
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.LeaseOperation;
-import dev.quoin.kv.core.command.Operation;
-import dev.quoin.kv.core.command.TransactOperation;
-import dev.quoin.kv.core.command.TransactionId;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.LeaseOperation;
+import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.storage.StorageEngine;

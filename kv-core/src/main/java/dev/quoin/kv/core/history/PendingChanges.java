@@ -1,6 +1,6 @@
 package dev.quoin.kv.core.history;
 
-import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Result;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.quoin.kv.core.session;
 
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.Map;
 

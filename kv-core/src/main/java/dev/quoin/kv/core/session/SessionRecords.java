@@ -2,10 +2,10 @@ package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.ResultCodec;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.ResultCodec;
 import java.nio.ByteBuffer;
 
 /**

@@ -2,7 +2,7 @@ package dev.quoin.kv.core.session;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.message.RequestContext;
 import java.util.TreeMap;
 import java.util.function.Predicate;

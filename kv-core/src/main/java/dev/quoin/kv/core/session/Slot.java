@@ -3,7 +3,7 @@ package dev.quoin.kv.core.session;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.Query;
-import dev.quoin.kv.core.command.Result;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;

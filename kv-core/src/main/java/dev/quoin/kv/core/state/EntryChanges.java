@@ -1,9 +1,9 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.StoredEntry;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.history.StoredChange;
+import dev.quoin.kv.core.operation.StoredEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

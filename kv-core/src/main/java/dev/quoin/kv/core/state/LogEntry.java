@@ -1,7 +1,7 @@
 package dev.quoin.kv.core.state;
 
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import java.util.List;
 
 /**

@@ -5,15 +5,15 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.ExpirySweep;
-import dev.quoin.kv.core.command.LeaseIndex;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.StoredEntry;
-import dev.quoin.kv.core.command.WriteView;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.ExpirySweep;
+import dev.quoin.kv.core.operation.LeaseIndex;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.StoredEntry;
+import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
@@ -137,7 +137,7 @@ final class Overlay implements WriteView {
   /**
    * Removes entries that have expired, and the records that lead to them.
    *
-   * @param from see {@link dev.quoin.kv.core.command.Command.RemoveExpired}
+   * @param from see {@link dev.quoin.kv.core.operation.Command.RemoveExpired}
    * @param held what must stay a little longer
    * @return how many there were, and whether there are more
    */

@@ -1,13 +1,13 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Query;
-import dev.quoin.kv.core.command.ReadWriteSet;
-import dev.quoin.kv.core.command.Result;
-import dev.quoin.kv.core.command.TransactionId;
-import dev.quoin.kv.core.command.TransactionSteps;
 import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Query;
+import dev.quoin.kv.core.operation.ReadWriteSet;
+import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.core.operation.TransactionSteps;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import dev.quoin.kv.spi.storage.StorageEngine;

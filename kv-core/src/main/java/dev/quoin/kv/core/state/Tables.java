@@ -1,12 +1,12 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.core.command.KeyspaceReader;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.export.Export;
+import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 /**
  * The deterministic state machine of a replica: what a log of commands makes of an engine.
  *
- * <p>Start at {@link dev.quoin.kv.core.state.KeyspaceStateMachine}. May use {@code core.command},
+ * <p>Start at {@link dev.quoin.kv.core.state.KeyspaceStateMachine}. May use {@code core.operation},
  * {@code core.entry}, {@code kv-spi} and {@code kv-api} only.
  */
 @NullMarked

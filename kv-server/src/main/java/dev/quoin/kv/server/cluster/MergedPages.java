@@ -7,7 +7,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.core.StoreService;
-import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Request;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.server.cluster;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.command.Query;
 import dev.quoin.kv.core.history.PendingChanges;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.message.Response.Changes.Part;
 import dev.quoin.kv.spi.runtime.Clock;

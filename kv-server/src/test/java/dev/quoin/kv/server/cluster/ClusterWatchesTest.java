@@ -8,7 +8,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.core.command.Query;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.server.dispatch.RequestService.Caller;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;

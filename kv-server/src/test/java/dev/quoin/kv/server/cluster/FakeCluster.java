@@ -9,7 +9,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterTime;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
 import dev.quoin.kv.consensus.cluster.Shard;
-import dev.quoin.kv.core.command.TransactionId;
+import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.RouteRule;

@@ -12,7 +12,7 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
-import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;

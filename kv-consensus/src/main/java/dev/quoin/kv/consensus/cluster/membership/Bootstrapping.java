@@ -10,7 +10,7 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterOptions.First;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
-import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;

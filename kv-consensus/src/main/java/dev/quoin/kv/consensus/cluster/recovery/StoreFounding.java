@@ -21,7 +21,7 @@ import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.SeededGroup;
 import dev.quoin.kv.core.ReplicaSeed;
-import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.log.PhysicalLog;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
-import dev.quoin.kv.core.command.Command;
-import dev.quoin.kv.core.command.Submission;
+import dev.quoin.kv.core.operation.Command;
+import dev.quoin.kv.core.operation.Submission;
 import dev.quoin.kv.spi.runtime.RandomSource;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;

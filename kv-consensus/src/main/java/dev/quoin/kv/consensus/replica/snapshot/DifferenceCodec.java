@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.replica.snapshot.DifferencePage.Stored;
-import dev.quoin.kv.core.command.CommandCodec;
+import dev.quoin.kv.core.operation.CommandCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.storage.EngineLimits;

@@ -1,0 +1,87 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.core.entry.ValueHeader;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes and deletes several entries atomically. The last write of a key wins. */
+public record BatchOperation(int keyspace, List<Batch.Write> writes) implements Operation {
+  /** The size of the shortest encoded write, which bounds the list that decoding allocates. */
+  private static final int MIN_WRITE_BYTES = 3;
+
+  public BatchOperation {
+    writes = List.copyOf(writes);
+  }
+
+  static BatchOperation of(KeyspaceRoute keyspace, Request.Batch batch) {
+    List<Batch.Write> writes = batch.batch().writes();
+    for (Batch.Write write : writes) {
+      KeyspaceLimits.checkEntry(
+          keyspace, write.key(), write instanceof Batch.Put put ? put.value() : Bytes.EMPTY);
+      keyspace.rule().checkOneRoute(keyspace.name(), writes.get(0).key(), write.key());
+    }
+    return new BatchOperation(keyspace.number(), writes);
+  }
+
+  static BatchOperation decode(BinaryReader in) {
+    int keyspace = CommandCodec.keyspace(in);
+    int count = in.number("writes", 0, in.remaining() / MIN_WRITE_BYTES);
+    List<Batch.Write> writes = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      Bytes key = CommandCodec.key(in);
+      Bytes value = in.optional("value", CommandCodec.MAX_VALUE_BYTES);
+      writes.add(value == null ? new Batch.Delete(key) : new Batch.Put(key, value));
+    }
+    return new BatchOperation(keyspace, writes);
+  }
+
+  @Override
+  public Type type() {
+    return Type.BATCH;
+  }
+
+  @Override
+  public void encodeFields(BinaryWriter out) {
+    out.number(keyspace).number(writes.size());
+    for (Batch.Write write : writes) {
+      out.bytes(write.key()).optional(write instanceof Batch.Put put ? put.value() : null);
+    }
+  }
+
+  @Override
+  public boolean addsData() {
+    return writes.stream().anyMatch(Batch.Put.class::isInstance);
+  }
+
+  @Override
+  public void addKeysTo(ReadWriteSet keys) {
+    writes.forEach(write -> keys.write(keyspace, write.key()));
+  }
+
+  @Override
+  public Result execute(WriteView view) {
+    long bytes = 0;
+    for (Batch.Write write : writes) {
+      bytes += write.key().length();
+      bytes += write instanceof Batch.Put put ? put.value().length() : 0;
+    }
+    if (!view.hasRoom(writes.size(), bytes)) {
+      return Result.Refused.entryTooLarge();
+    }
+    ValueHeader stamp = view.stamp();
+    for (Batch.Write write : writes) {
+      if (write instanceof Batch.Put put) {
+        view.put(keyspace, put.key(), put.value(), stamp);
+      } else {
+        view.remove(keyspace, write.key());
+      }
+    }
+    return new Result.Written(stamp.version());
+  }
+}

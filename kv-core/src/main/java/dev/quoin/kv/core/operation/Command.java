@@ -1,0 +1,291 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Feature;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replicated change: an {@link Operation} on entries, or one of the records below, which manage
+ * sessions, expiry, time and two-phase commits. Immutable. Its effect depends only on the state and
+ * on the index and timestamp of its log entry. Keyspaces are identified by number, and times are
+ * hybrid logical times unless their name says milliseconds.
+ */
+public interface Command {
+  /** Writes the command's type number and fields. */
+  void encode(BinaryWriter out);
+
+  /** Adds the keys that the command reads and writes. */
+  default void addKeysTo(ReadWriteSet keys) {}
+
+  /** Returns whether the command adds data, and so is rejected when the disk is full. */
+  default boolean addsData() {
+    return false;
+  }
+
+  /** Returns the time that the group must have reached before the command runs, or 0. */
+  default long notBefore() {
+    return 0;
+  }
+
+  /** Returns how many bytes of existing values the command may rewrite. */
+  default int rewrittenBytes() {
+    return 0;
+  }
+
+  /**
+   * A command that belongs to a trace. The trace is not written to the log.
+   *
+   * @param trace the context of the parent span
+   */
+  record Traced(Command command, String trace) implements Command {
+    /** Room for the trace parent and 512 characters of trace state. */
+    private static final int MAX_CHARS = 1024;
+
+    /** Attaches a trace to a command, unless there is none or it is too long. */
+    public static Command of(Command command, @Nullable String trace) {
+      return trace == null || trace.length() > MAX_CHARS || command instanceof RegisterSession
+          ? command
+          : new Traced(command, trace);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      command.encode(out);
+    }
+
+    @Override
+    public boolean addsData() {
+      return command.addsData();
+    }
+
+    @Override
+    public int rewrittenBytes() {
+      return command.rewrittenBytes();
+    }
+
+    @Override
+    public long notBefore() {
+      return command.notBefore();
+    }
+  }
+
+  /** Registers a session under a random, non-zero number that the client chose. Idempotent. */
+  record RegisterSession(long session) implements Command {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.REGISTER_SESSION).number(session);
+    }
+  }
+
+  /**
+   * Ends sessions that were last used before {@code idleSince}, as many as fit in one log entry.
+   * The result says whether more remain.
+   */
+  record ExpireSessions(long idleSince) implements Command {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.EXPIRE_SESSIONS).number(idleSince);
+    }
+  }
+
+  /**
+   * Removes expired entries of all keyspaces, as many as fit in one log entry. The result says
+   * whether more remain.
+   *
+   * @param from where to start in the expiry index, in milliseconds since 1970
+   */
+  record RemoveExpired(long from) implements Command {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.REMOVE_EXPIRED).number(from);
+    }
+  }
+
+  /**
+   * Removes the first entries of a dropped keyspace. The removals stay out of the change history,
+   * where another node's clock could order them before the drop.
+   */
+  record Purge(int keyspace, int limit) implements Command {
+    /** Returns the operation that removes the same entries. */
+    public DeleteRangeOperation removal() {
+      return new DeleteRangeOperation(keyspace, KeyRange.all(), limit);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.PURGE).number(keyspace).number(limit);
+    }
+  }
+
+  /**
+   * Advances the group's time. If that is a jump, leases are extended by the same amount before any
+   * command of the log entry runs. Needs {@link Feature#TIME_JUMPS}.
+   */
+  record Advance(long time) implements Command {
+    /** The maximum number of leases that a jump extends. */
+    public static final int MAX_LEASES = 10_000;
+
+    private static final int MAX_BYTES_PER_LEASE = 800;
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.ADVANCE).number(time);
+    }
+
+    @Override
+    public int rewrittenBytes() {
+      return MAX_LEASES * MAX_BYTES_PER_LEASE;
+    }
+
+    @Override
+    public long notBefore() {
+      return time;
+    }
+  }
+
+  /** One group's part in the two-phase commit of a transaction over several groups. */
+  sealed interface TwoPhase extends Command {}
+
+  /**
+   * Locks the keys that a transaction reads and writes in this group, until {@link Resolve}.
+   *
+   * @param decider the group that records the decision
+   * @param steps the steps to execute if the transaction commits
+   * @param isTimed whether success returns {@link Result.Prepared}, which includes the time
+   */
+  record Prepare(
+      TransactionId id,
+      long decider,
+      List<Precondition> checks,
+      List<Operation> steps,
+      boolean isTimed)
+      implements TwoPhase {
+    public Prepare {
+      checks = List.copyOf(checks);
+      steps = List.copyOf(steps);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(
+              id, out.octet(isTimed ? CommandCodec.PREPARE_TIMED : CommandCodec.PREPARE))
+          .number(decider);
+      TransactionCodec.checks(checks, out);
+      TransactionCodec.steps(steps, out);
+    }
+
+    @Override
+    public void addKeysTo(ReadWriteSet keys) {
+      keys.add(checks, steps);
+    }
+
+    @Override
+    public boolean addsData() {
+      return true;
+    }
+  }
+
+  /**
+   * Commits a transaction that all other groups have prepared, and executes this group's steps.
+   *
+   * @param others the groups that are prepared
+   * @param failedCheck the check that failed if the steps are the "otherwise" branch, or else
+   *     {@link Result.Transacted#ALL_HOLD}
+   * @param results the results of all steps of the transaction, with gaps for this group's steps
+   * @param places the position in {@code results} of each of this group's steps
+   * @param notBefore the time of the latest prepare, or 0. The commit time is at least this, so
+   *     commit times follow the order of transactions despite clock skew
+   */
+  record Decide(
+      TransactionId id,
+      List<Long> others,
+      int failedCheck,
+      List<Precondition> checks,
+      List<Operation> steps,
+      List<Result> results,
+      List<Integer> places,
+      long notBefore)
+      implements TwoPhase {
+    public Decide {
+      others = List.copyOf(others);
+      checks = List.copyOf(checks);
+      steps = List.copyOf(steps);
+      results = List.copyOf(results);
+      places = List.copyOf(places);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(
+          id, out.octet(notBefore == 0 ? CommandCodec.DECIDE : CommandCodec.DECIDE_TIMED));
+      out.number(others.size());
+      others.forEach(out::number);
+      out.number(failedCheck + 1);
+      TransactionCodec.checks(checks, out);
+      TransactionCodec.steps(steps, out);
+      out.number(results.size());
+      results.forEach(result -> out.bytes(ResultCodec.encode(result)));
+      out.number(places.size());
+      places.forEach(out::number);
+      if (notBefore != 0) {
+        out.number(notBefore);
+      }
+    }
+
+    @Override
+    public void addKeysTo(ReadWriteSet keys) {
+      keys.add(checks, steps);
+    }
+
+    @Override
+    public boolean addsData() {
+      return true;
+    }
+  }
+
+  /**
+   * Takes the place of {@link Decide} when a check failed in another group. If an earlier attempt
+   * committed, the session returns that attempt's result instead.
+   */
+  record Decline(int failedCheck) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(CommandCodec.DECLINE).number(failedCheck);
+    }
+  }
+
+  /** Asks the deciding group for a transaction's outcome, and aborts it if it is undecided. */
+  record Abort(TransactionId id) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(id, out.octet(CommandCodec.ABORT));
+    }
+  }
+
+  /**
+   * Executes or discards the prepared steps, and releases their locks.
+   *
+   * @param time the commit time, or 0 if the transaction was aborted
+   */
+  record Resolve(TransactionId id, long time) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(id, out.octet(CommandCodec.RESOLVE)).number(time);
+    }
+
+    @Override
+    public long notBefore() {
+      return time;
+    }
+  }
+
+  /** Deletes the record of a decision once all groups have resolved the transaction. */
+  record Forget(TransactionId id) implements TwoPhase {
+    @Override
+    public void encode(BinaryWriter out) {
+      TransactionCodec.id(id, out.octet(CommandCodec.FORGET));
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.core.entry.Condition;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The binary form of a submission: a byte of format, session (and with one sequence and
+ * acknowledged), a byte of kind, and the fields of the command in the order of its record, as
+ * {@link BinaryWriter} puts them. Kinds are never used again for something else. One command has
+ * one form.
+ *
+ * <p>Decoding checks every bound, so that what it returns can be applied; byte strings are views of
+ * the input.
+ */
+public final class CommandCodec {
+  /** The longest key in a command. */
+  public static final int MAX_KEY_BYTES = 480;
+
+  /** The longest value in a command. */
+  public static final int MAX_VALUE_BYTES = 16 << 20;
+
+  /** The most entries one step of a range's removal may name. */
+  public static final int MAX_DELETE_LIMIT = 1 << 16;
+
+  private static final int FORMAT = 1;
+
+  // The type numbers of commands. Operation.Type has the rest of the same sequence.
+  static final int REGISTER_SESSION = 5;
+  static final int EXPIRE_SESSIONS = 6;
+  static final int REMOVE_EXPIRED = 10;
+  static final int PREPARE = 13;
+  static final int DECIDE = 14;
+  static final int DECLINE = 15;
+  static final int ABORT = 16;
+  static final int RESOLVE = 17;
+  static final int FORGET = 18;
+  static final int PREPARE_TIMED = 19;
+  static final int DECIDE_TIMED = 20;
+  static final int PURGE = 21;
+  static final int ADVANCE = 23;
+
+  private static final int ALWAYS = 0;
+  private static final int ABSENT = 1;
+  private static final int VERSION_IS = 2;
+
+  private CommandCodec() {}
+
+  /** Returns the binary form of a submission. */
+  public static Bytes encode(Submission submission) {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(submission.session());
+    if (submission.session() != Submission.NO_SESSION) {
+      out.number(submission.sequence()).number(submission.acknowledged());
+    }
+    submission.command().encode(out);
+    return out.finish();
+  }
+
+  /**
+   * Returns the submission of a binary form.
+   *
+   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   */
+  public static Submission decode(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "command");
+    in.format(FORMAT);
+    long session = in.number();
+    long sequence = 0;
+    long acknowledged = 0;
+    if (session != Submission.NO_SESSION) {
+      sequence = in.number();
+      acknowledged = in.number();
+      if (acknowledged < 0 || acknowledged >= sequence) {
+        throw in.malformed("sequence " + sequence + ", acknowledged " + acknowledged);
+      }
+    }
+    Command command = command(in);
+    in.end();
+    return new Submission(session, sequence, acknowledged, command);
+  }
+
+  private static Command command(BinaryReader in) {
+    int type = in.octet();
+    return switch (type) {
+      case REGISTER_SESSION -> register(in);
+      case EXPIRE_SESSIONS -> new Command.ExpireSessions(in.number());
+      case REMOVE_EXPIRED -> new Command.RemoveExpired(millis(in));
+      case PURGE -> new Command.Purge(keyspace(in), in.number("limit", 1, Integer.MAX_VALUE));
+      case ADVANCE -> new Command.Advance(in.number());
+      case PREPARE, PREPARE_TIMED -> TransactionCodec.prepare(in, type == PREPARE_TIMED);
+      case DECIDE, DECIDE_TIMED -> TransactionCodec.decide(in, type == DECIDE_TIMED);
+      case DECLINE -> new Command.Decline(in.number("check", 0, Integer.MAX_VALUE));
+      case ABORT -> new Command.Abort(TransactionCodec.id(in));
+      case RESOLVE -> new Command.Resolve(TransactionCodec.id(in), in.number());
+      case FORGET -> new Command.Forget(TransactionCodec.id(in));
+      default -> Operation.Type.decode(type, in);
+    };
+  }
+
+  private static Command register(BinaryReader in) {
+    long session = in.number();
+    if (session == Submission.NO_SESSION) {
+      throw in.malformed("session: 0 (expected: another number)");
+    }
+    return new Command.RegisterSession(session);
+  }
+
+  private static long millis(BinaryReader in) {
+    long millis = in.number();
+    if (millis < 0) {
+      throw in.malformed("time: " + millis + " (expected: >= 0)");
+    }
+    return millis;
+  }
+
+  static int keyspace(BinaryReader in) {
+    return in.number("keyspace", 1, Integer.MAX_VALUE);
+  }
+
+  static Bytes key(BinaryReader in) {
+    Bytes key = in.bytes("key", MAX_KEY_BYTES);
+    if (key.isEmpty()) {
+      throw in.malformed("empty key");
+    }
+    return key;
+  }
+
+  /** Writes a range. What a bound has beyond the longest key parts no keys. */
+  static BinaryWriter range(BinaryWriter out, KeyRange range) {
+    return out.optional(cut(range.from())).optional(cut(range.to()));
+  }
+
+  private static @Nullable Bytes cut(@Nullable Bytes bound) {
+    return bound == null || bound.length() <= MAX_KEY_BYTES + 1
+        ? bound
+        : bound.slice(0, MAX_KEY_BYTES + 1);
+  }
+
+  static KeyRange range(BinaryReader in) {
+    // The successor of the longest key is a valid bound.
+    return new KeyRange(
+        in.optional("from", MAX_KEY_BYTES + 1), in.optional("to", MAX_KEY_BYTES + 1));
+  }
+
+  static void condition(Condition condition, BinaryWriter out) {
+    if (condition instanceof Condition.VersionIs is) {
+      out.octet(VERSION_IS).version(is.version());
+    } else {
+      out.octet(condition instanceof Condition.Absent ? ABSENT : ALWAYS);
+    }
+  }
+
+  static Condition condition(BinaryReader in) {
+    int kind = in.octet();
+    return switch (kind) {
+      case ALWAYS -> Condition.ALWAYS;
+      case ABSENT -> Condition.ABSENT;
+      case VERSION_IS -> {
+        Version version = in.version();
+        yield new Condition.VersionIs(version);
+      }
+      default -> throw in.malformed("condition: " + kind + " (expected: 0 to 2)");
+    };
+  }
+}

@@ -1,0 +1,285 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.HybridLogicalClock;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.routing.KeyHash;
+import dev.quoin.kv.spi.storage.EngineLimits;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases of a store or shard. They are kept in the table of {@link ExpiryIndex}, behind all its
+ * records, and their changes are not reported to watches.
+ *
+ * <pre>
+ *  key                                 value
+ *  FE | keyspace                       the last fencing token
+ *  FF | keyspace | lease               end in ms | number | where pruning continues
+ *  FF | keyspace | lease | entry key   a member; long keys are cut as in ExpiryIndex
+ * </pre>
+ *
+ * <p>The header of an entry names its lease, and readers look the lease up. Members exist only so
+ * that the entries can be found and removed after the lease has ended. Like an entry, a lease has a
+ * record in the expiry index that falls due at its end.
+ */
+public final class LeaseIndex {
+  private static final int INDEX = ExpiryIndex.KEYSPACE;
+  private static final byte TOKEN = (byte) 0xFE;
+  private static final byte LEASE = (byte) 0xFF;
+  private static final int LEASE_KEY_BYTES = 1 + Integer.BYTES + Long.BYTES;
+  private static final int MAX_MEMBER_BYTES = EngineLimits.GUARANTEED_KEY_BYTES - LEASE_KEY_BYTES;
+
+  /** How many members a renewal checks for entries that were overwritten or deleted. */
+  private static final int PRUNED_PER_RENEWAL = 64;
+
+  private static final int REAPED_PER_STEP = 500;
+
+  /** The value of a lease's record. */
+  private record State(long endMillis, long number, Bytes pruneFrom) {
+    private static final int FIXED_BYTES = 2 * Long.BYTES;
+
+    static State of(Bytes value) {
+      ByteBuffer fields = value.asByteBuffer();
+      return new State(
+          fields.getLong(), fields.getLong(), value.slice(FIXED_BYTES, value.length()));
+    }
+
+    Bytes encode() {
+      return Bytes.copyOf(
+              ByteBuffer.allocate(FIXED_BYTES).putLong(endMillis).putLong(number).flip())
+          .concat(pruneFrom);
+    }
+  }
+
+  private LeaseIndex() {}
+
+  /** Returns the key of a lease's record. */
+  public static Bytes key(int keyspace, long lease) {
+    return Bytes.copyOf(
+        ByteBuffer.allocate(LEASE_KEY_BYTES).put(LEASE).putInt(keyspace).putLong(lease).flip());
+  }
+
+  /** Returns the key in the index that a command must lock, besides its own. */
+  public static Bytes lockedBy(LeaseOperation command) {
+    return command.edit().action() == Edit.Lease.Action.TOKEN
+        ? Bytes.copyOf(
+            ByteBuffer.allocate(1 + Integer.BYTES).put(TOKEN).putInt(command.keyspace()).flip())
+        : key(command.keyspace(), command.edit().id());
+  }
+
+  /** Returns the millisecond at which a lease ends, given its record; long ago if there is none. */
+  public static long endMillis(@Nullable StoredEntry record) {
+    return record == null ? 1 : State.of(record.value()).endMillis();
+  }
+
+  /** Never depends on the lease for success: a prepared transaction must be able to commit. */
+  static Result execute(LeaseOperation command, WriteView view) {
+    StoredEntry entry =
+        command.edit().action() == Edit.Lease.Action.ATTACH
+            ? view.find(command.keyspace(), command.key())
+            : null;
+    long bytes =
+        (entry == null ? 0 : entry.value().length())
+            + (PRUNED_PER_RENEWAL + 4L) * EngineLimits.GUARANTEED_KEY_BYTES;
+    if (!view.hasRoom(PRUNED_PER_RENEWAL + 4, bytes)) {
+      return Result.Refused.entryTooLarge();
+    }
+    long number =
+        switch (command.edit().action()) {
+          case ATTACH -> attach(command, entry, view);
+          case RENEW -> renew(command, view);
+          case RELEASE -> release(command, view);
+          case TOKEN -> token(command, view);
+        };
+    return new Result.Updated(null, number);
+  }
+
+  private static long attach(LeaseOperation command, @Nullable StoredEntry entry, WriteView view) {
+    Bytes lease = lockedBy(command);
+    State state = state(lease, view);
+    if (state == null) {
+      // Shards share no keys, so the hash tells their records apart.
+      state = new State(0, KeyHash.of(command.key()) >>> 1 | 1, Bytes.EMPTY);
+    } else if (state.endMillis() <= now(view)) {
+      view.remove(command.keyspace(), command.key());
+      return 0;
+    }
+    if (entry != null) {
+      view.put(
+          command.keyspace(),
+          command.key(),
+          entry.value(),
+          view.stamp().ownedBy(command.edit().id()));
+      Bytes wholeKey = command.key().length() > MAX_MEMBER_BYTES ? command.key() : Bytes.EMPTY;
+      view.put(INDEX, member(lease, command.key()), wholeKey, view.stamp());
+    }
+    long end = Math.max(state.endMillis(), now(view) + command.edit().millis());
+    if (end != state.endMillis()) {
+      save(lease, new State(end, state.number(), state.pruneFrom()), view);
+    }
+    return state.number();
+  }
+
+  private static long renew(LeaseOperation command, WriteView view) {
+    Bytes lease = lockedBy(command);
+    State state = state(lease, view);
+    if (state == null || state.endMillis() <= now(view)) {
+      return 0;
+    }
+    Bytes pruneFrom = prune(command, lease, state.pruneFrom(), view);
+    save(lease, new State(now(view) + command.edit().millis(), state.number(), pruneFrom), view);
+    return state.number();
+  }
+
+  /** Drops members whose entry has another owner by now; returns where to continue. */
+  private static Bytes prune(LeaseOperation command, Bytes lease, Bytes from, WriteView view) {
+    List<Bytes> members = members(lease, from, PRUNED_PER_RENEWAL, view);
+    for (Bytes member : members) {
+      if (!owns(command, entryKey(member, view), view)) {
+        view.remove(INDEX, member);
+      }
+    }
+    return members.size() < PRUNED_PER_RENEWAL ? Bytes.EMPTY : members.get(members.size() - 1);
+  }
+
+  private static long release(LeaseOperation command, WriteView view) {
+    boolean isOwner = owns(command, command.key(), view);
+    if (isOwner) {
+      view.remove(command.keyspace(), command.key());
+      view.remove(INDEX, member(lockedBy(command), command.key()));
+    }
+    return isOwner ? 1 : 0;
+  }
+
+  private static boolean owns(LeaseOperation command, Bytes key, WriteView view) {
+    StoredEntry entry = view.find(command.keyspace(), key);
+    return entry != null && entry.header().lease() == command.edit().id();
+  }
+
+  private static long token(LeaseOperation command, WriteView view) {
+    Bytes key = lockedBy(command);
+    StoredEntry last = view.find(INDEX, key);
+    long token =
+        Math.max(now(view) * 1_000, last == null ? 0 : last.value().asByteBuffer().getLong() + 1);
+    view.put(
+        INDEX,
+        key,
+        Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(token).flip()),
+        view.stamp());
+    return token;
+  }
+
+  /**
+   * Takes one step of cleaning up after a lease whose record in the expiry index has fallen due.
+   * Members become records that are due at once. The lease's own record goes last, after its
+   * entries, so that attaching to the same id cannot revive them.
+   *
+   * @param view only its index is used
+   * @return whether more is due now
+   */
+  static boolean reap(Bytes lease, WriteView view) {
+    State state = state(lease, view);
+    long now = now(view);
+    if (state == null || state.endMillis() > now) {
+      return false;
+    }
+    List<Bytes> members = members(lease, Bytes.EMPTY, REAPED_PER_STEP, view);
+    if (members.isEmpty()) {
+      view.remove(INDEX, lease);
+      return false;
+    }
+    int keyspace = lease.asByteBuffer().getInt(1);
+    for (Bytes member : members) {
+      Bytes key = entryKey(member, view);
+      view.put(
+          INDEX, ExpiryIndex.key(keyspace, key, now, now), ExpiryIndex.value(key), view.stamp());
+      view.remove(INDEX, member);
+    }
+    view.put(INDEX, ExpiryIndex.key(INDEX, lease, now + 1, now), Bytes.EMPTY, view.stamp());
+    return true;
+  }
+
+  /** Returns the most bytes that one {@link #reap} changes. */
+  public static long maxReapBytes() {
+    return REAPED_PER_STEP * 4L * EngineLimits.GUARANTEED_KEY_BYTES;
+  }
+
+  /**
+   * Extends the leases that are alive at one hybrid time by a jump to another, so that each keeps
+   * the time that it has left.
+   *
+   * @param view only its index is used
+   * @param limit the most leases to extend
+   */
+  public static void extend(long from, long to, int limit, WriteView view) {
+    long before = HybridLogicalClock.millis(from);
+    long jump = HybridLogicalClock.millis(to) - before;
+    Bytes next = Bytes.copyOf(new byte[] {LEASE});
+    for (int extended = 0; next != null && extended < limit; ) {
+      Bytes lease;
+      try (WriteView.Keys keys = view.keys(INDEX, new KeyRange(next, null))) {
+        if (!keys.next()) {
+          return;
+        }
+        lease = keys.key().slice(0, LEASE_KEY_BYTES);
+      }
+      State state = state(lease, view);
+      if (state != null && state.endMillis() > before) {
+        save(lease, new State(state.endMillis() + jump, state.number(), state.pruneFrom()), view);
+        extended++;
+      }
+      next = KeyRange.prefix(lease).to();
+    }
+  }
+
+  private static long now(WriteView view) {
+    return HybridLogicalClock.millis(view.stamp().timestamp());
+  }
+
+  private static @Nullable State state(Bytes lease, WriteView view) {
+    StoredEntry record = view.find(INDEX, lease);
+    return record == null ? null : State.of(record.value());
+  }
+
+  private static void save(Bytes lease, State state, WriteView view) {
+    view.put(INDEX, lease, state.encode(), view.stamp());
+    view.put(
+        INDEX,
+        ExpiryIndex.key(INDEX, lease, state.endMillis(), now(view)),
+        Bytes.EMPTY,
+        view.stamp());
+  }
+
+  private static Bytes member(Bytes lease, Bytes key) {
+    if (key.length() <= MAX_MEMBER_BYTES) {
+      return lease.concat(key);
+    }
+    Bytes hash = Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(KeyHash.of(key)).flip());
+    return lease.concat(key.slice(0, MAX_MEMBER_BYTES - Long.BYTES)).concat(hash);
+  }
+
+  private static Bytes entryKey(Bytes member, WriteView view) {
+    StoredEntry record =
+        member.length() < EngineLimits.GUARANTEED_KEY_BYTES ? null : view.find(INDEX, member);
+    return record == null || record.value().isEmpty()
+        ? member.slice(LEASE_KEY_BYTES, member.length())
+        : record.value();
+  }
+
+  private static List<Bytes> members(Bytes lease, Bytes after, int limit, WriteView view) {
+    KeyRange range =
+        new KeyRange(KeyRange.after(after.isEmpty() ? lease : after), KeyRange.prefix(lease).to());
+    List<Bytes> members = new ArrayList<>();
+    try (WriteView.Keys keys = view.keys(INDEX, range)) {
+      while (members.size() < limit && keys.next()) {
+        members.add(keys.key());
+      }
+    }
+    return members;
+  }
+}

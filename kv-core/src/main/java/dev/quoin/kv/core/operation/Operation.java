@@ -1,0 +1,143 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A command that reads or writes entries. Each operation is one class with its validation (the
+ * factory {@code of}), its log encoding, the keys that it reads and writes, and its execution.
+ * Embedded stores and replicas run the same class.
+ */
+public interface Operation extends Command {
+  /** The operations and their numbers in the log. A number is never reused. */
+  enum Type {
+    PUT(1, PutOperation::decode),
+    DELETE(2, DeleteOperation::decode),
+    DELETE_RANGE(3, DeleteRangeOperation::decode),
+    BATCH(4, BatchOperation::decode),
+    INCREMENT(7, IncrementOperation::decode),
+    APPEND(8, AppendOperation::decode),
+    EXPIRE(9, ExpireOperation::decode),
+    READ(11, ReadOperation::decode),
+    TRANSACT(12, TransactOperation::decode),
+    LEASE(22, LeaseOperation::decode);
+
+    private static final Map<Integer, Type> BY_NUMBER =
+        Stream.of(values()).collect(Collectors.toMap(type -> type.number, type -> type));
+
+    private final int number;
+
+    @SuppressWarnings("ImmutableEnumChecker") // References to static methods.
+    private final Function<BinaryReader, Operation> decoder;
+
+    Type(int number, Function<BinaryReader, Operation> decoder) {
+      this.number = number;
+      this.decoder = decoder;
+    }
+
+    static Operation decode(int number, BinaryReader in) {
+      Type type = BY_NUMBER.get(number);
+      if (type == null) {
+        throw in.malformed("unknown command type " + number);
+      }
+      return type.decoder.apply(in);
+    }
+  }
+
+  /** An operation on one key. Only these may be the steps of a transaction. */
+  interface OnKey extends Operation {
+    /** Returns the number of the keyspace. */
+    int keyspace();
+
+    Bytes key();
+
+    @Override
+    default void addKeysTo(ReadWriteSet keys) {
+      keys.write(keyspace(), key());
+    }
+  }
+
+  /**
+   * Validates a write request and returns its operation.
+   *
+   * @param rangeLimit the maximum number of entries that one range deletion removes
+   * @throws KvException INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects a key or value
+   */
+  static Operation of(KeyspaceRoute keyspace, Request write, int rangeLimit) {
+    Operation operation =
+        switch (RequestType.of(write)) {
+          case BATCH -> BatchOperation.of(keyspace, (Request.Batch) write);
+          case DELETE_RANGE ->
+              new DeleteRangeOperation(
+                  keyspace.number(), ((Request.DeleteRange) write).range(), rangeLimit);
+          default -> step(keyspace, write);
+        };
+    if (operation.type() == Type.LEASE) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "a lease edit is allowed only in a transaction");
+    }
+    return operation;
+  }
+
+  /**
+   * Validates one step of a transaction and returns its operation.
+   *
+   * @throws KvException INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects the key or value
+   */
+  static OnKey step(KeyspaceRoute keyspace, Request step) {
+    Bytes key = Objects.requireNonNull(step.key(), "key");
+    KeyspaceLimits.checkKey(keyspace, key);
+    return switch (RequestType.of(step)) {
+      case GET -> new ReadOperation(keyspace.number(), key);
+      case PUT -> PutOperation.of(keyspace, (Request.Put) step);
+      case DELETE -> DeleteOperation.of(keyspace, (Request.Delete) step);
+      case UPDATE -> edit(keyspace, key, ((Request.Update) step).edit());
+      default -> throw new IllegalArgumentException("not a single-key operation: " + step);
+    };
+  }
+
+  private static OnKey edit(KeyspaceRoute keyspace, Bytes key, Edit edit) {
+    return switch (Edit.Type.of(edit)) {
+      case INCREMENT -> IncrementOperation.of(keyspace, key, (Edit.Increment) edit);
+      case APPEND -> AppendOperation.of(keyspace, key, (Edit.Append) edit);
+      case EXPIRE -> ExpireOperation.of(keyspace, key, (Edit.Expire) edit);
+      case LEASE -> new LeaseOperation(keyspace.number(), key, (Edit.Lease) edit);
+    };
+  }
+
+  Type type();
+
+  /** Writes the fields that the type's decoder reads. */
+  void encodeFields(BinaryWriter out);
+
+  @Override
+  default void encode(BinaryWriter out) {
+    encodeFields(out.octet(type().number));
+  }
+
+  @Override
+  void addKeysTo(ReadWriteSet keys);
+
+  /**
+   * Executes the operation. The effect and the result must depend only on the operation and the
+   * view, or replicas would diverge.
+   */
+  Result execute(WriteView view);
+
+  /** Returns whether the operation changes at most one engine record, and so needs no batch. */
+  default boolean changesOneRecord() {
+    return false;
+  }
+}

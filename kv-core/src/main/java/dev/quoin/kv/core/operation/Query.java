@@ -1,0 +1,216 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read. Each kind is one record with its encoding, the keys that it reads, and its execution.
+ * Immutable. Keyspaces are identified by number.
+ */
+public sealed interface Query {
+  /**
+   * Validates a read request and returns its query. For a scan, that is the first page.
+   *
+   * @throws KvException INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects a key
+   */
+  static Query of(KeyspaceRoute keyspace, Request read) {
+    for (Bytes key : RequestType.keys(read)) {
+      KeyspaceLimits.checkKey(keyspace, key);
+    }
+    return of(keyspace.number(), read);
+  }
+
+  /** Returns the query of a read request without validating it. */
+  static Query of(int keyspace, Request read) {
+    return switch (RequestType.of(read)) {
+      case GET -> new Get(keyspace, ((Request.Get) read).key());
+      case GET_EXPIRY -> new GetExpiry(keyspace, ((Request.GetExpiry) read).key());
+      case GET_ALL -> new GetAll(keyspace, ((Request.GetAll) read).keys());
+      case SCAN -> new ReadPage(keyspace, ((Request.Scan) read).scan());
+      case COUNT -> new Count(keyspace, ((Request.Count) read).range());
+      default -> throw new IllegalArgumentException("not a read of entries: " + read);
+    };
+  }
+
+  int keyspace();
+
+  /** Returns the keys that the query reads, or null if it reads a {@link #range}. */
+  default @Nullable List<Bytes> keys() {
+    return null;
+  }
+
+  /** Returns a range that contains every key that the query reads. */
+  default KeyRange range() {
+    return KeyRange.all();
+  }
+
+  /** Writes the query's type number and fields. */
+  void encode(BinaryWriter out);
+
+  /**
+   * Executes the query.
+   *
+   * @param reader the keyspace, or null if nothing was ever written to it
+   * @param now the hybrid time that decides which entries have expired
+   * @param checkDeadline throws once the call has timed out
+   */
+  Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline);
+
+  /** Reads one entry. */
+  record Get(int keyspace, Bytes key) implements Query {
+    @Override
+    public List<Bytes> keys() {
+      return List.of(key);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.GET).number(keyspace);
+      out.bytes(key);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      return reader == null ? Response.Found.NOTHING : reader.found(key, now);
+    }
+  }
+
+  /** Reads the expiry of one entry. */
+  record GetExpiry(int keyspace, Bytes key) implements Query {
+    @Override
+    public List<Bytes> keys() {
+      return List.of(key);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.GET_EXPIRY).number(keyspace);
+      out.bytes(key);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      return reader == null ? Response.Lifetime.NOTHING : reader.lifetime(key, now);
+    }
+  }
+
+  /** Reads several entries from one snapshot, in the order of {@code keys}. */
+  record GetAll(int keyspace, List<Bytes> keys) implements Query {
+    public GetAll {
+      keys = List.copyOf(keys);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.GET_ALL).number(keyspace);
+      out.number(keys.size());
+      keys.forEach(out::bytes);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      return new Response.Entries(
+          reader == null
+              ? List.of()
+              : reader.getAll(keys, KeyspaceReader.MAX_ANSWER_BYTES, now, checkDeadline));
+    }
+  }
+
+  /** Reads the first page of a scan. The scan's read options are ignored. */
+  record ReadPage(int keyspace, Scan scan) implements Query {
+    @Override
+    public KeyRange range() {
+      return scan.range();
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.READ_PAGE).number(keyspace);
+      QueryCodec.scan(scan, out);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      if (reader == null) {
+        return new Response.Page(List.of(), false);
+      }
+      int pageBytes = Math.min(scan.pageBytes(), KeyspaceReader.MAX_PAGE_BYTES);
+      Page page = reader.page(scan.pageBytes(pageBytes), now, checkDeadline);
+      return new Response.Page(page.entries(), page.next() != null);
+    }
+  }
+
+  /** Counts the entries of a range. */
+  record Count(int keyspace, KeyRange range) implements Query {
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.COUNT).number(keyspace);
+      CommandCodec.range(out, range);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      return new Response.Counted(reader == null ? 0 : reader.count(range, now, checkDeadline));
+    }
+  }
+
+  /**
+   * Long-polls a group for changes to a range. The response has one {@link Response.Changes.Part}.
+   *
+   * @param from the position after which to report changes, or {@link #NOW}
+   * @param previous whether to include the previous values
+   * @param bytes the size at which the response is full
+   */
+  record ReadChanges(
+      int keyspace,
+      KeyRange range,
+      long group,
+      long from,
+      boolean previous,
+      int bytes,
+      int waitMillis)
+      implements Query {
+
+    /** The position that asks only for the group's current position. */
+    public static final long NOW = 0;
+
+    /** Stands for a keyspace that does not exist yet, and so has no changes. */
+    public static final int NO_KEYSPACE = Integer.MAX_VALUE;
+
+    /** The interval between checks whether a watched keyspace has been created. */
+    public static final int LOOK_MILLIS = 100;
+
+    /** Returns the query for the current position. */
+    public ReadChanges begin() {
+      return new ReadChanges(keyspace, range, group, NOW, previous, bytes, 0);
+    }
+
+    /** Returns this query with another maximum wait. */
+    public ReadChanges waiting(int millis) {
+      return new ReadChanges(keyspace, range, group, from, previous, bytes, millis);
+    }
+
+    @Override
+    public void encode(BinaryWriter out) {
+      out.octet(QueryCodec.READ_CHANGES).number(keyspace);
+      CommandCodec.range(out, range).number(group).number(from).octet(previous ? 1 : 0);
+      out.number(bytes).number(waitMillis);
+    }
+
+    @Override
+    public Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline) {
+      throw new IllegalArgumentException("changes are read from the history, not from the engine");
+    }
+  }
+}

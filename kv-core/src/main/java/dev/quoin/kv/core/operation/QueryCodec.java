@@ -1,0 +1,102 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The binary form of a query: a byte of format, a byte of kind, the keyspace, and the fields of the
+ * record in their order, as {@link BinaryWriter} puts them. Kinds are never used again for
+ * something else. Read options of a scan are left out.
+ */
+public final class QueryCodec {
+  private static final int FORMAT = 1;
+  static final int GET = 1;
+  static final int GET_ALL = 2;
+  static final int READ_PAGE = 3;
+  static final int COUNT = 4;
+  static final int GET_EXPIRY = 5;
+  static final int READ_CHANGES = 6;
+  private static final int REVERSE = 1;
+  private static final int KEYS_ONLY = 2;
+
+  private QueryCodec() {}
+
+  /** Returns the binary form of a query. */
+  public static Bytes encode(Query query) {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT);
+    query.encode(out);
+    return out.finish();
+  }
+
+  /**
+   * Returns the query of a binary form; byte strings are views of it.
+   *
+   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   */
+  public static Query decode(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "query");
+    in.format(FORMAT);
+    int kind = in.octet();
+    int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
+    Query query =
+        switch (kind) {
+          case GET -> new Query.Get(keyspace, key(in));
+          case GET_ALL -> new Query.GetAll(keyspace, keys(in));
+          case READ_PAGE -> new Query.ReadPage(keyspace, scan(in));
+          case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
+          case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
+          case READ_CHANGES -> changes(keyspace, in);
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 6)");
+        };
+    in.end();
+    return query;
+  }
+
+  private static Bytes key(BinaryReader in) {
+    return in.bytes("key", CommandCodec.MAX_KEY_BYTES);
+  }
+
+  private static List<Bytes> keys(BinaryReader in) {
+    // A key takes a byte at least: no list is made for more than can be there.
+    int count = in.number("keys", 0, in.remaining());
+    List<Bytes> keys = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      keys.add(key(in));
+    }
+    return keys;
+  }
+
+  static void scan(Scan scan, BinaryWriter out) {
+    CommandCodec.range(out, scan.range());
+    out.octet((scan.isReverse() ? REVERSE : 0) | (scan.isKeysOnly() ? KEYS_ONLY : 0));
+    out.number(scan.limit()).number(scan.pageBytes());
+  }
+
+  private static Scan scan(BinaryReader in) {
+    Scan scan = Scan.range(CommandCodec.range(in));
+    int flags = in.number("flags", 0, REVERSE | KEYS_ONLY);
+    scan = (flags & REVERSE) == 0 ? scan : scan.reversed();
+    scan = (flags & KEYS_ONLY) == 0 ? scan : scan.keysOnly();
+    long limit = in.number();
+    if (limit < 0) {
+      throw in.malformed("limit: " + limit + " (expected: >= 0)");
+    }
+    return scan.limit(limit).pageBytes(in.number("page", 1, Integer.MAX_VALUE));
+  }
+
+  private static Query changes(int keyspace, BinaryReader in) {
+    return new Query.ReadChanges(
+        keyspace,
+        CommandCodec.range(in),
+        in.number(),
+        in.number(),
+        in.flag("previous"),
+        in.number("bytes", 1, Integer.MAX_VALUE),
+        in.number("wait", 0, Integer.MAX_VALUE));
+  }
+}

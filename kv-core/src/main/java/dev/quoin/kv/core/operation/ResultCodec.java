@@ -1,0 +1,177 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The binary form of a result: a byte of format, a byte of kind, and the fields of its record. */
+public final class ResultCodec {
+  private static final int FORMAT = 1;
+  private static final int WRITTEN = 1;
+  private static final int DELETED = 2;
+  private static final int CONDITION_FAILED = 3;
+  private static final int REFUSED = 4;
+  private static final int DONE = 5;
+  private static final int UPDATED = 6;
+  private static final int FOUND = 7;
+  private static final int MEASURED = 8;
+  private static final int TRANSACTED = 9;
+  private static final int LOCKED = 10;
+  private static final int DECIDED = 11;
+  private static final int GIVEN_UP = 12;
+  private static final int PREPARED = 13;
+  private static final int MAX_ENTRY_BYTES = 32 << 20;
+  private static final int MAX_MESSAGE_BYTES = 4096;
+
+  private ResultCodec() {}
+
+  /** Returns the binary form of a result; a message beyond 4 KiB is cut. */
+  public static Bytes encode(Result result) {
+    BinaryWriter out = new BinaryWriter().octet(FORMAT);
+    if (result instanceof Result.Written written) {
+      out.octet(WRITTEN).version(written.version());
+    } else if (result instanceof Result.Updated updated) {
+      out.octet(UPDATED).number(updated.number()).number(updated.version() == null ? 0 : 1);
+      if (updated.version() != null) {
+        out.version(updated.version());
+      }
+    } else if (result instanceof Result.Deleted deleted) {
+      out.octet(DELETED).number(deleted.count()).number(deleted.more() ? 1 : 0);
+    } else if (result instanceof Result.ConditionFailed failed) {
+      out.octet(CONDITION_FAILED).number(failed.found() == null ? 0 : 1);
+      if (failed.found() != null) {
+        out.version(failed.found());
+      }
+    } else if (result instanceof Result.Refused refused) {
+      byte[] message = refused.message().getBytes(StandardCharsets.UTF_8);
+      out.octet(REFUSED).number(refused.code().number()).number(number(refused.outcome()));
+      out.bytes(Bytes.copyOf(message, 0, Math.min(message.length, MAX_MESSAGE_BYTES)));
+    } else {
+      encodePart(result, out);
+    }
+    return out.finish();
+  }
+
+  /** What becomes of parts of transactions, and what has nothing to say. */
+  private static void encodePart(Result result, BinaryWriter out) {
+    if (result instanceof Result.Found found) {
+      Entry entry = found.entry();
+      out.octet(FOUND).number(entry == null ? 0 : 1);
+      if (entry != null) {
+        out.bytes(entry.key()).bytes(entry.value()).version(entry.version());
+      }
+    } else if (result instanceof Result.Measured measured) {
+      out.octet(MEASURED).number(measured.count()).number(measured.digest());
+    } else if (result instanceof Result.Transacted transacted) {
+      transacted(transacted, out.octet(TRANSACTED));
+    } else if (result instanceof Result.Decided decided) {
+      TransactionCodec.id(decided.id(), out.octet(DECIDED)).number(decided.time());
+      transacted(decided.done(), out);
+    } else if (result instanceof Result.Prepared prepared) {
+      transacted(prepared.done(), out.octet(PREPARED).number(prepared.time()));
+    } else {
+      out.octet(
+          result instanceof Result.Locked
+              ? LOCKED
+              : result instanceof Result.GivenUp ? GIVEN_UP : DONE);
+    }
+  }
+
+  private static void transacted(Result.Transacted transacted, BinaryWriter out) {
+    out.number(transacted.failedCheck() + 1).number(transacted.results().size());
+    transacted.results().forEach(part -> out.bytes(encode(part)));
+  }
+
+  /**
+   * Returns the result of a binary form.
+   *
+   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   */
+  public static Result decode(Bytes input) {
+    BinaryReader in = new BinaryReader(input, "result");
+    in.format(FORMAT);
+    int kind = in.octet();
+    Result result =
+        switch (kind) {
+          case WRITTEN -> new Result.Written(in.version());
+          case DELETED -> deleted(in);
+          case CONDITION_FAILED ->
+              new Result.ConditionFailed(in.flag("found") ? in.version() : null);
+          case REFUSED -> refused(in);
+          case DONE -> new Result.Done();
+          case UPDATED -> {
+            long number = in.number();
+            yield new Result.Updated(in.flag("changed") ? in.version() : null, number);
+          }
+          case FOUND -> new Result.Found(in.flag("found") ? entry(in) : null);
+          case MEASURED -> new Result.Measured(in.number(), in.number());
+          case TRANSACTED -> transacted(in);
+          case LOCKED -> new Result.Locked();
+          case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
+          case PREPARED -> new Result.Prepared(in.number(), transacted(in));
+          case GIVEN_UP -> new Result.GivenUp();
+          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 13)");
+        };
+    in.end();
+    return result;
+  }
+
+  private static Entry entry(BinaryReader in) {
+    Bytes key = in.bytes("key", MAX_ENTRY_BYTES);
+    return new Entry(key, in.bytes("value", MAX_ENTRY_BYTES), in.version());
+  }
+
+  private static Result.Transacted transacted(BinaryReader in) {
+    int failedCheck = in.number("check", 0, Integer.MAX_VALUE) - 1;
+    int count = in.number("results", 0, in.remaining());
+    List<Result> results = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      results.add(decode(in.bytes("result", 2 * MAX_ENTRY_BYTES)));
+    }
+    return new Result.Transacted(failedCheck, results);
+  }
+
+  private static Result deleted(BinaryReader in) {
+    long count = in.number();
+    if (count < 0) {
+      throw in.malformed("count: " + count + " (expected: >= 0)");
+    }
+    return new Result.Deleted(count, in.flag("more"));
+  }
+
+  private static Result refused(BinaryReader in) {
+    int number = in.number("code", 1, 255);
+    Outcome outcome =
+        switch (in.number("outcome", 1, 3)) {
+          case 1 -> Outcome.NOT_APPLIED;
+          case 2 -> Outcome.IN_DOUBT;
+          default -> Outcome.PARTIAL;
+        };
+    String message = in.bytes("message", MAX_MESSAGE_BYTES).toUtf8();
+    return new Result.Refused(code(number, in), outcome, message);
+  }
+
+  private static int number(Outcome outcome) {
+    return switch (outcome) {
+      case NOT_APPLIED -> 1;
+      case IN_DOUBT -> 2;
+      case PARTIAL -> 3;
+    };
+  }
+
+  private static ErrorCode code(int number, BinaryReader in) {
+    for (ErrorCode code : ErrorCode.values()) {
+      if (code.number() == number) {
+        return code;
+      }
+    }
+    throw in.malformed("code: " + number + " (expected: a number of ErrorCode)");
+  }
+}

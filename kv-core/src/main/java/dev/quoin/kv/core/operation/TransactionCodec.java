@@ -1,0 +1,110 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.codec.BinaryReader;
+import dev.quoin.kv.spi.codec.BinaryWriter;
+import java.util.List;
+
+/** The fields of commands of transactions; a part of {@link CommandCodec}. */
+final class TransactionCodec {
+
+  private static final int OF_ENTRY = 0;
+  private static final int OF_RANGE = 1;
+
+  private TransactionCodec() {}
+
+  static Command prepare(BinaryReader in, boolean isTimed) {
+    return new Command.Prepare(id(in), in.number(), checks(in), steps(in), isTimed);
+  }
+
+  static Command decide(BinaryReader in, boolean isTimed) {
+    return new Command.Decide(
+        id(in),
+        in.list("groups", BinaryReader::number),
+        in.number("check", 0, Integer.MAX_VALUE) - 1,
+        checks(in),
+        steps(in),
+        in.list("results", TransactionCodec::result),
+        in.list("places", place -> place.number("place", 0, Integer.MAX_VALUE)),
+        isTimed ? notBefore(in) : 0);
+  }
+
+  private static long notBefore(BinaryReader in) {
+    long time = in.number();
+    if (time <= 0) {
+      throw in.malformed("time: " + time + " (expected: > 0)");
+    }
+    return time;
+  }
+
+  static BinaryWriter id(TransactionId id, BinaryWriter out) {
+    return out.number(id.notAfter()).number(id.number());
+  }
+
+  static TransactionId id(BinaryReader in) {
+    long notAfter = in.number();
+    return new TransactionId(notAfter, in.number());
+  }
+
+  /** Each stands as a byte string of its own. */
+  static void steps(List<Operation> steps, BinaryWriter out) {
+    out.number(steps.size());
+    for (Operation step : steps) {
+      BinaryWriter part = new BinaryWriter();
+      step.encode(part);
+      out.bytes(part.finish());
+    }
+  }
+
+  private static Result result(BinaryReader in) {
+    return ResultCodec.decode(in.bytes("result", CommandCodec.MAX_VALUE_BYTES));
+  }
+
+  static List<Operation> steps(BinaryReader in) {
+    return in.list("steps", TransactionCodec::step);
+  }
+
+  private static Operation step(BinaryReader in) {
+    Bytes part = in.bytes("step", CommandCodec.MAX_VALUE_BYTES + 2 * CommandCodec.MAX_KEY_BYTES);
+    BinaryReader its = new BinaryReader(part, "step of a transaction");
+    Operation step = Operation.Type.decode(its.octet(), its);
+    its.end();
+    if (!(step instanceof Operation.OnKey)) {
+      throw in.malformed(step.type() + " cannot be a step of a transaction");
+    }
+    return step;
+  }
+
+  static void checks(List<Precondition> checks, BinaryWriter out) {
+    out.number(checks.size());
+    for (Precondition check : checks) {
+      if (check instanceof Precondition.OfEntry entry) {
+        out.octet(OF_ENTRY).number(entry.keyspace()).bytes(entry.key());
+        CommandCodec.condition(entry.condition(), out);
+        out.number(entry.isNegated() ? 1 : 0);
+      } else if (check instanceof Precondition.OfRange range) {
+        out.octet(OF_RANGE).number(range.keyspace());
+        CommandCodec.range(out, range.range()).number(range.count()).number(range.digest());
+        out.number(range.isNegated() ? 1 : 0);
+      }
+    }
+  }
+
+  static List<Precondition> checks(BinaryReader in) {
+    return in.list("checks", TransactionCodec::check);
+  }
+
+  private static Precondition check(BinaryReader in) {
+    int kind = in.octet();
+    int keyspace = CommandCodec.keyspace(in);
+    return switch (kind) {
+      case OF_ENTRY ->
+          new Precondition.OfEntry(
+              keyspace, CommandCodec.key(in), CommandCodec.condition(in), in.flag("negated"));
+      case OF_RANGE ->
+          new Precondition.OfRange(
+              keyspace, CommandCodec.range(in), in.number(), in.number(), in.flag("negated"));
+      default -> throw in.malformed("check: " + kind + " (expected: 0 or 1)");
+    };
+  }
+}

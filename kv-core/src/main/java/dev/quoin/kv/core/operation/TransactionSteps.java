@@ -1,0 +1,87 @@
+package dev.quoin.kv.core.operation;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Carries transactions out, or the parts of them that concern one group. */
+public final class TransactionSteps {
+  /** The most bytes of values that a transaction reads. */
+  private static final long MAX_READ_BYTES = 256 << 10;
+
+  private TransactionSteps() {}
+
+  /**
+   * Carries out steps if all checks hold.
+   *
+   * @param isDone whether the view gets to see their changes
+   */
+  public static Result runIf(
+      List<Precondition> checks, List<Operation> steps, WriteView view, boolean isDone) {
+    List<Result> measured = new ArrayList<>();
+    int failed = firstFailed(checks, view, measured);
+    if (failed >= 0) {
+      return new Result.Transacted(failed, List.of());
+    }
+    Result result = run(failed, steps, view, isDone);
+    if (measured.isEmpty() || !(result instanceof Result.Transacted transacted)) {
+      return result;
+    }
+    measured.addAll(transacted.results());
+    return new Result.Transacted(failed, measured);
+  }
+
+  /** All steps are done, or none: the first one that is refused is the result. */
+  public static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean isDone) {
+    StagedView staged = new StagedView(view);
+    List<Result> results = new ArrayList<>(steps.size());
+    long read = 0;
+    for (Operation step : steps) {
+      Result result = step.execute(staged);
+      if (result instanceof Result.Refused) {
+        return result;
+      }
+      if (result instanceof Result.Found found && found.entry() != null) {
+        read += found.entry().value().length();
+      }
+      results.add(result instanceof Result.Written ? new Result.Done() : result);
+    }
+    if (read > MAX_READ_BYTES) {
+      return new Result.Refused(
+          ErrorCode.TOO_LARGE,
+          Outcome.NOT_APPLIED,
+          "the transaction reads %s bytes (expected: <= %s)".formatted(read, MAX_READ_BYTES));
+    }
+    if (isDone) {
+      staged.writeThrough();
+    }
+    return new Result.Transacted(failedCheck, results);
+  }
+
+  /**
+   * Returns the place of the first check that does not hold, or {@link Result.Transacted#ALL_HOLD}.
+   */
+  static int firstFailed(List<Precondition> checks, WriteView view, List<Result> measured) {
+    for (int i = 0; i < checks.size(); i++) {
+      if (!holds(checks.get(i), view, measured)) {
+        return i;
+      }
+    }
+    return Result.Transacted.ALL_HOLD;
+  }
+
+  private static boolean holds(Precondition check, WriteView view, List<Result> measured) {
+    if (check instanceof Precondition.OfEntry one) {
+      return one.condition().holds(StoredEntry.version(view.find(one.keyspace(), one.key())))
+          != one.isNegated();
+    }
+    Precondition.OfRange range = (Precondition.OfRange) check;
+    Result.Measured found = view.measure(range.keyspace(), range.range());
+    if (range.count() == Precondition.OfRange.MEASURED) {
+      measured.add(found);
+      return true;
+    }
+    return found.equals(new Result.Measured(range.count(), range.digest())) != range.isNegated();
+  }
+}
