@@ -201,7 +201,8 @@ final class ClusterBackupTest {
                     "--nodes",
                     "n1,n2,n3")
                 .err())
-        .contains("carts is in an eventual pool");
+        .contains(
+            "keyspace carts was restored from the backup of", "eventual pools are not archived");
     Instant restored = Instant.now();
     try (LocalNodes nodes = new LocalNodes(directory.resolve("new"), 3, 0, scheduled())) {
       assertThat(nodes.client.keyspaces()).containsExactlyInAnyOrder("carts", "default", "users");

@@ -139,7 +139,8 @@ class DevCommandTest {
     assertThat(read.out()).isEqualTo("new\n");
     assertThat(kv.run("pool", "list", "--endpoints", endpoints).out())
         .contains("carts\teventual\t2\t1");
-    assertThat(kv.run("status", "--endpoints", endpoints).out()).contains("pool carts, as n1 sees");
+    assertThat(kv.run("status", "--endpoints", endpoints).out())
+        .contains("pool carts, as seen by n1");
     Answer wrong = kv.run("pool", "create", "x", "--mode", "loose", "--endpoints", endpoints);
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err()).contains("mode: loose (expected: raft or eventual)");

@@ -89,15 +89,15 @@ class RecordFormatsTest {
       delimiter = '|',
       textBlock =
           """
-          TSV  | a\\t1\\r\\nb\\t2\\n          | line 2: ends in a line feed alone
-          TSV  | a\\t1\\nb\\t2\\r\\n          | line 2: ends in a carriage return and a line feed
-          TSV  | a\\t1\\rb\\t2\\r             | line 1: carriage returns and no line feed
-          JSON | {"key":"a"}\\r{}\\r          | line 1: carriage returns and no line feed
-          JSON | {"key":"a\\ud83d","value":""} | line 1: field key has half of a character
-          JSON | {"key":"a","value":"\\udc4d"} | line 1: field value has half of a character
-          JSON | {"key":"a","keyBase64":"YQ=="} | line 1: field keyBase64 says again what was said
+          TSV  | a\\t1\\r\\nb\\t2\\n          | line 2: ends in LF but earlier lines end in CRLF
+          TSV  | a\\t1\\nb\\t2\\r\\n          | line 2: ends in CRLF but earlier lines end in LF
+          TSV  | a\\t1\\rb\\t2\\r             | line 1: the file has carriage returns but no line feed
+          JSON | {"key":"a"}\\r{}\\r          | line 1: the file has carriage returns but no line feed
+          JSON | {"key":"a\\ud83d","value":""} | line 1: field key contains an unpaired surrogate
+          JSON | {"key":"a","value":"\\udc4d"} | line 1: field value contains an unpaired surrogate
+          JSON | {"key":"a","keyBase64":"YQ=="} | line 1: field keyBase64 duplicates an earlier field
           JSON | {"key":"a","value":"","expires":5} | line 1: expected a string in field expires
-          JSON | {"key":"a","value":"","expires":"soon"} | line 1: field expires: soon (expected: a moment
+          JSON | {"key":"a","value":"","expires":"soon"} | line 1: field expires: soon (expected: a timestamp
           JSON | [{"key":"a","value":""}]     | line 1: expected a JSON object on each line
           """)
   void whatCannotBeToldIsRefused(RecordFormat form, String escaped, String message) {

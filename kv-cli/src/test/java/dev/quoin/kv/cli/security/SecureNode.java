@@ -78,6 +78,11 @@ final class SecureNode implements AutoCloseable {
     }
     String login = "AUTH chief \"" + PASSWORD + "\"";
     Awaits.until("all are known", () -> secure.talk(login, "GET k").get(1).startsWith("$"));
+    // Accounts take effect asynchronously, and the users were created in no fixed order.
+    for (String user : USERS.keySet()) {
+      String auth = "AUTH " + user + " \"" + PASSWORD + "\"";
+      Awaits.until(user + " is known", () -> secure.talk(auth).get(0).equals("+OK"));
+    }
     return secure;
   }
 

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jline.reader.Candidate;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
@@ -69,7 +70,7 @@ class ShellCommandTest {
     Answer wentOn = shell(commands, "--keep-going");
     assertThat(wentOn.out()).isEqualTo("OK\n1\n");
     assertThat(wentOn.err())
-        .contains("key b not found", "unknown command: nonsense", "line 4 ended");
+        .contains("key b not found", "unknown command: nonsense", "line 4 failed");
     assertThat(wentOn.code()).isEqualTo(1);
   }
 
@@ -98,12 +99,25 @@ class ShellCommandTest {
   @Test
   void whatCannotBeDoneInAShellIsRefused() {
     shell("put a 1\n");
-    for (String command :
-        List.of("server --config x", "shell", "status", "load -", "put a", "put a 'never closed")) {
-      Answer answer = shell(command + "\n");
-      assertThat(answer.code()).as(command).isEqualTo(2);
-      assertThat(answer.err()).as(command).startsWith("kv: ").contains("expected: ");
-    }
+    Map.of(
+            "server --config x",
+            "run it in a separate terminal",
+            "shell",
+            "run it in a separate terminal",
+            "status",
+            "use --endpoints",
+            "load -",
+            "specify a file",
+            "put a",
+            "use put KEY VALUE",
+            "put a 'never closed",
+            "unclosed quote")
+        .forEach(
+            (command, advice) -> {
+              Answer answer = shell(command + "\n");
+              assertThat(answer.code()).as(command).isEqualTo(2);
+              assertThat(answer.err()).as(command).startsWith("kv: ").contains(advice);
+            });
   }
 
   @Test
