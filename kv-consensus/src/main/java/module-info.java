@@ -1,6 +1,6 @@
 /**
- * How replicas agree. For {@code kv-server}, which assembles a node, and for tests; applications
- * have no use for it.
+ * Replication and cluster membership. Used by {@code kv-server}, which assembles a node, and by
+ * tests; not intended for applications.
  */
 module dev.quoin.kv.consensus {
   requires transitive dev.quoin.kv.core;

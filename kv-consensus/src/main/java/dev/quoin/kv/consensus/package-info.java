@@ -1,9 +1,9 @@
 /**
- * How replicas agree: Raft groups over one shared log, primaries with replicas and quorums, the
- * placement of shards, and membership.
+ * Replication: Raft groups over one shared log, leaderless eventual shards, shard placement and
+ * cluster membership.
  *
- * <p>May depend on {@code kv-core} and what that depends on; it sees engines, logs and transports
- * only through their contracts in {@code kv-spi}. The types of the Raft library stay inside this
+ * <p>May depend on {@code kv-core} and its dependencies, and uses engines, logs and transports only
+ * through their interfaces in {@code kv-spi}. The types of the Raft library do not leave this
  * module.
  */
 @NullMarked

@@ -15,65 +15,66 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RemoveNode;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
 
 /**
- * The catalog of a cluster: what a log of {@link CatalogCommand}s makes of {@link CatalogState}.
- * Deterministic: it reads neither time nor randomness, and two that are fed the same log have equal
- * snapshots.
+ * The catalog's state machine, which applies a log of {@link CatalogCommand}s to a {@link
+ * CatalogState}. It is deterministic: it uses neither time nor randomness, so the same log always
+ * gives the same snapshot.
  *
- * <p>{@link #apply} and {@link #restore} are for one thread; {@link #state} is for any. It is kept
- * in memory: what makes it durable is the log it is fed from, and {@link #snapshot}.
+ * <p>{@link #apply} and {@link #restore} must be called from one thread; {@link #state} is
+ * thread-safe. The state is held in memory, and is made durable by the caller's log and {@link
+ * #snapshot}.
  */
 public final class Catalog {
-  /** The longest snapshot: it has to fit into the log of its group. */
+  /** The maximum size of a snapshot, which must fit into the group's log. */
   public static final int MAX_SNAPSHOT_BYTES = 4_000_000;
 
   private volatile CatalogState state = CatalogState.EMPTY;
   private long appliedIndex;
 
-  /** Makes the catalog of a cluster that was not bootstrapped. */
+  /** Creates an empty catalog that is not bootstrapped. */
   public Catalog() {}
 
-  /** Returns the snapshot of a catalog that knows something from the first command on. */
+  /** Returns a snapshot of {@code state} at log index 1, to seed a new catalog. */
   public static Bytes snapshotOf(CatalogState state) {
     return CatalogStateCodec.encode(new CatalogStateCodec.Snapshot(1, state));
   }
 
-  /** Returns what it knows now. */
+  /** Returns the current state. */
   public CatalogState state() {
     return state;
   }
 
-  /** Returns the log index of the last command, or 0. */
+  /** Returns the log index of the last applied command, or 0. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
   /**
-   * Carries out one command of the log, and returns the binary form of its {@link CatalogResult}. A
-   * command that is refused changes nothing.
+   * Applies an encoded command and returns its encoded {@link CatalogResult}. A refused command
+   * leaves the state unchanged.
    *
-   * @param index its log index, above that of the one before
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT, FORMAT_TOO_NEW if this software cannot read
-   *     it: the node must stop then, since others may have understood it
+   * @param index the command's log index, which must exceed {@link #appliedIndex}
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT or FORMAT_TOO_NEW if this release cannot
+   *     decode the command; the node must then stop, because other replicas may have applied it
    */
   public Bytes apply(long index, Bytes command) {
     if (index <= appliedIndex) {
       throw new IllegalArgumentException("index: " + index + " (expected: > " + appliedIndex + ")");
     }
-    CatalogResult result = carryOut(CatalogCommand.decode(command));
+    CatalogResult result = execute(CatalogCommand.decode(command));
     appliedIndex = index;
     return result.encode();
   }
 
-  /** Returns the binary form of what it knows and of the index at which it does. */
+  /** Returns the encoded state and applied index. */
   public Bytes snapshot() {
     return CatalogStateCodec.encode(new CatalogStateCodec.Snapshot(appliedIndex, state));
   }
 
   /**
-   * Takes what a snapshot knows for what it knows.
+   * Replaces the state and applied index with those of a snapshot.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if it is not a snapshot, FORMAT_TOO_NEW;
-   *     nothing has changed then
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if the snapshot is malformed, or
+   *     FORMAT_TOO_NEW; the catalog is then unchanged
    */
   public void restore(Bytes snapshot) {
     CatalogStateCodec.Snapshot restored = CatalogStateCodec.decode(snapshot);
@@ -81,7 +82,7 @@ public final class Catalog {
     appliedIndex = restored.appliedIndex();
   }
 
-  private CatalogResult carryOut(CatalogCommand command) {
+  private CatalogResult execute(CatalogCommand command) {
     Draft draft = new Draft(state);
     try {
       long number = number(command, draft);
@@ -90,7 +91,8 @@ public final class Catalog {
       if (bytes > MAX_SNAPSHOT_BYTES) {
         throw new RefusedException(
             Refusal.LIMIT,
-            "a catalog of %s bytes (expected: <= %s)".formatted(bytes, MAX_SNAPSHOT_BYTES));
+            "the catalog would grow to %s bytes, above its limit of %s"
+                .formatted(bytes, MAX_SNAPSHOT_BYTES));
       }
       state = next;
       return new CatalogResult.Accepted(state.epoch(), number);
@@ -105,7 +107,7 @@ public final class Catalog {
     }
     if (!draft.before.isBootstrapped()) {
       throw new RefusedException(
-          Refusal.NOT_BOOTSTRAPPED, "there is no cluster (expected: one that was bootstrapped)");
+          Refusal.NOT_BOOTSTRAPPED, "the cluster has not been bootstrapped yet");
     }
     if (command instanceof RegisterNode register) {
       return NodeCommands.register(register, draft);

@@ -13,19 +13,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A change of the catalog. Immutable. {@link Refusal} says for what reasons it may be refused; what
- * is done already is done again without effect where that can be told, so that a command of unknown
- * fate may be repeated. Each, when it is accepted, answers with the epoch and the number it says.
+ * A change to the catalog. Immutable. Commands are idempotent wherever a repetition can be
+ * detected, so that a command in doubt can be retried. An accepted command returns the epoch and a
+ * number, which each command documents as its result. {@link Refusal} lists the reasons for
+ * refusing one.
  */
 public sealed interface CatalogCommand {
   /**
-   * Makes a cluster, once; the nodes are up at once. Answers 0.
+   * Creates the cluster, with all of its nodes UP. Accepted only once. The result is 0.
    *
-   * @param clusterId its id: a name
-   * @param nodes its first nodes, under their incarnation 1
-   * @param catalog the ids of those that hold the catalog: as many as the group has members
-   * @param pool its first pool
-   * @param keyspace its first keyspace, which cannot be dropped
+   * @param clusterId the cluster's id, which must be a valid name
+   * @param nodes the initial nodes, each in incarnation 1
+   * @param catalog the ids of the nodes that hold the catalog's replicas
+   * @param pool the initial pool
+   * @param keyspace the initial keyspace
    */
   record Bootstrap(
       String clusterId,
@@ -34,7 +35,7 @@ public sealed interface CatalogCommand {
       CreatePool pool,
       CreateKeyspace keyspace)
       implements CatalogCommand {
-    /** Keeps copies. */
+    /** Copies the lists. */
     public Bootstrap {
       nodes = List.copyOf(nodes);
       catalog = List.copyOf(catalog);
@@ -42,94 +43,85 @@ public sealed interface CatalogCommand {
   }
 
   /**
-   * One of the first nodes.
+   * One of a cluster's initial nodes.
    *
-   * @param name its name
-   * @param disk the number it drew when its disk was empty, not 0
-   * @param featureLevel the highest level it understands
-   * @param endpoints where it listens, by the name of the wire
+   * @param name the node's name
+   * @param disk the random nonzero id that the node chose for its empty disk
+   * @param featureLevel the highest feature level that the node supports
+   * @param endpoints the node's endpoints, by protocol name
    */
   record NewNode(String name, long disk, int featureLevel, Map<String, Endpoint> endpoints) {
-    /** Keeps an ordered copy. */
+    /** Copies the endpoints into a sorted map. */
     public NewNode {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
   }
 
   /**
-   * Says that a node is there and where, whenever it starts. One that nobody knew is to be admitted
-   * then; one that comes with an empty disk is a new incarnation of itself. Answers its
+   * Registers a starting node and its endpoints. An unknown node becomes JOINING and must be
+   * admitted; a known node with an empty disk gets a new incarnation. The result is the node's
    * incarnation.
    *
-   * @param name its name
-   * @param incarnation the one under which it is, or 0 if its disk was empty
-   * @param disk the number it drew when its disk was empty, not 0
-   * @param featureLevel the highest level it understands
-   * @param endpoints where it listens, by the name of the wire
+   * @param name the node's name
+   * @param incarnation the node's current incarnation, or 0 if its disk was empty
+   * @param disk the random nonzero id that the node chose for its empty disk
+   * @param featureLevel the highest feature level that the node supports
+   * @param endpoints the node's endpoints, by protocol name
    */
   record RegisterNode(
       String name, int incarnation, long disk, int featureLevel, Map<String, Endpoint> endpoints)
       implements CatalogCommand {
-    /** Keeps an ordered copy. */
+    /** Copies the endpoints into a sorted map. */
     public RegisterNode {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
   }
 
-  /**
-   * Lets a node have replicas: one that is new, or one that was being drained. Answers its
-   * incarnation.
-   *
-   * @param name its name
-   */
+  /** Allows a joining or draining node to hold replicas. The result is the node's incarnation. */
   record AdmitNode(String name) implements CatalogCommand {}
 
   /**
-   * Begins to move the replicas of a node elsewhere. Answers its incarnation.
+   * Starts moving all replicas off a node. The result is the node's incarnation.
    *
-   * @param name its name
-   * @param force even if groups then have fewer copies than {@code Placement.COPIES}
+   * @param name the node's name
+   * @param force whether to drain even if fewer than {@code Placement.COPIES} nodes remain
    */
   record DrainNode(String name, boolean force) implements CatalogCommand {}
 
-  /**
-   * Ends a node's membership, once it holds no replica. Answers its incarnation.
-   *
-   * @param name its name
-   */
+  /** Removes a node that holds no replicas. The result is the node's incarnation. */
   record RemoveNode(String name) implements CatalogCommand {}
 
   /**
-   * Makes a pool. Answers the number of its first group; the others follow.
+   * Creates a pool with consecutively numbered groups. The result is the first group's number.
    *
-   * @param name its name
-   * @param engine the engine of its replicas
-   * @param shards for each shard the ids of the nodes that hold it
-   * @param mode how they agree
+   * @param name the pool's name
+   * @param engine the name of the storage engine for its replicas
+   * @param shards for each shard, the ids of the nodes that hold its replicas
+   * @param mode the replication mode
    */
   record CreatePool(String name, String engine, List<List<String>> shards, PoolMode mode)
       implements CatalogCommand {
-    /** Keeps a copy. */
+    /** Copies the lists. */
     public CreatePool {
       shards = shards.stream().map(List::copyOf).toList();
     }
 
-    /** Makes a pool of the mode that every release knows. */
+    /** Creates the command for a Raft pool, which every release supports. */
     public CreatePool(String name, String engine, List<List<String>> shards) {
       this(name, engine, shards, PoolMode.RAFT);
     }
   }
 
   /**
-   * Makes a keyspace. Answers its number.
+   * Creates a keyspace. The result is its number.
    *
-   * @param name its name
+   * @param name the keyspace's name
    * @param pool the name of its pool
-   * @param rule which part of a key is its route
-   * @param keyLimitBytes the longest key
-   * @param valueLimitBytes the longest value
-   * @param maxKeyspaces it is refused if there are so many already; anything but {@link #NO_LIMIT}
-   *     needs feature level 6
+   * @param rule selects the part of a key that determines its shard
+   * @param keyLimitBytes the maximum key size
+   * @param valueLimitBytes the maximum value size
+   * @param maxKeyspaces the command is refused if this many keyspaces already exist; any value but
+   *     {@link #NO_LIMIT} needs feature level 6
    */
   record CreateKeyspace(
       String name,
@@ -139,7 +131,7 @@ public sealed interface CatalogCommand {
       int valueLimitBytes,
       int maxKeyspaces)
       implements CatalogCommand {
-    /** Only the catalog's own limit applies. */
+    /** The value of {@code maxKeyspaces} with which only the catalog's own limit applies. */
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
     /** Creates the command without a limit on the number of keyspaces. */
@@ -148,59 +140,40 @@ public sealed interface CatalogCommand {
       this(name, pool, rule, keyLimitBytes, valueLimitBytes, NO_LIMIT);
     }
 
-    /** Returns the keyspace that is made if it gets this number. */
+    /** Returns the keyspace that this command creates if it is assigned {@code number}. */
     public KeyspaceRoute route(int number) {
       return new KeyspaceRoute(name, number, pool, rule, keyLimitBytes, valueLimitBytes);
     }
   }
 
-  /**
-   * Drops a keyspace with all its entries. Answers the number it had.
-   *
-   * @param name its name
-   */
+  /** Drops a keyspace and all of its entries. The result is the keyspace's number. */
   record DropKeyspace(String name) implements CatalogCommand {}
 
-  /**
-   * Begins to move a replica. Answers the number of the group.
-   *
-   * @param move the move
-   */
+  /** Starts moving a replica. The result is the group's number. */
   record StartMove(Move move) implements CatalogCommand {}
 
-  /**
-   * Says that a step of the move under way is done. Answers the number of the group.
-   *
-   * @param group the number of the group
-   * @param stage the step
-   */
+  /** Records that a stage of a group's move is complete. The result is the group's number. */
   record FinishStep(long group, Stage stage) implements CatalogCommand {}
 
   /**
-   * Gives up the move under way, whose new replica is no member, and will not become one. Answers
-   * the number of the group.
-   *
-   * @param group the number of the group
+   * Abandons a group's move whose new replica has not become a member. The result is the group's
+   * number.
    */
   record AbandonMove(long group) implements CatalogCommand {}
 
-  /**
-   * Lets commands of a level be used from now on, for good. Answers the level.
-   *
-   * @param level the level
-   */
+  /** Irreversibly raises the cluster's feature level. The result is the new level. */
   record RaiseFeatureLevel(int level) implements CatalogCommand {}
 
-  /** Returns the binary form. */
+  /** Encodes this command. */
   default Bytes encode() {
     return CatalogCommandCodec.encode(this);
   }
 
   /**
-   * Returns the command of a binary form.
+   * Decodes a command.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT with the place if it is not one,
-   *     FORMAT_TOO_NEW
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT, with the offset, if the input is malformed;
+   *     or FORMAT_TOO_NEW
    */
   static CatalogCommand decode(Bytes input) {
     return CatalogCommandCodec.decode(input);

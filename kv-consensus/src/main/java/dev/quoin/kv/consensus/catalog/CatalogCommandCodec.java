@@ -19,9 +19,8 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.routing.PoolMode;
 
 /**
- * The binary form of a command: a byte of format, a byte of kind, and the fields in the order of
- * its record, as {@link BinaryWriter} puts them. Kinds are never used again for something else. One
- * command has one form.
+ * Encodes a command as a format byte, a kind byte, and the record's fields in order, written by
+ * {@link BinaryWriter}. Kind numbers are never reused. Each command has exactly one encoding.
  */
 final class CatalogCommandCodec {
   private static final int FORMAT = 1;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The fields that commands and states of the catalog have in common. */
+/** Encodes and decodes the fields that catalog commands and states share. */
 final class CatalogFields {
   private static final int MAX_TEXT_BYTES = 255;
   private static final int MAX_PORT = 65_535;
@@ -26,16 +26,16 @@ final class CatalogFields {
 
   static void endpoints(Map<String, Endpoint> endpoints, BinaryWriter out) {
     out.number(endpoints.size());
-    endpoints.forEach((wire, at) -> out.text(wire).text(at.host()).number(at.port()));
+    endpoints.forEach((protocol, at) -> out.text(protocol).text(at.host()).number(at.port()));
   }
 
   static Map<String, Endpoint> endpoints(BinaryReader in) {
     Map<String, Endpoint> endpoints = new TreeMap<>();
     String last = "";
     for (int left = count(in, "endpoints"); left > 0; left--) {
-      String wire = ascending(in, last, text(in, "wire"));
-      endpoints.put(wire, new Endpoint(text(in, "host"), in.number("port", 0, MAX_PORT)));
-      last = wire;
+      String protocol = ascending(in, last, text(in, "wire"));
+      endpoints.put(protocol, new Endpoint(text(in, "host"), in.number("port", 0, MAX_PORT)));
+      last = protocol;
     }
     return endpoints;
   }
@@ -67,7 +67,7 @@ final class CatalogFields {
     String add = text(in, "add");
     String remove = text(in, "remove");
     if (add.equals(remove)) {
-      throw in.malformed("move from \"" + remove + "\" to itself");
+      throw in.malformed("a move adds and removes the same node \"" + remove + "\"");
     }
     return new Move(group, orNull(add), orNull(remove));
   }
@@ -80,15 +80,18 @@ final class CatalogFields {
     return RouteRule.parse(text(in, "route"));
   }
 
-  /** Returns a count for which there can be room: everything counted takes a byte at least. */
+  /**
+   * Reads an element count. The remaining input bounds it, since each element takes at least a
+   * byte.
+   */
   static int count(BinaryReader in, String name) {
     return in.number(name, 0, in.remaining());
   }
 
-  /** Returns what was read, which follows on what was read before it. */
+  /** Checks that {@code next} sorts after {@code last}, and returns it. */
   static String ascending(BinaryReader in, String last, String next) {
     if (last.compareTo(next) >= 0) {
-      throw in.malformed("\"%s\" after \"%s\" (expected: in order)".formatted(next, last));
+      throw in.malformed("\"%s\" is out of order after \"%s\"".formatted(next, last));
     }
     return next;
   }

@@ -5,33 +5,33 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
-/** What became of a command of the catalog. Immutable. */
+/** The result of a catalog command. Immutable. */
 public sealed interface CatalogResult {
-  /** The longest message of a refusal; the rest of a longer one is cut. */
+  /** The maximum size of a refusal's message; longer messages are truncated when encoded. */
   int MAX_MESSAGE_BYTES = 4096;
 
   /**
-   * It holds.
+   * The command took effect.
    *
-   * @param epoch the epoch in which it does
-   * @param number what the command says it answers
+   * @param epoch the catalog's epoch after the command
+   * @param number the command-specific result, such as the number of a new keyspace
    */
   record Accepted(long epoch, long number) implements CatalogResult {}
 
   /**
-   * Nothing was changed.
+   * The command was refused and changed nothing.
    *
-   * @param reason why
-   * @param message for people
+   * @param reason the category of the refusal
+   * @param message a human-readable explanation
    */
   record Refused(Refusal reason, String message) implements CatalogResult {
-    /** Returns the exception that tells of this. */
+    /** Returns this refusal as a NOT_APPLIED exception. */
     public KvException toException() {
       return KvException.notApplied(reason.code(), message);
     }
   }
 
-  /** Returns the binary form. */
+  /** Encodes this result. */
   default Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(1);
     if (this instanceof Accepted accepted) {
@@ -45,9 +45,10 @@ public sealed interface CatalogResult {
   }
 
   /**
-   * Returns the result of a binary form.
+   * Decodes a result.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT, with the offset, if the input is malformed; or
+   *     FORMAT_TOO_NEW
    */
   static CatalogResult decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "catalog result");

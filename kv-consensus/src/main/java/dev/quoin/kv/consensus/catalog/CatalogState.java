@@ -23,17 +23,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the catalog knows after one of its commands. Immutable.
+ * The cluster's metadata at one epoch. Immutable.
  *
- * @param clusterId the cluster; empty until it was bootstrapped
- * @param epoch grows with every change
- * @param featureLevel which commands all nodes understand; never falls
- * @param nodes the nodes by name, removed ones too
- * @param pools the pools by name, among them {@link #CATALOG_POOL}
+ * @param clusterId the cluster's id; empty until the cluster is bootstrapped
+ * @param epoch increases with every change
+ * @param featureLevel the enabled feature level, which all nodes support; never decreases
+ * @param nodes the nodes by name, including removed ones
+ * @param pools the pools by name, including {@link #CATALOG_POOL}
  * @param groups the groups by number
  * @param keyspaces the keyspaces by name
- * @param lastGroup the highest number a group ever had
- * @param lastKeyspace the highest number a keyspace ever had
+ * @param lastGroup the highest group number ever assigned
+ * @param lastKeyspace the highest keyspace number ever assigned
  * @param moves the moves in progress by group; at most one before feature level 6
  */
 public record CatalogState(
@@ -47,25 +47,25 @@ public record CatalogState(
     long lastGroup,
     int lastKeyspace,
     Map<Long, ActiveMove> moves) {
-  /** The group of the catalog itself. */
+  /** The number of the Raft group that replicates the catalog. */
   public static final long CATALOG_GROUP = 0;
 
-  /** The pool that holds the catalog's group and nothing else, and no keyspace. */
+  /** The pool that contains only the catalog's group. It has no keyspaces. */
   public static final String CATALOG_POOL = "catalog";
 
-  /** What is known before the cluster was bootstrapped: nothing. */
+  /** The state before the cluster is bootstrapped. */
   public static final CatalogState EMPTY =
       new CatalogState("", 0, 0, Map.of(), Map.of(), Map.of(), Map.of(), 0, 0, Map.of());
 
-  /** What may be done with a node. Numbers are stable. */
+  /** The lifecycle state of a node. The numbers are persisted and must not change. */
   public enum NodeState {
-    /** It is known, and waits for being admitted. */
+    /** The node is registered and waiting to be admitted. */
     JOINING(1),
-    /** It gets replicas. */
+    /** The node can be assigned replicas. */
     UP(2),
-    /** Its replicas go elsewhere. */
+    /** The node's replicas are being moved to other nodes. */
     DRAINING(3),
-    /** It is no part of the cluster any more. */
+    /** The node is no longer part of the cluster. */
     REMOVED(4);
 
     private final int number;
@@ -80,15 +80,15 @@ public record CatalogState(
   }
 
   /**
-   * A node.
+   * A registered node.
    *
-   * @param name its name
-   * @param incarnation how often it began with an empty disk, from 1: under an earlier one it may
-   *     have voted, which it has forgotten
-   * @param disk the number it drew when it began with an empty disk
-   * @param state what may be done with it
-   * @param featureLevel the highest level it understands
-   * @param endpoints where it listens, by the name of the wire
+   * @param name the node's name
+   * @param incarnation how many times the node has started with an empty disk, from 1; each
+   *     incarnation is a separate voter, because it has lost the votes of the earlier ones
+   * @param disk the random id that the node chose for its empty disk
+   * @param state the node's lifecycle state
+   * @param featureLevel the highest feature level that the node supports
+   * @param endpoints the node's endpoints, by protocol name
    */
   public record Node(
       String name,
@@ -97,12 +97,12 @@ public record CatalogState(
       NodeState state,
       int featureLevel,
       Map<String, Endpoint> endpoints) {
-    /** Keeps an ordered copy. */
+    /** Copies the endpoints into a sorted map. */
     public Node {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
 
-    /** Returns the name of this incarnation, by which replicas go. */
+    /** Returns the id of this incarnation, such as {@code n1#2}, to which replicas are assigned. */
     public String id() {
       return name + "#" + incarnation;
     }
@@ -112,7 +112,7 @@ public record CatalogState(
       return state == NodeState.UP || state == NodeState.DRAINING;
     }
 
-    /** Returns whether an id is of this node, under whatever incarnation. */
+    /** Returns whether {@code id} denotes any incarnation of this node. */
     boolean isIncarnation(@Nullable String id) {
       return id != null && id.startsWith(name + "#");
     }
@@ -123,28 +123,28 @@ public record CatalogState(
   }
 
   /**
-   * A pool.
+   * A set of shards with a common engine and replication mode.
    *
-   * @param name its name
-   * @param engine the engine of its replicas
-   * @param groups the numbers of its groups, in the order of its shards
-   * @param mode how the replicas of a group agree
+   * @param name the pool's name
+   * @param engine the name of the storage engine for its replicas
+   * @param groups the numbers of its groups, in shard order
+   * @param mode the replication mode
    */
   public record Pool(String name, String engine, List<Long> groups, PoolMode mode) {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Pool {
       groups = List.copyOf(groups);
     }
   }
 
   /**
-   * A group.
+   * The replicas of one shard, or of the catalog.
    *
-   * @param number its number
+   * @param number the group's number
    * @param pool the name of its pool
-   * @param originalMembers the ids of the nodes with which it began: who joins it later must know
+   * @param originalMembers the ids of its initial nodes, which a joining replica needs
    * @param replicas the ids of the nodes that hold it now
-   * @param joined of the replicas that joined it later, the number under which each did
+   * @param joined for each replica that was added later, the number of the move that added it
    */
   public record Group(
       long number,
@@ -152,19 +152,19 @@ public record CatalogState(
       List<String> originalMembers,
       List<String> replicas,
       Map<String, Long> joined) {
-    /** Keeps copies. */
+    /** Copies the collections. */
     public Group {
       originalMembers = List.copyOf(originalMembers);
       replicas = List.copyOf(replicas);
       joined = Collections.unmodifiableSortedMap(new TreeMap<>(joined));
     }
 
-    /** Returns a group that begins with these replicas. */
+    /** Returns a new group with the given initial replicas. */
     static Group of(long number, String pool, List<String> replicas) {
       return new Group(number, pool, replicas, replicas, Map.of());
     }
 
-    /** Returns who a node that holds it is in the group. */
+    /** Returns the member id that a node with a replica has in this group. */
     public NodeId member(String node) {
       Long number = joined.get(node);
       return number == null ? new NodeId(node) : new NodeId(node).joined(number);
@@ -187,11 +187,11 @@ public record CatalogState(
     }
   }
 
-  /** What is done next of a move. Numbers are stable. */
+  /** The stage of a move. The numbers are persisted and must not change. */
   public enum Stage {
-    /** The new replica is made a member. */
+    /** The new replica is being added to the group. */
     ADDING(1),
-    /** The old replica is taken out. */
+    /** The old replica is being removed from the group. */
     REMOVING(2);
 
     private final int number;
@@ -206,15 +206,15 @@ public record CatalogState(
   }
 
   /**
-   * A move that is under way.
+   * A move in progress.
    *
-   * @param move the move
-   * @param stage what is done next
-   * @param number of the moves no other one has it; the new replica joins the group under it
+   * @param move the replicas to add and remove
+   * @param stage the current stage
+   * @param number the move's unique number, which becomes part of the new replica's member id
    */
   public record ActiveMove(Move move, Stage stage, long number) {}
 
-  /** Keeps ordered copies. */
+  /** Copies the maps into sorted maps. */
   public CatalogState {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     pools = Collections.unmodifiableSortedMap(new TreeMap<>(pools));
@@ -223,22 +223,24 @@ public record CatalogState(
     moves = Collections.unmodifiableSortedMap(new TreeMap<>(moves));
   }
 
-  /** Returns the binary form. */
+  /** Encodes this state. */
   public Bytes encode() {
     return CatalogStateCodec.encode(new CatalogStateCodec.Snapshot(0, this));
   }
 
   /**
-   * Returns the state of a binary form.
+   * Decodes a state.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT with the place if it is not one,
-   *     FORMAT_TOO_NEW
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT, with the offset, if the input is malformed;
+   *     or FORMAT_TOO_NEW
    */
   public static CatalogState decode(Bytes input) {
     return CatalogStateCodec.decode(input).state();
   }
 
-  /** Returns the same with other keyspaces, in the next epoch. */
+  /**
+   * Returns a copy in the next epoch, with the keyspaces and the highest keyspace number replaced.
+   */
   public CatalogState withKeyspaces(Map<String, KeyspaceRoute> others, int last) {
     return new CatalogState(
         clusterId, epoch + 1, featureLevel, nodes, pools, groups, others, lastGroup, last, moves);
@@ -250,8 +252,8 @@ public record CatalogState(
   }
 
   /**
-   * Returns whether a keyspace was dropped, so that its entries may be deleted. One that this state
-   * has not heard of yet was not.
+   * Returns whether a keyspace was dropped, so that its entries may be deleted. Returns false for a
+   * keyspace that is newer than this state.
    */
   public boolean isDropped(int keyspace) {
     return keyspace <= lastKeyspace
@@ -259,10 +261,9 @@ public record CatalogState(
   }
 
   /**
-   * Returns who a node is in a group, or is about to become in it; null if it is to hold no replica
-   * of it.
+   * Returns a node's member id in a group that it belongs to or is being added to, or else null.
    *
-   * @param node the id of the node
+   * @param node the node's id
    */
   public @Nullable NodeId member(long group, String node) {
     Group known = groups.get(group);
@@ -275,7 +276,7 @@ public record CatalogState(
         : null;
   }
 
-  /** Returns the ids of the nodes that may hold replicas. */
+  /** Returns the ids of the nodes that are UP, and so can be assigned replicas. */
   public Set<String> usable() {
     Set<String> ids = new TreeSet<>();
     for (Node node : nodes.values()) {
@@ -286,7 +287,7 @@ public record CatalogState(
     return ids;
   }
 
-  /** Returns the groups with their replicas, in the form in which they are placed. */
+  /** Returns the groups and their replicas as input for {@link Placement}. */
   public List<PlacedGroup> placed() {
     return groups.values().stream()
         .map(group -> new PlacedGroup(group.number(), group.pool(), group.replicas()))
@@ -322,12 +323,12 @@ public record CatalogState(
     return new PlacedGroup(group.group(), group.pool(), replicas);
   }
 
-  /** Returns whether every replica is where it should be. */
+  /** Returns whether no move is in progress or needed. */
   public boolean isSettled() {
     return moves.isEmpty() && nextMove(move -> true).isEmpty();
   }
 
-  /** Returns the groups of which a node holds a replica, under whatever incarnation. */
+  /** Returns the groups that have a replica on any incarnation of a node. */
   List<Long> held(Node node) {
     return groups.values().stream()
         .filter(group -> group.replicas().stream().anyMatch(node::isIncarnation))
@@ -335,16 +336,16 @@ public record CatalogState(
         .toList();
   }
 
-  /** Returns the map for clients and nodes, as {@link #shardMap(LongFunction)}, without leaders. */
+  /** Returns the shard map without leaders; see {@link #shardMap(LongFunction)}. */
   public ShardMap shardMap() {
     return shardMap(group -> null);
   }
 
   /**
-   * Returns the map for clients and nodes. Replicas of earlier incarnations are not in it, since
-   * nobody answers for them.
+   * Returns the shard map that clients and nodes route by. It omits the replicas of earlier
+   * incarnations, which no longer exist.
    *
-   * @param leaders names the node that is thought to lead a group, or null
+   * @param leaders returns the name of a group's presumed leader, or null
    */
   public ShardMap shardMap(LongFunction<@Nullable String> leaders) {
     Map<String, ShardMap.Node> members = new TreeMap<>();
@@ -361,7 +362,8 @@ public record CatalogState(
       for (long number : pool.groups()) {
         Group group = groups.get(number);
         if (group == null) {
-          throw new IllegalStateException("pool " + pool.name() + " has no group " + number);
+          throw new IllegalStateException(
+              "pool " + pool.name() + " refers to unknown group " + number);
         }
         List<String> replicas =
             group.replicas().stream().map(names::get).flatMap(Stream::ofNullable).toList();

@@ -15,19 +15,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The binary form of what the catalog knows, which is its snapshot: a byte of format, the index of
- * the last command, and the fields in the order of the record, maps in the order of their keys;
- * behind them, if there are any, the names of the eventual pools, and then the moves after the
- * first. One state has one form, so that equal replicas have equal snapshots.
+ * Encodes a catalog snapshot as a format byte, the applied index, and the fields of {@link
+ * CatalogState} in order, with maps sorted by key. An optional tail holds the names of the eventual
+ * pools and then all moves but the first. Each state has exactly one encoding, so equal replicas
+ * have equal snapshots.
  */
 final class CatalogStateCodec {
   private static final int FORMAT = 1;
 
   /**
-   * A snapshot taken apart.
+   * A decoded snapshot.
    *
-   * @param appliedIndex the log index of the last command in it
-   * @param state what the catalog knew then
+   * @param appliedIndex the log index of the last command that it includes
+   * @param state the state at that index
    */
   record Snapshot(long appliedIndex, CatalogState state) {}
 
@@ -107,7 +107,8 @@ final class CatalogStateCodec {
     in.end();
     for (Pool pool : state.pools().values()) {
       if (!state.groups().keySet().containsAll(pool.groups())) {
-        throw in.malformed("pool " + pool.name() + ": groups " + pool.groups() + " are not there");
+        throw in.malformed(
+            "pool " + pool.name() + " refers to an unknown group among " + pool.groups());
       }
     }
     return new Snapshot(appliedIndex, state);
@@ -129,7 +130,7 @@ final class CatalogStateCodec {
     while (in.remaining() > 0) {
       ActiveMove next = move(in, in.number("stage", 1, 2));
       if (moves.isEmpty() || next.move().group() <= moves.lastKey()) {
-        throw in.malformed("moves are not in the order of their groups");
+        throw in.malformed("the moves are not sorted by group");
       }
       moves.put(next.move().group(), next);
     }
@@ -196,7 +197,7 @@ final class CatalogStateCodec {
     for (int left = CatalogFields.count(in, "groups"); left > 0; left--) {
       long number = in.number();
       if (number <= last) {
-        throw in.malformed("group " + number + " after " + last + " (expected: in order)");
+        throw in.malformed("group " + number + " is out of order after group " + last);
       }
       last = number;
       groups.put(number, group(in, number));
@@ -212,7 +213,7 @@ final class CatalogStateCodec {
     for (String replica : replicas) {
       long under = in.number();
       if (under != 0 && joined.put(replica, under) != null) {
-        throw in.malformed("replica " + replica + " is there twice");
+        throw in.malformed("duplicate replica " + replica);
       }
     }
     return new Group(number, pool, originals, replicas, joined);

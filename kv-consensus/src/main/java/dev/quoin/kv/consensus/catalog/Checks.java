@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What makes no sense in a command, whatever the catalog knows. */
+/** Validates the arguments of catalog commands; each check throws {@link RefusedException}. */
 final class Checks {
   private static final int MAX_ENDPOINTS = 16;
   private static final int MAX_HOST_LENGTH = 253;
@@ -26,7 +26,7 @@ final class Checks {
   }
 
   static void endpoints(String node, Map<String, Endpoint> endpoints) {
-    endpoints.keySet().forEach(wire -> name("node " + node + ", wire", wire));
+    endpoints.keySet().forEach(protocol -> name("node " + node + ", protocol", protocol));
     for (Endpoint endpoint : endpoints.values()) {
       if (endpoint.port() == 0 || endpoint.host().length() > MAX_HOST_LENGTH) {
         throw new RefusedException(
@@ -40,24 +40,25 @@ final class Checks {
   static void disk(String node, long disk) {
     if (disk == 0) {
       throw new RefusedException(
-          Refusal.INVALID, "node " + node + ", disk: 0 (expected: the number that was drawn)");
+          Refusal.INVALID, "node " + node + ", disk: 0 (expected: a nonzero id)");
     }
   }
 
-  static void range(String what, int value, int least, int most) {
-    if (value < least || value > most) {
+  static void range(String what, int value, int min, int max) {
+    if (value < min || value > max) {
       throw new RefusedException(
-          Refusal.INVALID, "%s: %s (expected: %s to %s)".formatted(what, value, least, most));
+          Refusal.INVALID, "%s: %s (expected: %s to %s)".formatted(what, value, min, max));
     }
   }
 
-  /** Refuses replicas that are not on distinct nodes, or on nodes that may not have any. */
+  /** Checks that a group has a valid number of replicas, on distinct usable nodes. */
   static void replicas(String what, List<String> replicas, Collection<String> usable) {
     range(what + ", replicas", replicas.size(), 1, Placement.COPIES);
     if (Set.copyOf(replicas).size() < replicas.size() || !usable.containsAll(replicas)) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
-          "%s, replicas: %s (expected: distinct, of %s)".formatted(what, replicas, usable));
+          "the replicas of %s must be on distinct nodes among %s, but are on %s"
+              .formatted(what, usable, replicas));
     }
   }
 }

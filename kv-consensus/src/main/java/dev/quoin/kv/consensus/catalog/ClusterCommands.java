@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What commands do to the cluster, its pools and its keyspaces. */
+/** Applies the commands that change the cluster, its pools and its keyspaces. */
 final class ClusterCommands {
-  /** The most shards of a pool. */
+  /** The maximum number of shards in a pool. */
   static final int MAX_SHARDS = 4096;
 
-  /** The most pools of a cluster. */
+  /** The maximum number of pools in a cluster. */
   static final int MAX_POOLS = 64;
 
-  /** The most keyspaces of a cluster: each is a table in every engine of its pool. */
+  /** The maximum number of keyspaces in a cluster; each is a table in every engine of its pool. */
   static final int MAX_KEYSPACES = 1024;
 
   private ClusterCommands() {}
@@ -35,8 +35,7 @@ final class ClusterCommands {
   static long bootstrap(Bootstrap bootstrap, Draft draft) {
     if (draft.before.isBootstrapped()) {
       throw new RefusedException(
-          Refusal.ALREADY_BOOTSTRAPPED,
-          "the cluster is " + draft.clusterId + " (expected: none, to bootstrap one)");
+          Refusal.ALREADY_BOOTSTRAPPED, "cluster " + draft.clusterId + " is already bootstrapped");
     }
     draft.clusterId = Checks.name("cluster", bootstrap.clusterId());
     int level = Integer.MAX_VALUE;
@@ -49,8 +48,7 @@ final class ClusterCommands {
       Node node =
           new Node(name, 1, given.disk(), NodeState.UP, given.featureLevel(), given.endpoints());
       if (draft.nodes.put(name, node) != null) {
-        throw new RefusedException(
-            Refusal.INVALID, "node " + name + ": twice (expected: distinct names)");
+        throw new RefusedException(Refusal.INVALID, "duplicate node name " + name);
       }
       ids.add(node.id());
     }
@@ -76,12 +74,12 @@ final class ClusterCommands {
   private static long pool(CreatePool create, Collection<String> usable, Draft draft) {
     String name = Checks.name("pool", create.name());
     if (draft.pools.containsKey(name)) {
-      throw new RefusedException(
-          Refusal.EXISTS, "pool: " + name + " (expected: none of this name)");
+      throw new RefusedException(Refusal.EXISTS, "pool " + name + " already exists");
     }
     if (draft.pools.size() >= MAX_POOLS) {
       throw new RefusedException(
-          Refusal.LIMIT, draft.pools.size() + " pools (expected: < " + MAX_POOLS + ")");
+          Refusal.LIMIT,
+          "the cluster already has " + draft.pools.size() + " pools; the limit is " + MAX_POOLS);
     }
     Checks.name("pool " + name + ", engine", create.engine());
     Checks.range("pool " + name + ", shards", create.shards().size(), 1, MAX_SHARDS);
@@ -89,9 +87,9 @@ final class ClusterCommands {
     if (create.mode() == PoolMode.EVENTUAL && draft.featureLevel < FeatureLevel.EVENTUAL_POOLS) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,
-          "pool %s: the cluster has feature level %s (expected: %s, for the mode eventual): run"
-                  .formatted(name, draft.featureLevel, FeatureLevel.EVENTUAL_POOLS)
-              + " \"kv upgrade finish\" once all its nodes have this release");
+          "eventual pool %s needs feature level %s, but the cluster has level %s; run"
+                  .formatted(name, FeatureLevel.EVENTUAL_POOLS, draft.featureLevel)
+              + " \"kv upgrade finish\" once all nodes run this release");
     }
     return draft.addPool(create);
   }
@@ -99,14 +97,13 @@ final class ClusterCommands {
   static long createKeyspace(CreateKeyspace create, Draft draft) {
     String name = Checks.name("keyspace", create.name());
     if (draft.keyspaces.containsKey(name)) {
-      throw new RefusedException(
-          Refusal.EXISTS, "keyspace: " + name + " (expected: none of this name)");
+      throw new RefusedException(Refusal.EXISTS, "keyspace " + name + " already exists");
     }
     String pool = create.pool();
     if (pool.equals(CatalogState.CATALOG_POOL) || !draft.pools.containsKey(pool)) {
       throw new RefusedException(
           Refusal.NOT_FOUND,
-          "keyspace %s, pool: %s (expected: of %s, except %s)"
+          "cannot create keyspace %s in pool %s; choose one of %s other than %s"
               .formatted(name, pool, draft.pools.keySet(), CatalogState.CATALOG_POOL));
     }
     Checks.range(
@@ -119,23 +116,30 @@ final class ClusterCommands {
     int limit = Math.min(MAX_KEYSPACES, create.maxKeyspaces());
     if (draft.keyspaces.size() >= limit) {
       throw new RefusedException(
-          Refusal.LIMIT, draft.keyspaces.size() + " keyspaces (expected: < " + limit + ")");
+          Refusal.LIMIT,
+          "the cluster already has "
+              + draft.keyspaces.size()
+              + " keyspaces; the limit is "
+              + limit);
     }
     return draft.addKeyspace(create);
   }
 
-  /** Every cluster has the default keyspace: the first one, unless it began as a store. */
+  /**
+   * Drops a keyspace. The default keyspace is recognized by name, because it need not have the
+   * first number in a cluster that was created from a store.
+   */
   static long dropKeyspace(DropKeyspace drop, Draft draft) {
     KeyspaceRoute dropped = draft.keyspaces.get(drop.name());
     if (dropped == null) {
       throw new RefusedException(
-          Refusal.NOT_FOUND,
-          "keyspace: %s (expected: one that was created)".formatted(drop.name()));
+          Refusal.NOT_FOUND, "keyspace %s does not exist".formatted(drop.name()));
     }
     if (drop.name().equals(Kv.DEFAULT_KEYSPACE)) {
       throw new RefusedException(
           Refusal.INVALID,
-          "keyspace: %s (expected: another one, as every cluster has this)".formatted(drop.name()));
+          "keyspace %s cannot be dropped because every cluster must have it"
+              .formatted(drop.name()));
     }
     draft.keyspaces.remove(drop.name());
     return dropped.number();
@@ -151,7 +155,7 @@ final class ClusterCommands {
       if (node.state() != NodeState.REMOVED && node.featureLevel() < raise.level()) {
         throw new RefusedException(
             Refusal.FEATURE_LEVEL,
-            "node %s understands feature level %s (expected: >= %s)"
+            "node %s supports feature level %s, but level %s was requested; upgrade the node first"
                 .formatted(node.name(), node.featureLevel(), raise.level()));
       }
     }

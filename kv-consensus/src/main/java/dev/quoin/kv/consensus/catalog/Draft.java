@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The next state of the catalog while one command is carried out. */
+/** A mutable copy of the catalog state, which one command edits. */
 final class Draft {
   final CatalogState before;
   String clusterId;
@@ -36,7 +36,7 @@ final class Draft {
     this.moves = new TreeMap<>(before.moves());
   }
 
-  /** Adds a pool with a new group for each shard; returns the number of the first one. */
+  /** Adds a pool with a new group for each shard, and returns the first group's number. */
   long addPool(CatalogCommand.CreatePool create) {
     long first = lastGroup + 1;
     List<Long> numbers = new ArrayList<>();
@@ -49,14 +49,14 @@ final class Draft {
     return first;
   }
 
-  /** Adds a keyspace; returns its number. */
+  /** Adds a keyspace and returns its number. */
   int addKeyspace(CatalogCommand.CreateKeyspace create) {
     lastKeyspace++;
     keyspaces.put(create.name(), create.route(lastKeyspace));
     return lastKeyspace;
   }
 
-  /** Returns the state that was made, in the next epoch; the one before, if nothing was changed. */
+  /** Returns the edited state in the next epoch, or the original state if nothing changed. */
   CatalogState finish() {
     CatalogState same = after(before.epoch());
     return same.equals(before) ? before : after(before.epoch() + 1);

@@ -1,36 +1,38 @@
 package dev.quoin.kv.consensus.catalog;
 
 /**
- * What the nodes of a cluster understand. A cluster has the level that all its founders had, until
- * its upgrade is finished; what needs a higher one is refused.
+ * The feature levels, which gate new features during rolling upgrades. A cluster starts at the
+ * highest level that all of its founders support, and stays there until an upgrade is finished.
+ * Requests that need a higher level are refused.
  */
 public final class FeatureLevel {
-  /** What every release understands. */
+  /** The level that every release supports. */
   public static final int FIRST = 1;
 
-  /** Entries that expire, and changes of an entry from what it is. */
+  /** Adds expiry and read-modify-write updates, such as increment and append. */
   public static final int UPDATES = 2;
 
-  /** Transactions over several keys. */
+  /** Adds multi-key transactions. */
   public static final int TRANSACTIONS = 3;
 
-  /** Pools whose shards need no leader. */
+  /** Adds eventual pools, whose shards have no leader. */
   public static final int EVENTUAL_POOLS = 4;
 
   /**
-   * Restores to a moment: commit times in the order of transactions, and purges without history.
+   * Adds point-in-time restore: commit times follow transaction order, and purges are not recorded
+   * in the change history.
    */
   public static final int POINT_IN_TIME = 5;
 
   /**
-   * Eventual writes stamped by their sender, several moves at once, and leases with an identity.
+   * Adds eventual writes stamped by their sender, concurrent moves, and leases with an identity.
    */
   public static final int IDENTITIES = 6;
 
-  /** Leases that outlast a forward jump of the cluster's time. */
+  /** Adds leases that survive a forward jump of the cluster's time. */
   public static final int TIME_JUMPS = 7;
 
-  /** The highest level that this software understands. */
+  /** The highest level that this release supports. */
   public static final int LATEST = TIME_JUMPS;
 
   private FeatureLevel() {}

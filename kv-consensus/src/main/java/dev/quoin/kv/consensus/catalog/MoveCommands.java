@@ -10,15 +10,14 @@ import dev.quoin.kv.consensus.placement.Placement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that move replicas, one at a time in each group. */
+/** Applies the commands that move replicas. A group has at most one move in progress. */
 final class MoveCommands {
   private MoveCommands() {}
 
   static long start(Move move, Draft draft) {
     Group group = draft.groups.get(move.group());
     if (group == null) {
-      throw new RefusedException(
-          Refusal.NOT_FOUND, "group: " + move.group() + " (expected: one that is there)");
+      throw new RefusedException(Refusal.NOT_FOUND, "group " + move.group() + " does not exist");
     }
     ActiveMove active = draft.moves.get(move.group());
     if (active != null && active.move().equals(move)) {
@@ -27,31 +26,32 @@ final class MoveCommands {
     if (active != null
         || (!draft.moves.isEmpty() && draft.featureLevel < FeatureLevel.IDENTITIES)) {
       throw new RefusedException(
-          Refusal.WRONG_STATE, "under way: " + draft.moves.values() + " (expected: no move)");
+          Refusal.WRONG_STATE,
+          "another move is in progress: " + draft.moves.values() + "; wait until it has finished");
     }
     List<String> replicas = group.replicas();
     @Nullable String add = move.add();
     if (add != null && (replicas.contains(add) || !draft.before.usable().contains(add))) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
-          "group %s, add: %s (expected: of %s, except %s)"
+          "cannot add a replica of group %s on %s; choose one of %s other than %s"
               .formatted(move.group(), add, draft.before.usable(), replicas));
     }
     if (move.remove() != null && !replicas.contains(move.remove())) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
-          "group %s, remove: %s (expected: of %s)"
+          "group %s has no replica on %s; its replicas are on %s"
               .formatted(move.group(), move.remove(), replicas));
     }
     int copies = replicas.size() + (add == null ? 0 : 1) - (move.remove() == null ? 0 : 1);
     if (copies < 1 || copies > Math.max(replicas.size(), Placement.COPIES)) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
-          "group %s, copies afterwards: %s (expected: 1 to %s)"
+          "the move would leave group %s with %s replicas (expected: 1 to %s)"
               .formatted(move.group(), copies, Placement.COPIES));
     }
     Stage first = add == null ? Stage.REMOVING : Stage.ADDING;
-    // The epoch that this change makes: it never comes again.
+    // The move's number is the epoch that this command creates, which is unique.
     draft.moves.put(move.group(), new ActiveMove(move, first, draft.before.epoch() + 1));
     return move.group();
   }
@@ -61,7 +61,7 @@ final class MoveCommands {
     Move move = active.move();
     Group group = draft.groups.get(finish.group());
     if (group == null) {
-      throw new IllegalStateException("a move of a group that is not there: " + move);
+      throw new IllegalStateException("the move refers to an unknown group: " + move);
     }
     if (finish.stage() == Stage.ADDING && move.add() != null) {
       draft.groups.put(finish.group(), group.with(move.add(), active.number()));
@@ -87,8 +87,8 @@ final class MoveCommands {
     if (active == null || active.stage() != stage) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
-          "group %s, %s: under way is %s (expected: this)"
-              .formatted(group, stage, active == null ? "no move" : active));
+          "group %s has no move in stage %s; its current move is %s"
+              .formatted(group, stage, active == null ? "none" : active));
     }
     return active;
   }

@@ -10,9 +10,9 @@ import dev.quoin.kv.consensus.placement.Placement;
 import java.util.List;
 import java.util.Map;
 
-/** What commands do to nodes. */
+/** Applies the commands that register, admit, drain and remove nodes. */
 final class NodeCommands {
-  /** The most nodes of a cluster, removed ones among them. */
+  /** The maximum number of nodes in a cluster, including removed ones. */
   static final int MAX_NODES = 1024;
 
   private NodeCommands() {}
@@ -24,7 +24,7 @@ final class NodeCommands {
     if (register.featureLevel() < draft.featureLevel) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,
-          "node %s understands feature level %s (expected: >= %s): it needs a newer version"
+          "node %s supports feature level %s, but the cluster has level %s; upgrade the node"
               .formatted(name, register.featureLevel(), draft.featureLevel));
     }
     Node node = registered(register, draft);
@@ -38,12 +38,13 @@ final class NodeCommands {
       if (register.incarnation() != 0) {
         throw new RefusedException(
             Refusal.NOT_FOUND,
-            "node %s#%s (expected: one of cluster %s, or an empty disk)"
+            "node %s#%s is not a member of cluster %s; start it with an empty directory to join"
                 .formatted(register.name(), register.incarnation(), draft.clusterId));
       }
       if (draft.nodes.size() >= MAX_NODES) {
         throw new RefusedException(
-            Refusal.LIMIT, draft.nodes.size() + " nodes (expected: < " + MAX_NODES + ")");
+            Refusal.LIMIT,
+            "the cluster already has " + draft.nodes.size() + " nodes; the limit is " + MAX_NODES);
       }
       return node(register, 1, NodeState.JOINING);
     }
@@ -59,7 +60,7 @@ final class NodeCommands {
     if (register.incarnation() != 0) {
       throw new RefusedException(
           Refusal.SUPERSEDED,
-          "node %s#%s (expected: %s, or an empty disk)"
+          "node %s#%s was superseded by %s; start it with its current directory or an empty one"
               .formatted(register.name(), register.incarnation(), known.id()));
     }
     return node(
@@ -100,7 +101,7 @@ final class NodeCommands {
     if (left < needed) {
       throw new RefusedException(
           Refusal.TOO_FEW_NODES,
-          "without %s %s nodes are left for replicas (expected: >= %s)"
+          "draining %s would leave %s nodes for replicas; the minimum is %s"
               .formatted(node.name(), left, needed));
     }
     draft.nodes.put(node.name(), node.in(NodeState.DRAINING));
@@ -113,13 +114,13 @@ final class NodeCommands {
       return node.incarnation();
     }
     if (node.state() == NodeState.UP) {
-      throw wrongState(node, "DRAINING or JOINING: drain it first");
+      throw wrongState(node, "DRAINING or JOINING; drain it first");
     }
     List<Long> held = draft.before.held(node);
     if (!held.isEmpty() || isMoving(node, draft)) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
-          "node %s holds replicas of %s groups (expected: none, and none on its way)"
+          "node %s holds replicas of %s groups or is part of a move; wait until it is drained"
               .formatted(node.name(), held.size()));
     }
     draft.nodes.put(
@@ -145,7 +146,7 @@ final class NodeCommands {
     if (node == null) {
       throw new RefusedException(
           Refusal.NOT_FOUND,
-          "node: %s (expected: of %s); others are known once they have been started"
+          "node %s is not among the known nodes %s; a new node must be started first"
               .formatted(name, draft.nodes.keySet()));
     }
     return node;
@@ -153,12 +154,15 @@ final class NodeCommands {
 
   private static RefusedException removed(Node node) {
     return new RefusedException(
-        Refusal.REMOVED, "node " + node.id() + " was removed (expected: an empty disk)");
+        Refusal.REMOVED,
+        "node "
+            + node.id()
+            + " was removed from the cluster; start it with an empty directory to rejoin");
   }
 
   private static RefusedException wrongState(Node node, String expected) {
     return new RefusedException(
         Refusal.WRONG_STATE,
-        "node %s is %s (expected: %s)".formatted(node.name(), node.state(), expected));
+        "node %s is %s, but must be %s".formatted(node.name(), node.state(), expected));
   }
 }

@@ -2,29 +2,29 @@ package dev.quoin.kv.consensus.catalog;
 
 import dev.quoin.kv.ErrorCode;
 
-/** Why the catalog refuses a command. Numbers are stable. */
+/** The reason why the catalog refused a command. The numbers are part of the peer protocol. */
 public enum Refusal {
-  /** There is a cluster already. */
+  /** The cluster is already bootstrapped. */
   ALREADY_BOOTSTRAPPED(1, ErrorCode.CONDITION_FAILED),
-  /** There is no cluster yet. */
+  /** The cluster is not bootstrapped yet. */
   NOT_BOOTSTRAPPED(2, ErrorCode.UNAVAILABLE),
-  /** There is something of this name already. */
+  /** A pool or keyspace with this name already exists. */
   EXISTS(3, ErrorCode.CONDITION_FAILED),
-  /** There is nothing of this name or number. */
+  /** The node, pool, group or keyspace does not exist. */
   NOT_FOUND(4, ErrorCode.NOT_FOUND),
-  /** The command makes no sense, whatever the catalog knows. */
+  /** The command has an invalid argument. */
   INVALID(5, ErrorCode.INVALID_ARGUMENT),
-  /** The node lives on under a later incarnation. */
+  /** A later incarnation has replaced the node. */
   SUPERSEDED(6, ErrorCode.CONDITION_FAILED),
-  /** The node is no part of the cluster any more. */
+  /** The node was removed from the cluster. */
   REMOVED(7, ErrorCode.CONDITION_FAILED),
-  /** The node, group or move is not in a state in which this can be done. */
+  /** The state of the node, group or move does not allow the command. */
   WRONG_STATE(8, ErrorCode.CONDITION_FAILED),
-  /** Too few nodes would be left. */
+  /** Too few nodes would remain to hold the replicas. */
   TOO_FEW_NODES(9, ErrorCode.CONDITION_FAILED),
-  /** A node does not understand as much as is needed. */
+  /** The feature level of a node or of the cluster is too low. */
   FEATURE_LEVEL(10, ErrorCode.UNSUPPORTED),
-  /** There are as many as there may be. */
+  /** A limit on the number of nodes, pools or keyspaces, or on the catalog's size, is reached. */
   LIMIT(11, ErrorCode.TOO_LARGE);
 
   private final int number;
@@ -39,7 +39,7 @@ public enum Refusal {
     return number;
   }
 
-  /** Returns the code of the failure that tells a caller of this. */
+  /** Returns the error code with which callers see this refusal. */
   public ErrorCode code() {
     return code;
   }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.consensus.catalog;
 
-/** Ends a command that is refused; never leaves this package. */
+/** Aborts a refused command. Never escapes this package. */
 final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

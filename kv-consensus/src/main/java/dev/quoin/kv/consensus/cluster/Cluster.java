@@ -17,123 +17,129 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A cluster, as one of its nodes takes part in it. Thread-safe. */
+/**
+ * One node's interface to its cluster. Thread-safe. Deadlines are on the platform's monotonic
+ * clock.
+ */
 public interface Cluster extends AutoCloseable {
   /** Returns the name of this node. */
   String node();
 
-  /** Returns what the catalog's replica or copy on this node knows; it may be a little behind. */
+  /** Returns this node's copy of the catalog, which may lag slightly behind the leader's. */
   CatalogState catalog();
 
-  /** Returns the map of {@link #catalog}, with the leaders that this node knows of. */
+  /** Returns the shard map of {@link #catalog}, with the leaders that this node knows. */
   ShardMap shardMap();
 
   /**
-   * Has a change of the catalog carried out by whatever node leads it.
+   * Submits a command to the catalog's leader.
    *
-   * @return what was decided, once this node knows of it as well; a refusal is a KvException, as is
-   *     every failure
+   * @return the result, once this node has learned the change too or the deadline has passed; fails
+   *     with a {@link KvException}, also if the catalog refuses the command
    */
   CompletableFuture<CatalogResult.Accepted> change(CatalogCommand command, long deadlineNanos);
 
   /**
-   * Completes when the nodes that are present know an epoch of the catalog, or after a short
-   * timeout. Never fails.
+   * Returns a future that completes when all live nodes have reached a catalog epoch, or after a
+   * short timeout. The future never fails.
    */
   default CompletableFuture<Void> spread(long epoch, long deadlineNanos) {
     return CompletableFuture.completedFuture(null);
   }
 
   /**
-   * Returns a shard by the number of its group.
+   * Returns the shard with the given group number.
    *
-   * @throws KvException NOT_FOUND if the catalog has none of this number
+   * @throws KvException NOT_FOUND if the catalog has no such shard
    */
   Shard shard(long group);
 
   /**
-   * Says that this node coordinates a transaction until the returned task is run. Groups soon
-   * release what they hold for a transaction that no node coordinates.
+   * Registers this node as the coordinator of a transaction until the caller runs the returned
+   * task. Shards soon release the locks of a transaction that has no coordinator.
    */
   Runnable coordinate(TransactionId id);
 
-  /**
-   * Returns what there is to say of each pool of mode eventual, for people: how this node sees it.
-   */
+  /** Returns {@link #eventualStatus} as one human-readable line per pool. */
   default Map<String, String> eventualPools() {
     Map<String, String> pools = new TreeMap<>();
     eventualStatus().forEach((pool, status) -> pools.put(pool, status.describe()));
     return pools;
   }
 
-  /** Returns how this node sees each pool of mode eventual, by its name. */
+  /** Returns this node's view of each eventual pool, by pool name. */
   default Map<String, EventualPoolStatus> eventualStatus() {
     return Map.of();
   }
 
-  /** Returns the current time. */
+  /** Returns the cluster's current time and this node's clock skew. */
   ClusterTime time();
 
-  /** Returns what is missing of the cluster. */
+  /** Returns the unreachable nodes and degraded groups, as seen from this node. */
   default ClusterHealth health() {
     return ClusterHealth.WELL;
   }
 
-  /** Returns what an operator should look at, one sentence for each topic. */
+  /** Returns warnings for the operator, as one sentence per topic. */
   default Map<String, String> warnings() {
     return Map.of();
   }
 
-  /** Returns how the replicas on this node are doing, in the order of their groups. */
+  /** Returns the status of each replica on this node, ordered by group. */
   List<ReplicaStatus> replicas();
 
-  /** Returns how many sessions of clients the replicas on this node know of. */
+  /** Returns the largest number of client sessions that any replica on this node tracks. */
   default int sessions() {
     return 0;
   }
 
-  /** Returns the whole cluster, as backups read it. */
+  /** Returns the view of the whole cluster that backups read. */
   default Export export() {
-    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster cannot be backed up");
+    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "this cluster does not support backups");
   }
 
-  /** Returns about how many bytes the log has on disk that all replicas on this node share. */
+  /** Returns the approximate size on disk of the log that this node's replicas share. */
   long logBytes();
 
-  /** Says where this node serves clients, by the name of the wire, so that others can be told. */
+  /** Publishes this node's client endpoints, keyed by protocol name, in the catalog. */
   void serves(Map<String, Endpoint> endpoints);
 
   /**
-   * Has other nodes told how this one is doing when they ask, whatever the form of that is. Does
-   * nothing unless overridden.
+   * Sets the source of the status report that other nodes fetch with {@link #report}. The format is
+   * up to the caller. Does nothing by default.
    *
-   * @param report is run on a thread that may be held up
+   * @param report produces the report; may block
    */
   default void reports(Supplier<Bytes> report) {}
 
   /**
-   * Asks another node how it is doing.
+   * Fetches the status report of another node.
    *
-   * @return what it was given by {@link #reports}, or a KvException: UNSUPPORTED if it is of a
-   *     release that tells nothing
+   * @return the bytes from that node's {@link #reports} supplier; fails with a {@link KvException},
+   *     whose code is UNSUPPORTED if the node's release has no reports
    */
   default CompletableFuture<Bytes> report(String node, long deadlineNanos) {
     return CompletableFuture.failedFuture(
-        KvException.notApplied(ErrorCode.UNSUPPORTED, "nodes tell each other nothing here"));
+        KvException.notApplied(
+            ErrorCode.UNSUPPORTED, "this cluster does not support node status reports"));
   }
 
   /**
-   * Returns what is completed when this node must stop, as a device or a replica has failed: with
-   * IN_DOUBT and one sentence that says so. It takes part in nothing any more.
+   * Returns a future that completes after a fatal error, such as a failed disk or replica. Its
+   * value is an IN_DOUBT exception that gives the reason. The node no longer participates in the
+   * cluster and must be stopped.
    */
   CompletableFuture<KvException> failure();
 
-  /** Runs a task when this was closed; at once if it was. Does nothing unless overridden. */
+  /**
+   * Runs a task after {@link #close}, or immediately if the node is already closed. Does nothing by
+   * default.
+   */
   default void whenClosed(Runnable task) {}
 
   /**
-   * Hands over what this node leads, as far as others are there to take it, ends its replicas and
-   * makes durable what they hold. Blocks. May be called twice.
+   * Transfers leadership to other nodes where possible, then stops the replicas and syncs their
+   * data. Blocks. Idempotent.
    */
   @Override
   void close();

@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What is wrong with a cluster, as one node sees it.
+ * The health of a cluster, as seen from one node.
  *
- * @param unreachable the members that this node does not hear, by name
- * @param degraded the groups that lack a replica or have one on such a node
- * @param withoutMajority those of them that can neither serve nor be repaired
- * @param rejectedPeers how many nodes this one cannot complete a handshake with
+ * @param unreachable the names of the members that do not respond to this node's heartbeats
+ * @param degraded the groups with too few replicas on reachable nodes
+ * @param withoutMajority the groups without a reachable majority, which can neither serve requests
+ *     nor be repaired
+ * @param rejectedPeers the number of nodes with which the handshake fails
  */
 public record ClusterHealth(
     List<String> unreachable, List<Long> degraded, List<Long> withoutMajority, int rejectedPeers) {
-  /** Nothing is wrong. */
+  /** A fully healthy cluster. */
   public static final ClusterHealth WELL = new ClusterHealth(List.of(), List.of(), List.of(), 0);
 
-  /** Judges by the ids of the nodes that are present, this one included. */
+  /** Computes the health from the ids of the reachable nodes, including this one. */
   public static ClusterHealth of(CatalogState state, Set<String> present, int rejectedPeers) {
     List<CatalogState.Node> members =
         state.nodes().values().stream().filter(CatalogState.Node::isMember).toList();
@@ -27,11 +28,11 @@ public record ClusterHealth(
     List<Long> degraded = new ArrayList<>();
     List<Long> withoutMajority = new ArrayList<>();
     for (CatalogState.Group group : state.groups().values()) {
-      long there = group.replicas().stream().filter(present::contains).count();
-      if (there < copies) {
+      long reachable = group.replicas().stream().filter(present::contains).count();
+      if (reachable < copies) {
         degraded.add(group.number());
       }
-      if (there <= group.replicas().size() / 2) {
+      if (reachable <= group.replicas().size() / 2) {
         withoutMajority.add(group.number());
       }
     }

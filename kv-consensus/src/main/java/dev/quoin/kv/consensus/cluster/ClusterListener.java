@@ -3,39 +3,39 @@ package dev.quoin.kv.consensus.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told what happens in a node's part of a cluster: what metrics hang on. Called on the thread
- * that did it, so an implementation is fast, never blocks and never throws. All methods do nothing
- * unless overridden.
+ * Receives events from a cluster node, for example to record metrics. Methods are called on the
+ * thread that caused the event, so they must be fast and must not block or throw. All methods do
+ * nothing by default.
  */
 public interface ClusterListener {
-  /** Listens to nothing. */
+  /** A listener that ignores all events. */
   ClusterListener NONE = new ClusterListener() {};
 
-  /** The log that all replicas share was synced, which took this long. */
+  /** Called after a sync of the shared log, with its duration. */
   default void logSynced(long nanos) {}
 
   /**
-   * A group of which this node has a replica has another leader, or the same one for another term.
+   * Called when the leader or the term changes in a group that has a replica on this node.
    *
-   * @param leader the name of its node, or null while none is known
+   * @param leader the name of the leader's node, or null if no leader is known
    */
   default void ledBy(long group, @Nullable String leader, int term) {}
 
-  /** Commands became one entry of so many bytes, which was proposed by this node. */
+  /** Called when this node proposes a log entry, with its number of commands and its size. */
   default void proposed(int commands, int bytes) {}
 
-  /** Committed entries were applied to a replica together, which took this long. */
+  /** Called after a replica has applied a batch of committed entries, with the duration. */
   default void applied(int entries, long nanos) {}
 
   /**
-   * This node compared an eventual shard with another one, and fetched the writes it lacked, if
-   * any.
+   * Called after an anti-entropy session of an eventual shard that transferred any data.
    *
-   * @param node the name of the other one
-   * @param bytes what was sent for it, in both directions
+   * @param node the name of the peer
+   * @param entries the number of missing writes that were fetched, possibly 0
+   * @param bytes the bytes transferred in both directions
    */
   default void repaired(long group, String node, int entries, long bytes) {}
 
-  /** A quorum round that so many linearizable reads shared has ended. */
+  /** Called after a quorum round, with the number of linearizable reads that shared it. */
   default void readRound(int reads, long nanos) {}
 }

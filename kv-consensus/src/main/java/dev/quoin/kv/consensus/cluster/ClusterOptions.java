@@ -10,23 +10,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a node takes part in a cluster. Immutable; read as {@code ClusterOptions.of("n1", directory,
+ * The options of a cluster node. Immutable. For example: {@code ClusterOptions.of("n1", directory,
  * founders, founders.get("n1")).heartbeat(Duration.ofMillis(50))}.
  *
  * @param node the node's name
- * @param directory what it keeps, all of it
- * @param founders the nodes that the cluster begins with, by name, and where the others reach each;
- *     a node that is not among them, or has lost its disk, asks these to be let in
- * @param listen where this node listens to the others
- * @param reached where the others reach it
- * @param wireId what nodes of the cluster name when they connect, so that those of another one are
- *     refused
- * @param first what the cluster begins with; read when it is founded
- * @param heartbeat how often a leader says that it is there: 10 ms to 1 s, the same on every node;
- *     when five times as long nothing was heard of it, another one is elected
- * @param logBytes about how long the log may become that all replicas of the node share
- * @param replica the bounds of each replica
- * @param groups how Raft groups are run; the same on every node
+ * @param directory the directory for all of the node's data
+ * @param founders the peer endpoints of the cluster's initial nodes, by name; a node that is not a
+ *     founder, or has lost its disk, joins through them
+ * @param listen the endpoint on which this node accepts peer connections
+ * @param reached the peer endpoint that this node advertises
+ * @param wireId the cluster name sent in the peer handshake; nodes with another name are rejected
+ * @param first the initial pool and keyspace; used only when the cluster is founded
+ * @param heartbeat the Raft heartbeat interval, from 10 ms to 1 s and the same on every node; an
+ *     election starts after five intervals without contact with the leader
+ * @param logBytes the target size of the log that the node's replicas share
+ * @param replica the limits of each replica
+ * @param groups the Raft options, which must be the same on every node
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  */
 public record ClusterOptions(
@@ -46,37 +45,36 @@ public record ClusterOptions(
   public static final Duration DEFAULT_MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
   private static final long DEFAULT_LOG_BYTES = 256L << 20;
-  private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
-  private static final Duration LONGEST_HEARTBEAT = Duration.ofSeconds(1);
+  private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
+  private static final Duration MAX_HEARTBEAT = Duration.ofSeconds(1);
 
   /**
-   * The first pool and the first keyspace, both called {@code default}.
+   * The settings of the initial pool and keyspace, both named {@code default}.
    *
-   * @param shards how many shards the pool has
-   * @param valueLimitBytes the longest value of the keyspace
+   * @param shards the number of shards in the pool
+   * @param valueLimitBytes the maximum value size in the keyspace
    */
   public record First(int shards, int valueLimitBytes) {
     /** The name of the pool and of the keyspace. */
     public static final String NAME = "default";
   }
 
-  /** Keeps an ordered copy; refuses what makes no sense with an IllegalArgumentException. */
+  /** Validates the options and copies the founders into a sorted map. */
   public ClusterOptions {
     founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
     if (founders.isEmpty()) {
-      throw new IllegalArgumentException("founders: none (expected: >= 1)");
+      throw new IllegalArgumentException("at least one founder is required");
     }
-    if (heartbeat.compareTo(SHORTEST_HEARTBEAT) < 0 || heartbeat.compareTo(LONGEST_HEARTBEAT) > 0) {
+    if (heartbeat.compareTo(MIN_HEARTBEAT) < 0 || heartbeat.compareTo(MAX_HEARTBEAT) > 0) {
       throw new IllegalArgumentException(
-          "heartbeat: %s (expected: %s to %s)"
-              .formatted(heartbeat, SHORTEST_HEARTBEAT, LONGEST_HEARTBEAT));
+          "heartbeat: %s (expected: %s to %s)".formatted(heartbeat, MIN_HEARTBEAT, MAX_HEARTBEAT));
     }
   }
 
   /**
-   * Returns the options of a node of which nothing special is known.
+   * Returns the default options for a node.
    *
-   * @param endpoint where it listens, and is reached
+   * @param endpoint the peer endpoint, both to listen on and to advertise
    */
   public static ClusterOptions of(
       String node, Path directory, Map<String, Endpoint> founders, Endpoint endpoint) {
@@ -95,7 +93,7 @@ public record ClusterOptions(
         DEFAULT_MAX_CLOCK_SKEW);
   }
 
-  /** Returns the same options with another beginning of the cluster. */
+  /** Returns a copy with another initial pool and keyspace. */
   public ClusterOptions first(First other) {
     return new ClusterOptions(
         node,
@@ -112,7 +110,7 @@ public record ClusterOptions(
         maxClockSkew);
   }
 
-  /** Returns the same options with another heartbeat. */
+  /** Returns a copy with another heartbeat interval. */
   public ClusterOptions heartbeat(Duration other) {
     return new ClusterOptions(
         node,

@@ -11,17 +11,17 @@ import dev.quoin.kv.spi.transport.PeerTransport;
 import java.util.Map;
 
 /**
- * What a node of a cluster stands on. Immutable; read as {@code ClusterParts.of(log, engine,
+ * The dependencies of a cluster node. Immutable. For example: {@code ClusterParts.of(log, engine,
  * peers).platform(other)}.
  *
- * @param platform time, background work, randomness and files
- * @param loops drives the event loop of its Raft groups
- * @param log opens the log that all replicas of the node share
- * @param engine opens the engine of each replica
- * @param engineSettings its settings by name
- * @param storage is told what happens to the engines
- * @param peers the wire between nodes; the node closes it
- * @param listener is told what happens to the replicas
+ * @param platform the clock, scheduler, random source and file system
+ * @param loops starts the event loop of the Raft groups
+ * @param log opens the log that the node's replicas share
+ * @param engine opens the storage engine of each replica
+ * @param engineSettings the engine's settings, by name
+ * @param storage receives storage engine events
+ * @param peers the transport between nodes; the node closes it
+ * @param listener receives replication events
  */
 public record ClusterParts(
     Platform platform,
@@ -32,12 +32,12 @@ public record ClusterParts(
     StorageListener storage,
     PeerTransport peers,
     ClusterListener listener) {
-  /** Keeps a copy of the settings. */
+  /** Copies the settings. */
   public ClusterParts {
     engineSettings = Map.copyOf(engineSettings);
   }
 
-  /** Returns parts in the real world, with an engine as it is unless told otherwise. */
+  /** Returns parts with the system platform, default engine settings and no listeners. */
   public static ClusterParts of(
       PhysicalLogFactory log, StorageEngineFactory engine, PeerTransport peers) {
     return new ClusterParts(
@@ -51,22 +51,22 @@ public record ClusterParts(
         ClusterListener.NONE);
   }
 
-  /** Returns the same parts with another driver of the event loop. */
+  /** Returns a copy with another event loop starter. */
   public ClusterParts loops(LoopDriver.Starter other) {
     return new ClusterParts(platform, other, log, engine, engineSettings, storage, peers, listener);
   }
 
-  /** Returns the same parts in another world. */
+  /** Returns a copy with another platform. */
   public ClusterParts platform(Platform other) {
     return new ClusterParts(other, loops, log, engine, engineSettings, storage, peers, listener);
   }
 
-  /** Returns the same parts with other settings of the engine, and somebody who is told of it. */
-  public ClusterParts engine(Map<String, String> settings, StorageListener told) {
-    return new ClusterParts(platform, loops, log, engine, settings, told, peers, listener);
+  /** Returns a copy with other engine settings and another storage listener. */
+  public ClusterParts engine(Map<String, String> settings, StorageListener other) {
+    return new ClusterParts(platform, loops, log, engine, settings, other, peers, listener);
   }
 
-  /** Returns the same parts with somebody who is told what happens to the replicas. */
+  /** Returns a copy with another cluster listener. */
   public ClusterParts listener(ClusterListener other) {
     return new ClusterParts(platform, loops, log, engine, engineSettings, storage, peers, other);
   }

@@ -1,14 +1,15 @@
 package dev.quoin.kv.consensus.cluster;
 
 /**
- * The time of a cluster, as one node sees it.
+ * The time of a cluster, as seen from one node.
  *
- * @param millis the time of day that the majority agrees on, since 1970
- * @param skewMillis how far this node's system clock is ahead of that; negative if it is behind
- * @param leadMillis how far the latest hybrid time of any shard is ahead of that
+ * @param millis the wall-clock time that the majority agrees on, in epoch milliseconds
+ * @param skewMillis how far this node's system clock is ahead of {@code millis}; negative if it is
+ *     behind
+ * @param leadMillis how far the latest hybrid time of any shard is ahead of {@code millis}
  */
 public record ClusterTime(long millis, long skewMillis, long leadMillis) {
-  /** Returns about the latest hybrid time of any shard, in milliseconds since 1970. */
+  /** Returns the approximate latest hybrid time of any shard, in epoch milliseconds. */
   public long latestMillis() {
     return millis + leadMillis;
   }

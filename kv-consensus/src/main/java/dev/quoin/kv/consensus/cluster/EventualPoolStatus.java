@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one node sees an eventual pool.
+ * The status of an eventual pool, as seen from one node.
  *
- * @param shards how many shards the pool has
- * @param coordinated how many of them this node coordinates
- * @param behind how many of its replicas are catching up
- * @param suspects the nodes with replicas that it does not hear
- * @param sinceComparison the age of the oldest of its replicas' last full comparisons, which bounds
- *     their lag; null until each has had one
- * @param repairedEntries how many writes it has fetched from others
- * @param repairBytes what was sent for that
+ * @param shards the number of shards in the pool
+ * @param coordinated the number of shards that this node coordinates
+ * @param behind the number of local replicas that are catching up
+ * @param suspects the unreachable nodes that hold replicas of the pool
+ * @param sinceComparison the time since the local replicas last all completed anti-entropy, which
+ *     bounds their lag; null until each has done so once
+ * @param repairedEntries the number of writes that anti-entropy has fetched
+ * @param repairBytes the bytes that anti-entropy has transferred
  */
 public record EventualPoolStatus(
     int shards,
@@ -26,12 +26,14 @@ public record EventualPoolStatus(
     long repairBytes) {
   /** Returns the line that {@code kv status} shows. */
   public String describe() {
-    return "coordinates %s of %s shards; %s; %s; compared %s; repaired %s entries, %s bytes sent"
+    return "coordinates %s of %s shards; %s; %s; last compared %s; repaired %s entries, %s bytes sent"
         .formatted(
             coordinated,
             shards,
-            behind == 0 ? "lacks nothing" : "catches up in " + behind,
-            suspects.isEmpty() ? "hears all" : "does not hear " + String.join(", ", suspects),
+            behind == 0 ? "up to date" : "catching up on " + behind,
+            suspects.isEmpty()
+                ? "all peers reachable"
+                : "cannot reach " + String.join(", ", suspects),
             sinceComparison == null ? "never" : sinceComparison.toSeconds() + " s ago",
             repairedEntries,
             repairBytes);

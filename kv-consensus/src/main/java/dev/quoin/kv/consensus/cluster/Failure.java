@@ -6,24 +6,24 @@ import dev.quoin.kv.spi.internal.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** What has failed, as a {@link KvException}. */
+/** Converts the failures of futures to {@link KvException}. */
 public final class Failure {
   private Failure() {}
 
-  /** Returns what a future has failed with. */
+  /** Unwraps a future's failure. Any other exception type becomes INTERNAL and IN_DOUBT. */
   public static KvException of(Throwable thrown) {
     Throwable failure = Futures.unwrap(thrown);
     return failure instanceof KvException known
         ? known
-        : KvException.inDoubt(ErrorCode.INTERNAL, "a defect: " + failure, failure);
+        : KvException.inDoubt(ErrorCode.INTERNAL, "unexpected internal error: " + failure, failure);
   }
 
-  /** Returns a future that has failed as nobody was there, and nothing has happened. */
+  /** Returns a future that has failed with UNAVAILABLE and NOT_APPLIED. */
   public static <T> CompletableFuture<T> unavailable(String why) {
     return CompletableFuture.failedFuture(KvException.notApplied(ErrorCode.UNAVAILABLE, why));
   }
 
-  /** Waits for a future that has a deadline, and throws what it has failed with. */
+  /** Waits for a future, which must have its own deadline, and throws its unwrapped failure. */
   public static <T> T await(CompletableFuture<T> future) {
     try {
       return future.join();

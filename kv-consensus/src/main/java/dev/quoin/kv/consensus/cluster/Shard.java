@@ -13,31 +13,31 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard of a cluster, as this node reaches it: by a replica of its own or over the nodes that
- * have one. Thread-safe; nothing blocks. Deadlines are on the platform's clock, and futures fail
- * with {@link dev.quoin.kv.KvException}s, on threads that must not be held up.
+ * One shard of a cluster, served by a local replica or by the nodes that hold one. Thread-safe and
+ * non-blocking. Deadlines are on the platform's monotonic clock. Futures fail with {@link
+ * dev.quoin.kv.KvException}, and their callbacks must not block.
  */
 public interface Shard {
-  /** Returns the number of the group. */
+  /** Returns the shard's group number. */
   long group();
 
   /** Returns the name of the node that leads the group, or null if none is known. */
   @Nullable String leader();
 
-  /** Returns whether its replicas take writes without a leader: see {@link PoolMode#EVENTUAL}. */
+  /** Returns whether the shard accepts writes without a leader; see {@link PoolMode#EVENTUAL}. */
   default boolean isEventual() {
     return false;
   }
 
   /**
-   * Returns the shard for callers who can ask other nodes themselves: commands and LINEARIZABLE
-   * reads fail at once, UNAVAILABLE and NOT_APPLIED, where this node does not lead, in place of
-   * waiting here and being sent on.
+   * Returns a view for callers that do their own routing. If this node is not the leader, commands
+   * and LINEARIZABLE reads fail immediately with UNAVAILABLE and NOT_APPLIED instead of being
+   * queued or forwarded.
    */
   Shard here();
 
   /**
-   * Returns the shard for one write that the client has stamped. See {@link
+   * Returns a view for one write that the client has stamped. See {@link
    * dev.quoin.kv.spi.message.RequestContext#stamp}.
    *
    * @throws KvException SESSION_EXPIRED unless the shard is eventual
@@ -47,34 +47,36 @@ public interface Shard {
         ErrorCode.SESSION_EXPIRED,
         "group "
             + group()
-            + " is not in an eventual pool and takes no stamped writes; fetch the shard map again");
+            + " is not in an eventual pool and does not accept stamped writes; fetch the shard map"
+            + " again");
   }
 
   /**
-   * Has a command carried out, by whatever node leads; from here it goes there at most once.
+   * Submits a command to the shard's leader. Retries by this node never make it take effect twice.
    *
-   * @return its result; a failure says whether it may have happened, as {@link
+   * @return the command's result; a failure says whether it may have been applied, as for {@link
    *     dev.quoin.kv.consensus.replica.Replica#submit}
    */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos);
 
-  /** As {@link #submit}; a majority of the replicas has the change when it is answered. */
+  /** Like {@link #submit}, but completes only when a majority of the replicas has the write. */
   default CompletableFuture<Applied> submitStrongly(Submission submission, long deadlineNanos) {
     return submit(submission, deadlineNanos);
   }
 
   /**
-   * Answers what has changed, by a replica that still knows, as soon as there is something or the
-   * time of the query is up. Cancelling the answer ends the waiting.
+   * Polls for changes on a replica whose history still covers the query. Completes as soon as there
+   * are changes or the query's wait time expires. Cancelling the future ends the wait.
    */
   CompletableFuture<Response.Changes.Part> changes(Query.ReadChanges query, long deadlineNanos);
 
   /**
-   * Reads.
+   * Executes a query.
    *
-   * @param consistency LINEARIZABLE, SEQUENTIAL or EVENTUAL; of an eventual shard LOCAL or QUORUM
-   * @param seen the index up to which a SEQUENTIAL read must have come at least
-   * @return what was found; a failure is NOT_APPLIED
+   * @param consistency LINEARIZABLE, SEQUENTIAL or EVENTUAL for a Raft shard; LOCAL or QUORUM for
+   *     an eventual shard
+   * @param seen the minimum log index that a SEQUENTIAL read must reflect
+   * @return the query's result; a failure is always NOT_APPLIED
    */
   CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos);

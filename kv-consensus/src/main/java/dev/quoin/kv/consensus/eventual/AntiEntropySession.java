@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.consensus.eventual.EventualCalls.Comparison;
-import dev.quoin.kv.consensus.eventual.RepairState.Pair;
+import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentDigest;
@@ -16,110 +16,115 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** One comparison of a replica with that of another node, and what is had of it, page by page. */
+/**
+ * One anti-entropy exchange with a peer: compares digests, then fetches the missing writes of the
+ * differing buckets page by page.
+ */
 final class AntiEntropySession {
   /**
-   * What all comparisons share.
+   * The dependencies that all sessions share.
    *
-   * @param working runs what may block on the disk
-   * @param busy those that are under way
+   * @param diskExecutor runs tasks that may block on the disk
+   * @param busy the peers with a session in progress
    */
-  record Tools(
+  record Context(
       EventualCalls calls,
       Stamps stamps,
       Platform platform,
       Throttle throttle,
-      Executor working,
+      Executor diskExecutor,
       RepairListener listener,
-      Set<Pair> busy) {}
+      Set<PeerState> busy) {}
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Between two comparisons with a node that is there all the time. */
+  /** The interval between routine sessions with a peer that is in sync. */
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   private static final int PAGE_BYTES = 1 << 20;
   private static final int MAX_FRUITLESS_ROUNDS = 5;
 
-  private final Tools tools;
+  private final Context context;
   private final EventualReplica replica;
-  private final RepairState standing;
+  private final RepairState state;
   private final String id;
-  private final Pair pair;
-  private final Configuration by;
-  private final boolean isJoining;
+  private final PeerState peer;
+  private final Configuration config;
+
   private final long beganNanos;
   private final long salt;
   private final BitSet buckets = new BitSet(ContentDigest.BUCKETS);
   private Comparison comparison = new Comparison(0, 0, null);
+  private boolean digestsDiffer;
   private int entries;
   private long bytes;
 
   AntiEntropySession(
-      Tools tools, EventualReplica replica, RepairState standing, String id, Pair pair) {
-    this.tools = tools;
+      Context context, EventualReplica replica, RepairState state, String id, PeerState peer) {
+    this.context = context;
     this.replica = replica;
-    this.standing = standing;
+    this.state = state;
     this.id = id;
-    this.pair = pair;
-    this.by = replica.configuration();
-    this.isJoining = !by.members().before().contains(replica.member().node().text());
-    this.beganNanos = tools.platform().clock().nanos();
-    this.salt = tools.platform().random().nextLong();
+    this.peer = peer;
+    this.config = replica.configuration();
+
+    this.beganNanos = context.platform().clock().nanos();
+    this.salt = context.platform().random().nextLong();
   }
 
   private long deadline() {
-    return tools.platform().clock().nanos() + TIMEOUT.toNanos();
+    return context.platform().clock().nanos() + TIMEOUT.toNanos();
   }
 
   void begin() {
     var unused =
-        CompletableFuture.supplyAsync(() -> Repair.sums(replica), tools.working())
+        CompletableFuture.supplyAsync(() -> Repair.sums(replica), context.diskExecutor())
             .thenCompose(
-                own ->
-                    tools
+                localSums ->
+                    context
                         .calls()
                         .compare(
                             name(),
                             replica.group(),
-                            by.epoch(),
-                            Repair.total(own),
-                            pair.heard,
+                            config.epoch(),
+                            Repair.total(localSums),
+                            peer.fetchedUntil,
                             deadline())
-                        .thenCompose(answer -> compared(own, answer)))
-            .whenComplete((complete, failure) -> ended(failure == null && complete));
+                        .thenCompose(response -> onComparison(localSums, response)))
+            .whenComplete((complete, failure) -> finish(failure == null && complete));
   }
 
   private String name() {
     return Members.name(id);
   }
 
-  /** Returns whether everything was had in the end that differs. */
-  private CompletableFuture<Boolean> compared(long[] own, Comparison answer) {
-    comparison = answer;
-    long[] its = answer.sums();
-    if (isJoining) {
-      // Sums leave out removals. Without them, this replica and one that was away would be a
-      // majority that returns deleted values.
+  /** Fetches the differing buckets, and returns whether the session has covered all differences. */
+  private CompletableFuture<Boolean> onComparison(long[] localSums, Comparison response) {
+    comparison = response;
+    long[] remoteSums = response.sums();
+    if (!config.members().before().contains(replica.member().node().text())) {
+      // A joining replica fetches every bucket, because digests exclude tombstones. Without the
+      // tombstones, it and a stale replica could form a quorum that returns deleted values.
       buckets.set(0, ContentDigest.BUCKETS);
       return fetch(ContentPages.BEGIN).thenApply(done -> true);
-    } else if (its == null) {
+    } else if (remoteSums == null) {
       return CompletableFuture.completedFuture(true);
     }
-    bytes += (long) Long.BYTES * its.length;
-    boolean isUrgent = pair.isUrgent;
-    long[] ownBefore = pair.own;
-    long[] itsBefore = pair.its;
-    for (int i = 0; i < own.length; i++) {
-      boolean isStill =
-          ownBefore != null
-              && itsBefore != null
-              && own[i] == ownBefore[i]
-              && its[i] == itsBefore[i];
-      buckets.set(i, own[i] != its[i] && (isUrgent || isStill));
+    digestsDiffer = true;
+    bytes += (long) Long.BYTES * remoteSums.length;
+    boolean isUrgent = peer.isUrgent;
+    long[] previousLocal = peer.localSums;
+    long[] previousRemote = peer.remoteSums;
+    for (int i = 0; i < localSums.length; i++) {
+      boolean isUnchanged =
+          previousLocal != null
+              && previousRemote != null
+              && localSums[i] == previousLocal[i]
+              && remoteSums[i] == previousRemote[i];
+      buckets.set(i, localSums[i] != remoteSums[i] && (isUrgent || isUnchanged));
     }
-    pair.own = own;
-    pair.its = its;
+    peer.localSums = localSums;
+    peer.remoteSums = remoteSums;
     return buckets.isEmpty()
         ? CompletableFuture.completedFuture(false)
         : fetch(ContentPages.BEGIN).thenApply(done -> isUrgent);
@@ -127,38 +132,38 @@ final class AntiEntropySession {
 
   private CompletableFuture<Void> fetch(Place from) {
     return CompletableFuture.supplyAsync(
-            () -> replica.store().pages().summary(from, buckets, salt, tools.stamps().wall()),
-            tools.working())
+            () -> replica.store().pages().summary(from, buckets, salt, context.stamps().wall()),
+            context.diskExecutor())
         .thenCompose(
             summary ->
-                tools
+                context
                     .calls()
                     .missing(
                         name(),
                         replica.group(),
-                        by.epoch(),
+                        config.epoch(),
                         summary,
                         buckets,
                         salt,
                         PAGE_BYTES,
                         deadline())
-                    .thenCompose(page -> take(summary, page)));
+                    .thenCompose(page -> storePage(summary, page)));
   }
 
-  private CompletableFuture<Void> take(Summary summary, Page page) {
+  private CompletableFuture<Void> storePage(Summary summary, Page page) {
     int size = Integer.BYTES * summary.known().size() + buckets.size() / Byte.SIZE;
     for (Cell cell : page.cells()) {
       size += cell.key().length() + cell.stored().length();
-      tools.stamps().observe(cell.version().index());
+      context.stamps().observe(cell.version().index());
     }
     entries += page.cells().size();
     bytes += size;
     CompletableFuture<Void> paced = new CompletableFuture<>();
     var unused =
-        tools
+        context
             .platform()
             .scheduler()
-            .schedule(() -> paced.complete(null), Duration.ofNanos(tools.throttle().take(size)));
+            .schedule(() -> paced.complete(null), Duration.ofNanos(context.throttle().take(size)));
     Place next = page.next();
     CompletableFuture<?> stored =
         page.cells().isEmpty()
@@ -169,28 +174,29 @@ final class AntiEntropySession {
         .thenCompose(done -> next == null ? CompletableFuture.completedFuture(null) : fetch(next));
   }
 
-  private void ended(boolean isComplete) {
-    long now = tools.platform().clock().nanos();
-    standing.entries.addAndGet(entries);
-    standing.bytes.addAndGet(bytes);
+  private void finish(boolean isComplete) {
+    long now = context.platform().clock().nanos();
+    state.entries.addAndGet(entries);
+    state.bytes.addAndGet(bytes);
     if (entries > 0 || bytes > 0) {
-      tools.listener().repaired(replica.group(), name(), entries, bytes);
+      context.listener().repaired(replica.group(), name(), entries, bytes);
     }
-    pair.vain = entries > 0 || buckets.isEmpty() || isJoining ? 0 : pair.vain + 1;
-    if (pair.vain == MAX_FRUITLESS_ROUNDS) {
-      replica.distrust();
-      pair.vain = 0;
+    boolean isFruitless = digestsDiffer && !buckets.isEmpty() && entries == 0;
+    peer.fruitlessRounds = isFruitless ? peer.fruitlessRounds + 1 : 0;
+    if (peer.fruitlessRounds == MAX_FRUITLESS_ROUNDS) {
+      replica.rebuildDigest();
+      peer.fruitlessRounds = 0;
     }
     if (isComplete) {
-      pair.epoch = comparison.epoch();
-      pair.heard = comparison.time();
-      pair.heardNanos = Math.max(1, beganNanos);
-      pair.isUrgent = false;
+      peer.epoch = comparison.epoch();
+      peer.fetchedUntil = comparison.time();
+      peer.syncedNanos = Math.max(1, beganNanos);
+      peer.isUrgent = false;
     }
-    boolean isSettled = isComplete && (isJoining || comparison.sums() == null);
-    Duration pause = isSettled ? PERIOD : pair.isUrgent ? Repair.PAUSE : Repair.SETTLING;
-    pair.nextNanos = now + pause.toNanos();
-    tools.busy().remove(pair);
-    standing.isBusy = false;
+    boolean isSettled = isComplete && !digestsDiffer;
+    Duration pause = isSettled ? PERIOD : peer.isUrgent ? Repair.RETRY_DELAY : Repair.SETTLE_TIME;
+    peer.nextNanos = now + pause.toNanos();
+    context.busy().remove(peer);
+    state.isBusy = false;
   }
 }

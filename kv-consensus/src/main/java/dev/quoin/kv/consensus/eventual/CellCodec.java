@@ -9,30 +9,30 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The binary form of writes, in the log and between nodes: how many, and for each the number of its
- * keyspace, the key, and what stands in the engine.
+ * Encodes writes for the log and for peers: a count, then for each write its keyspace number, its
+ * key and its stored value.
  */
 public final class CellCodec {
   private static final int FORMAT = 1;
   private static final int MAX_FIELD_BYTES = 17 << 20;
 
-  /** Enough for the numbers in front of a write, or of all of them. */
-  private static final int NUMBERS_BYTES = 24;
+  /** An upper bound on the encoded numbers that precede one write, or the whole list. */
+  private static final int HEADER_BYTES = 24;
 
   private CellCodec() {}
 
-  static int mostBytes(Collection<Cell> cells) {
-    return Math.toIntExact(PendingWrites.bytes(cells) + (cells.size() + 1L) * NUMBERS_BYTES);
+  static int maxBytes(Collection<Cell> cells) {
+    return Math.toIntExact(PendingWrites.bytes(cells) + (cells.size() + 1L) * HEADER_BYTES);
   }
 
   static Bytes encode(Collection<Cell> cells) {
-    BinaryWriter out = new BinaryWriter().reserve(mostBytes(cells)).octet(FORMAT);
+    BinaryWriter out = new BinaryWriter().reserve(maxBytes(cells)).octet(FORMAT);
     write(cells, out);
     return out.finish();
   }
 
   public static List<Cell> decode(Bytes input) {
-    BinaryReader in = new BinaryReader(input, "writes of a shard");
+    BinaryReader in = new BinaryReader(input, "write batch");
     in.format(FORMAT);
     List<Cell> cells = read(in);
     in.end();
@@ -53,7 +53,7 @@ public final class CellCodec {
       int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
       Cell cell =
           new Cell(keyspace, in.bytes("key", MAX_FIELD_BYTES), in.bytes("entry", MAX_FIELD_BYTES));
-      // What was damaged on its way goes no further.
+      // Parse the header now so that a corrupted write is rejected before it is stored.
       cell.header();
       cells.add(cell);
     }

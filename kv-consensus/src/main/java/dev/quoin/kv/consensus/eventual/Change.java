@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What a command does to an eventual shard, once it has its stamp.
+ * The effect of a command on an eventual shard, as a function of its stamp.
  *
- * @param keyspace the number of the keyspace
- * @param keys what it writes to
- * @param cells the writes
- * @param result what the caller is told
+ * @param keyspace the keyspace's number
+ * @param keys the keys that the command writes
+ * @param cells builds the writes for a stamp
+ * @param result builds the caller's result for a version
  */
 record Change(
     int keyspace,
@@ -39,10 +39,11 @@ record Change(
     Function<ValueHeader, List<Cell>> cells,
     Function<Version, Result> result) {
   /**
-   * Returns what a command does.
+   * Translates a command.
    *
-   * @param now the hybrid time
-   * @throws KvException UNSUPPORTED for what depends on what was there before: nobody knows that
+   * @param now the hybrid time at which expiry is evaluated
+   * @throws KvException UNSUPPORTED if the command depends on the previous value, on which the
+   *     replicas may disagree
    */
   static Change of(Command command, LastWriteWinsStore store, long now) {
     if (command instanceof PutOperation put
@@ -72,12 +73,11 @@ record Change(
     }
     throw KvException.notApplied(
         ErrorCode.UNSUPPORTED,
-        "a condition, or a change of what is there, in a pool of mode eventual (expected: a put, a"
-            + " deletion or a batch without a condition); a keyspace in a pool of mode raft has all"
-            + " of it");
+        "an eventual pool supports only unconditional puts, deletes and batches; use a keyspace in"
+            + " a raft pool for conditions and updates");
   }
 
-  /** What is damaged is there, and can be removed. */
+  /** Returns whether the key exists. A damaged entry counts, so that it can be deleted. */
   private static boolean exists(LastWriteWinsStore store, DeleteOperation delete, long now) {
     try {
       Query.Get get = new Query.Get(delete.keyspace(), delete.key());
@@ -90,8 +90,8 @@ record Change(
     }
   }
 
-  /** Returns the same change where a majority has said whether there is an entry to remove. */
-  Change telling(boolean exists) {
+  /** Returns this change with the result of a single-key delete corrected by a quorum read. */
+  Change withExistence(boolean exists) {
     return result.apply(new Version(0, 0)) instanceof Result.Deleted && keys.size() == 1
         ? removal(keyspace, keys, exists ? 1 : 0, false)
         : this;
@@ -107,7 +107,7 @@ record Change(
 
   private static Change batch(BatchOperation batch) {
     int keyspace = batch.keyspace();
-    // Of several writes of a key the last one counts, and their versions are the same.
+    // All writes of a batch have the same version, so keep only the last write of each key.
     Map<Bytes, dev.quoin.kv.Batch.Write> last = new LinkedHashMap<>();
     batch.writes().forEach(write -> last.put(write.key(), write));
     return new Change(

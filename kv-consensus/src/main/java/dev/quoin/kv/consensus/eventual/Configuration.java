@@ -4,11 +4,11 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import java.util.List;
 
 /**
- * Who holds a group, as the catalog has it.
+ * The members of a group at a catalog epoch.
  *
- * @param epoch the epoch of the catalog
- * @param since the first epoch that is known to have the same members: whoever goes by an earlier
- *     one could have a majority that is none any more
+ * @param epoch the catalog's epoch
+ * @param since the first epoch known to have these members; requests from earlier epochs are
+ *     rejected, because they might count an obsolete majority
  */
 record Configuration(Members members, long epoch, long since) {
   static final Configuration NONE = new Configuration(new Members(List.of(), List.of()), 0, 0);

@@ -32,19 +32,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out what clients ask of eventual shards of which this node has a replica.
+ * Executes client requests on the eventual shards that have a replica on this node.
  *
  * <ul>
- *   <li>A fast write is answered once it is durable here; the others are told at the same time. If
- *       its sender has stamped it and a later write of the key is already here, the result is
- *       CONDITION_FAILED with the version of that write.
- *   <li>A strong one asks a majority for the newest write first, is stamped above it, and is
- *       answered once it is durable on a majority. No later one can be below it.
- *   <li>A quorum read takes the newest that a majority has, and sees to it that a majority has that
- *       before it answers: who reads later finds it as well.
+ *   <li>A fast write completes once it is durable locally, and is sent to the other replicas in the
+ *       background. If its sender stamped it and the replica already has a later write of the key,
+ *       the result is CONDITION_FAILED with the version of that write.
+ *   <li>A strong write first reads the newest version from a quorum, is stamped above it, and
+ *       completes once it is durable on a quorum. Any later strong write thus has a higher version.
+ *   <li>A quorum read takes the newest version from a quorum, and writes it back to a quorum (read
+ *       repair) before it completes, so that later quorum reads see it too.
  * </ul>
  *
- * Thread-safe; nothing blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Coordinator {
   private final EventualCalls calls;
@@ -52,12 +52,12 @@ public final class Coordinator {
   private final WriteFeed feed;
   private final Stamps stamps;
   private final Clock clock;
-  private final Executor reading;
+  private final Executor diskExecutor;
 
   /**
-   * Makes one.
+   * Creates a coordinator.
    *
-   * @param reading runs what may block on the disk
+   * @param diskExecutor runs tasks that may block on the disk
    */
   public Coordinator(
       EventualCalls calls,
@@ -65,29 +65,29 @@ public final class Coordinator {
       WriteFeed feed,
       Stamps stamps,
       Clock clock,
-      Executor reading) {
+      Executor diskExecutor) {
     this.calls = calls;
     this.others = others;
     this.feed = feed;
     this.stamps = stamps;
     this.clock = clock;
-    this.reading = reading;
+    this.diskExecutor = diskExecutor;
   }
 
   /**
-   * Has a write carried out.
+   * Executes a write.
    *
-   * @return its result and, as the index, its hybrid time; a failure says whether it may have
-   *     happened
+   * @return the result, with the write's hybrid time as its index; a failure says whether the write
+   *     may have been applied
    */
   public CompletableFuture<Applied> write(
       EventualReplica own, EventualWrite write, long deadlineNanos) {
     stamps.observe(write.after());
     Command command = write.command();
     boolean reads = command instanceof DeleteOperation || command instanceof DeleteRangeOperation;
-    if (reads && !(own.readsAtOnce() && command instanceof DeleteOperation)) {
+    if (reads && !(own.canReadInline() && command instanceof DeleteOperation)) {
       return CompletableFuture.completedFuture(write)
-          .thenComposeAsync(what -> writeNow(own, what, deadlineNanos), reading);
+          .thenComposeAsync(same -> writeNow(own, same, deadlineNanos), diskExecutor);
     }
     return writeNow(own, write, deadlineNanos);
   }
@@ -108,13 +108,16 @@ public final class Coordinator {
     }
   }
 
-  /** Throws UNAVAILABLE if somebody else has been asked by now: whoever writes next is later. */
+  /**
+   * Returns a new stamp. Throws UNAVAILABLE if the write arrived too late: its sender may have
+   * retried it elsewhere, and this copy must not override later writes.
+   */
   private ValueHeader stamp(EventualWrite write) {
     ValueHeader stamp = stamps.next();
     if (stamp.index() > write.until()) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "the write came %s ms after its time: this node stood still, or its clock was set"
+          "the write arrived %s ms too late to be applied; this node may have been paused or its clock changed"
               .formatted(
                   HybridLogicalClock.millis(stamp.index())
                       - HybridLogicalClock.millis(write.until())));
@@ -129,7 +132,7 @@ public final class Coordinator {
     if (!stored.isCompletedExceptionally()) {
       for (String id : own.configuration().members().all()) {
         if (!id.equals(others.self())) {
-          feed.tell(id, own.group(), cells);
+          feed.push(id, own.group(), cells);
         }
       }
     }
@@ -146,23 +149,23 @@ public final class Coordinator {
 
   private CompletableFuture<Applied> writeStrongly(
       EventualReplica own, Change change, EventualWrite write, long deadlineNanos) {
-    Configuration by = own.configuration();
-    return find(own, by, change.keyspace(), change.keys(), deadlineNanos)
+    Configuration config = own.configuration();
+    return find(own, config, change.keyspace(), change.keys(), deadlineNanos)
         .thenCompose(
             found -> {
               found.values().forEach(this::observe);
               Cell newest = newest(found, change.keys().size()).get(0);
-              Change told = change.telling(newest != null && isThere(newest));
+              Change corrected = change.withExistence(newest != null && isUnexpired(newest));
               ValueHeader stamp = stamp(write);
               List<Cell> cells = change.cells().apply(stamp);
-              return store(own, by, cells, Map.of(), deadlineNanos)
-                  .thenApply(done -> applied(told, stamp))
+              return store(own, config, cells, Map.of(), deadlineNanos)
+                  .thenApply(done -> applied(corrected, stamp))
                   .exceptionallyCompose(
-                      failure -> CompletableFuture.failedFuture(halfDone(failure)));
+                      failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
             });
   }
 
-  private boolean isThere(Cell cell) {
+  private boolean isUnexpired(Cell cell) {
     return !cell.header().isExpiredAt(stamps.wall());
   }
 
@@ -174,114 +177,123 @@ public final class Coordinator {
     }
   }
 
-  /** Some replica may have it, and the others may yet hear of it. */
-  private static KvException halfDone(Throwable failure) {
+  /** Marks a failure as IN_DOUBT: one replica may have the write and spread it to the others. */
+  private static KvException asInDoubt(Throwable failure) {
     Throwable cause = Futures.unwrap(failure);
     return cause instanceof KvException why
         ? new KvException(why.code(), Outcome.IN_DOUBT, String.valueOf(why.getMessage()), why)
-        : KvException.inDoubt(ErrorCode.INTERNAL, "a strong write: " + cause, failure);
+        : KvException.inDoubt(
+            ErrorCode.INTERNAL, "a strong write failed unexpectedly: " + cause, failure);
   }
 
-  /** Asks all replicas that are there at once, and returns what a majority has answered. */
-  private <T> CompletableFuture<Map<String, T>> ask(
+  /** Calls all live replicas in parallel and returns the responses of the first quorum. */
+  private <T> CompletableFuture<Map<String, T>> callQuorum(
       EventualReplica own,
-      Configuration by,
-      CompletableFuture<T> here,
-      Function<String, CompletableFuture<T>> there) {
-    Map<String, CompletableFuture<T>> asked = new HashMap<>();
-    for (String id : by.members().all()) {
+      Configuration config,
+      CompletableFuture<T> local,
+      Function<String, CompletableFuture<T>> remote) {
+    Map<String, CompletableFuture<T>> pending = new HashMap<>();
+    for (String id : config.members().all()) {
       String name = others.name(id);
       if (id.equals(others.self())) {
-        asked.put(id, here);
-      } else if (name != null && others.isThere(id)) {
-        asked.put(id, there.apply(name));
+        pending.put(id, local);
+      } else if (name != null && others.isLive(id)) {
+        pending.put(id, remote.apply(name));
       }
     }
-    return Votes.of(own.group(), by.members(), asked);
+    return QuorumCollector.of(own.group(), config.members(), pending);
   }
 
   private CompletableFuture<Map<String, List<@Nullable Cell>>> find(
-      EventualReplica own, Configuration by, int keyspace, List<Bytes> keys, long deadlineNanos) {
-    return ask(
+      EventualReplica own,
+      Configuration config,
+      int keyspace,
+      List<Bytes> keys,
+      long deadlineNanos) {
+    return callQuorum(
         own,
-        by,
+        config,
         CompletableFuture.supplyAsync(
             () -> {
               List<@Nullable Cell> found = new ArrayList<>(keys.size());
               keys.forEach(key -> found.add(own.store().find(keyspace, key)));
               return found;
             },
-            reading),
-        node -> calls.find(node, own.group(), by.epoch(), keyspace, keys, deadlineNanos));
+            diskExecutor),
+        node -> calls.find(node, own.group(), config.epoch(), keyspace, keys, deadlineNanos));
   }
 
   /**
-   * Has a majority take writes in, durably.
+   * Stores writes durably on a quorum.
    *
-   * @param have who has them already
+   * @param holders the ids of the replicas that already have the writes
    */
   private CompletableFuture<Map<String, Boolean>> store(
       EventualReplica own,
-      Configuration by,
+      Configuration config,
       List<Cell> cells,
-      Map<String, Boolean> have,
+      Map<String, Boolean> holders,
       long deadlineNanos) {
     CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
-    return ask(
+    return callQuorum(
         own,
-        by,
-        have.containsKey(others.self()) ? done : own.store(cells).thenApply(stored -> true),
+        config,
+        holders.containsKey(others.self()) ? done : own.store(cells).thenApply(stored -> true),
         node ->
-            have.keySet().stream().anyMatch(id -> node.equals(Members.name(id)))
+            holders.keySet().stream().anyMatch(id -> node.equals(Members.name(id)))
                 ? done
                 : calls
-                    .store(node, own.group(), by.epoch(), cells, deadlineNanos)
+                    .store(node, own.group(), config.epoch(), cells, deadlineNanos)
                     .thenApply(stored -> true));
   }
 
   /**
-   * Reads.
+   * Executes a query.
    *
-   * @param consistency LOCAL: what this replica has; QUORUM: the newest that a majority has
+   * @param consistency LOCAL to read this replica, or QUORUM to read the newest version on a quorum
    */
   public CompletableFuture<ReadResult> read(
       EventualReplica own, Query query, Consistency consistency, long deadlineNanos) {
     List<Bytes> keys = query.keys();
     if (consistency == Consistency.LOCAL || consistency == Consistency.EVENTUAL) {
-      return readSoon(own, query, deadlineNanos)
+      return readLocal(own, query, deadlineNanos)
           .exceptionallyCompose(
               failure ->
                   keys != null && isDamaged(failure)
-                      ? heal(own, query, keys, deadlineNanos)
+                      ? repairDamaged(own, query, keys, deadlineNanos)
                       : CompletableFuture.failedFuture(failure));
     }
     if (keys == null || consistency != Consistency.QUORUM) {
       return CompletableFuture.failedFuture(
           KvException.notApplied(
               ErrorCode.UNSUPPORTED,
-              "consistency %s in a pool of mode eventual (expected: LOCAL%s)"
+              "an eventual pool does not support consistency %s; use LOCAL%s"
                   .formatted(consistency, keys == null ? " for a scan or a count" : " or QUORUM")));
     }
-    Configuration by = own.configuration();
-    return find(own, by, query.keyspace(), keys, deadlineNanos)
-        .thenCompose(found -> settle(own, by, newest(found, keys.size()), found, deadlineNanos))
-        .thenApply(newest -> new ReadResult(0, answer(query, newest)));
+    Configuration config = own.configuration();
+    return find(own, config, query.keyspace(), keys, deadlineNanos)
+        .thenCompose(
+            found -> readRepair(own, config, newest(found, keys.size()), found, deadlineNanos))
+        .thenApply(newest -> new ReadResult(0, toResponse(query, newest)));
   }
 
-  /** One key of a mapped engine is read here and now, which is cheaper than another thread. */
-  private CompletableFuture<ReadResult> readSoon(
+  /**
+   * Reads the local replica. A get on a memory-mapped engine runs inline, which is cheaper than a
+   * thread hand-off.
+   */
+  private CompletableFuture<ReadResult> readLocal(
       EventualReplica own, Query query, long deadlineNanos) {
-    if (!own.readsAtOnce() || !(query instanceof Query.Get)) {
-      return CompletableFuture.supplyAsync(() -> readHere(own, query, deadlineNanos), reading);
+    if (!own.canReadInline() || !(query instanceof Query.Get)) {
+      return CompletableFuture.supplyAsync(() -> readNow(own, query, deadlineNanos), diskExecutor);
     }
     try {
-      return CompletableFuture.completedFuture(readHere(own, query, deadlineNanos));
+      return CompletableFuture.completedFuture(readNow(own, query, deadlineNanos));
     } catch (KvException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private ReadResult readHere(EventualReplica own, Query query, long deadlineNanos) {
+  private ReadResult readNow(EventualReplica own, Query query, long deadlineNanos) {
     BooleanSupplier late = () -> deadlineNanos - clock.nanos() <= 0;
     return new ReadResult(0, own.store().read(query, stamps.wall(), late));
   }
@@ -291,14 +303,14 @@ public final class Coordinator {
     return cause instanceof KvException why && why.code() == ErrorCode.DAMAGED;
   }
 
-  /** Has what is damaged here from the others. */
-  private CompletableFuture<ReadResult> heal(
+  /** Repairs damaged local entries from a quorum read, and repeats the query. */
+  private CompletableFuture<ReadResult> repairDamaged(
       EventualReplica own, Query query, List<Bytes> keys, long deadlineNanos) {
     return find(own, own.configuration(), query.keyspace(), keys, deadlineNanos)
         .thenCompose(
             found ->
                 own.store(present(newest(found, keys.size())))
-                    .thenApply(done -> readHere(own, query, deadlineNanos)));
+                    .thenApply(done -> readNow(own, query, deadlineNanos)));
   }
 
   private static List<Cell> present(List<@Nullable Cell> cells) {
@@ -315,8 +327,8 @@ public final class Coordinator {
     List<@Nullable Cell> newest = new ArrayList<>(keys);
     for (int i = 0; i < keys; i++) {
       Cell last = null;
-      for (List<@Nullable Cell> its : found.values()) {
-        Cell one = its.get(i);
+      for (List<@Nullable Cell> versions : found.values()) {
+        Cell one = versions.get(i);
         last = last == null ? one : one == null ? last : last.orNewer(one);
       }
       newest.add(last);
@@ -324,27 +336,27 @@ public final class Coordinator {
     return newest;
   }
 
-  /** Returns the newest writes once a majority has them. */
-  private CompletableFuture<List<@Nullable Cell>> settle(
+  /** Returns the newest writes, after a read repair if no quorum has them yet. */
+  private CompletableFuture<List<@Nullable Cell>> readRepair(
       EventualReplica own,
-      Configuration by,
+      Configuration config,
       List<@Nullable Cell> newest,
       Map<String, List<@Nullable Cell>> found,
       long deadlineNanos) {
-    Map<String, Boolean> have = new HashMap<>();
+    Map<String, Boolean> holders = new HashMap<>();
     found.forEach(
-        (id, its) -> {
-          if (its.equals(newest)) {
-            have.put(id, true);
+        (id, versions) -> {
+          if (versions.equals(newest)) {
+            holders.put(id, true);
           }
         });
-    if (by.members().isMajority(have.keySet())) {
+    if (config.members().isMajority(holders.keySet())) {
       return CompletableFuture.completedFuture(newest);
     }
-    return store(own, by, present(newest), have, deadlineNanos).thenApply(done -> newest);
+    return store(own, config, present(newest), holders, deadlineNanos).thenApply(done -> newest);
   }
 
-  private Response answer(Query query, List<@Nullable Cell> newest) {
+  private Response toResponse(Query query, List<@Nullable Cell> newest) {
     List<Entry> entries = new ArrayList<>();
     long expiresAtMillis = ValueHeader.NEVER;
     for (Cell cell : newest) {

@@ -23,8 +23,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What replicas of eventual shards ask of each other, and how it is answered. Each message is a
- * byte of format and its fields, as {@link BinaryWriter} puts them. Thread-safe.
+ * The client and server sides of the requests between eventual replicas. Each message is a format
+ * byte followed by its fields, written by {@link BinaryWriter}. Thread-safe.
  */
 public final class EventualCalls {
   private static final int FORMAT = 1;
@@ -33,42 +33,42 @@ public final class EventualCalls {
   private static final int MAX_KNOWN_BYTES = 1 << 20;
 
   /**
-   * Whether two replicas have the same.
+   * A peer's response to a digest comparison.
    *
-   * @param epoch the epoch of the catalog that the other one goes by
-   * @param time the hybrid time there, when it answered
-   * @param sums what its entries add up to in each part; null if they have the same
+   * @param epoch the peer's catalog epoch
+   * @param time the peer's hybrid time when it responded
+   * @param sums the peer's checksum of each bucket, or null if the digests match
    */
-  @SuppressWarnings("ArrayRecordComponent") // Nobody asks whether two are equal.
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   record Comparison(long epoch, long time, long @Nullable [] sums) {}
 
-  /** Answers a request by a replica that is here. */
-  private interface Verb {
+  /** Serves one kind of request on a local replica. */
+  private interface Handler {
     CompletableFuture<Bytes> serve(EventualReplica replica, BinaryReader in, String from);
   }
 
   private final PeerCalls calls;
   private final LongFunction<@Nullable EventualReplica> replicas;
-  private final Executor reading;
+  private final Executor diskExecutor;
 
   /**
-   * Makes the calls, and serves those of others.
+   * Creates the client side; {@link Repair} starts the server side.
    *
-   * @param replicas finds the replica of a group on this node, or null
-   * @param reading runs what may block on the disk
+   * @param replicas returns the local replica of a group, or null
+   * @param diskExecutor runs tasks that may block on the disk
    */
   public EventualCalls(
-      PeerCalls calls, LongFunction<@Nullable EventualReplica> replicas, Executor reading) {
+      PeerCalls calls, LongFunction<@Nullable EventualReplica> replicas, Executor diskExecutor) {
     this.calls = calls;
     this.replicas = replicas;
-    this.reading = reading;
+    this.diskExecutor = diskExecutor;
   }
 
   private static BinaryWriter request(long group, long epoch) {
     return new BinaryWriter().octet(FORMAT).number(group).number(epoch);
   }
 
-  /** Has another replica take writes in, durably. */
+  /** Stores writes durably on another replica. */
   CompletableFuture<Void> store(
       String node, long group, long epoch, List<Cell> cells, long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
@@ -76,7 +76,7 @@ public final class EventualCalls {
     return calls.call(node, Kind.STORE, request.finish(), deadlineNanos).thenApply(done -> null);
   }
 
-  /** Finds the newest writes of some keys that another replica has; null for a key without any. */
+  /** Fetches another replica's newest write of each key, or null for a key that has none. */
   CompletableFuture<List<@Nullable Cell>> find(
       String node, long group, long epoch, int keyspace, List<Bytes> keys, long deadlineNanos) {
     BinaryWriter request = request(group, epoch).number(keyspace).number(keys.size());
@@ -84,8 +84,8 @@ public final class EventualCalls {
     return calls
         .call(node, Kind.FIND, request.finish(), deadlineNanos)
         .thenApply(
-            answer -> {
-              BinaryReader in = new BinaryReader(answer, "newest writes");
+            response -> {
+              BinaryReader in = new BinaryReader(response, "quorum read response");
               in.format(FORMAT);
               List<@Nullable Cell> found = new ArrayList<>(keys.size());
               for (Bytes key : keys) {
@@ -101,38 +101,41 @@ public final class EventualCalls {
             });
   }
 
-  /** Tells another node of writes, by group; what becomes of them is not told. */
-  CompletableFuture<Bytes> tell(String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
+  /**
+   * Pushes writes, keyed by group, to another node. The response does not confirm that they were
+   * stored.
+   */
+  CompletableFuture<Bytes> push(String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
     BinaryWriter request = new BinaryWriter().octet(FORMAT).number(writes.size());
-    request.reserve(writes.values().stream().mapToInt(CellCodec::mostBytes).sum());
+    request.reserve(writes.values().stream().mapToInt(CellCodec::maxBytes).sum());
     writes.forEach((group, cells) -> CellCodec.write(cells, request.number(group)));
     return calls.call(node, Kind.TELL, request.finish(), deadlineNanos);
   }
 
   /**
-   * Asks another replica whether it has the same.
+   * Compares digests with another replica.
    *
-   * @param total what all sums here come to
-   * @param heard up to which of its hybrid times this one has heard of everything
+   * @param total the local digest, combined over all buckets
+   * @param fetchedUntil the peer's hybrid time up to which this replica has all of its writes
    */
   CompletableFuture<Comparison> compare(
-      String node, long group, long epoch, long total, long heard, long deadlineNanos) {
-    Bytes request = request(group, epoch).number(total).number(heard).finish();
+      String node, long group, long epoch, long total, long fetchedUntil, long deadlineNanos) {
+    Bytes request = request(group, epoch).number(total).number(fetchedUntil).finish();
     return calls
         .call(node, Kind.COMPARE, request, deadlineNanos)
         .thenApply(
-            answer -> {
-              BinaryReader in = new BinaryReader(answer, "comparison");
+            response -> {
+              BinaryReader in = new BinaryReader(response, "comparison");
               in.format(FORMAT);
-              long itsEpoch = in.number();
+              long peerEpoch = in.number();
               long time = in.number();
               Bytes sums = in.optional("sums", MAX_SUMS_BYTES);
               in.end();
-              return new Comparison(itsEpoch, time, sums == null ? null : longs(sums));
+              return new Comparison(peerEpoch, time, sums == null ? null : longs(sums));
             });
   }
 
-  /** Asks another replica for writes that it has and a summary has not. */
+  /** Fetches a page of the writes that another replica has and {@code summary} does not list. */
   CompletableFuture<Page> missing(
       String node,
       long group,
@@ -140,7 +143,7 @@ public final class EventualCalls {
       Summary summary,
       BitSet buckets,
       long salt,
-      int most,
+      int pageBytes,
       long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
     place(summary.from(), request);
@@ -151,10 +154,10 @@ public final class EventualCalls {
     }
     request.bytes(bytes(summary.known())).bytes(UnsafeBytes.wrap(buckets.toByteArray()));
     return calls
-        .call(node, Kind.MISSING, request.number(salt).number(most).finish(), deadlineNanos)
+        .call(node, Kind.MISSING, request.number(salt).number(pageBytes).finish(), deadlineNanos)
         .thenApply(
-            answer -> {
-              BinaryReader in = new BinaryReader(answer, "missing writes");
+            response -> {
+              BinaryReader in = new BinaryReader(response, "anti-entropy page");
               in.format(FORMAT);
               Place next = in.flag("more") ? place(in) : null;
               List<Cell> cells = CellCodec.read(in);
@@ -190,10 +193,10 @@ public final class EventualCalls {
   }
 
   /**
-   * Serves others from now on.
+   * Starts serving the requests of other replicas.
    *
-   * @param repair is told up to when others have heard
-   * @param clock takes note of the times of writes
+   * @param repair records how far each peer has synced with the local replicas
+   * @param clock observes the stamps of incoming writes
    */
   void serve(Repair repair, Stamps clock) {
     serve(
@@ -218,13 +221,13 @@ public final class EventualCalls {
         Kind.COMPARE,
         (replica, in, from) -> {
           long total = in.number();
-          repair.heard(replica, from, in.number());
+          repair.recordPeerProgress(replica, from, in.number());
           long[] sums = replica.store().pages().sums();
           if (sums == null) {
             repair.sumUp(replica);
             throw KvException.notApplied(
                 ErrorCode.UNAVAILABLE,
-                "group " + replica.group() + ": what is here has yet to be added up");
+                "the digest of group " + replica.group() + " is still being computed");
           }
           boolean isSame = total == Repair.total(sums);
           BinaryWriter out = new BinaryWriter().octet(FORMAT);
@@ -233,7 +236,7 @@ public final class EventualCalls {
               out.optional(isSame ? null : bytes(sums)).finish());
         });
     serve(Kind.MISSING, (replica, in, from) -> missing(replica, in, clock.wall()));
-    calls.serve(Kind.TELL, (from, input) -> told(input, clock));
+    calls.serve(Kind.TELL, (from, input) -> receivePush(input, clock));
   }
 
   private static CompletableFuture<Bytes> missing(
@@ -247,9 +250,12 @@ public final class EventualCalls {
     }
     BitSet buckets = BitSet.valueOf(in.bytes("buckets", MAX_KNOWN_BYTES).toByteArray());
     long salt = in.number();
-    int most = in.number("bytes", 1, PeerCalls.MAX_BYTES);
+    int pageBytes = in.number("bytes", 1, PeerCalls.MAX_BYTES);
     Page page =
-        replica.store().pages().missing(new Summary(from, to, numbers), buckets, salt, now, most);
+        replica
+            .store()
+            .pages()
+            .missing(new Summary(from, to, numbers), buckets, salt, now, pageBytes);
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     Place next = page.next();
     out.number(next == null ? 0 : 1);
@@ -260,8 +266,8 @@ public final class EventualCalls {
     return CompletableFuture.completedFuture(out.finish());
   }
 
-  private CompletableFuture<Bytes> told(Bytes input, Stamps clock) {
-    BinaryReader in = new BinaryReader(input, "writes of shards");
+  private CompletableFuture<Bytes> receivePush(Bytes input, Stamps clock) {
+    BinaryReader in = new BinaryReader(input, "pushed write batch");
     in.format(FORMAT);
     for (int left = in.number("groups", 0, in.remaining()); left > 0; left--) {
       EventualReplica replica = replicas.apply(in.number());
@@ -274,12 +280,15 @@ public final class EventualCalls {
     return CompletableFuture.completedFuture(Bytes.EMPTY);
   }
 
-  /** Whoever goes by earlier members could have a majority of them that is none any more. */
-  private void serve(int kind, Verb verb) {
+  /**
+   * Registers a handler. Requests from before the last membership change are rejected, because
+   * their sender might count an obsolete majority.
+   */
+  private void serve(int kind, Handler handler) {
     calls.serve(
         kind,
         (from, input) -> {
-          BinaryReader in = new BinaryReader(input, "request to a shard");
+          BinaryReader in = new BinaryReader(input, "eventual shard request");
           in.format(FORMAT);
           long group = in.number();
           long epoch = in.number();
@@ -288,14 +297,14 @@ public final class EventualCalls {
             throw KvException.notApplied(
                 ErrorCode.UNAVAILABLE,
                 replica == null
-                    ? "there is no replica of group " + group + " here"
-                    : "group %s has had other members since epoch %s (expected: >= that, not %s)"
+                    ? "this node has no replica of group " + group
+                    : "the members of group %s changed in epoch %s, but the request is from epoch %s"
                         .formatted(group, replica.configuration().since(), epoch));
           }
           return kind == Kind.STORE
-              ? verb.serve(replica, in, from)
+              ? handler.serve(replica, in, from)
               : CompletableFuture.completedFuture(in)
-                  .thenComposeAsync(request -> verb.serve(replica, request, from), reading);
+                  .thenComposeAsync(request -> handler.serve(replica, request, from), diskExecutor);
         });
   }
 }

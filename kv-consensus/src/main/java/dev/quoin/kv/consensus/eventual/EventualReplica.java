@@ -32,17 +32,17 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * What one node has of a shard that needs no leader. Writes go into the node's log, by the sync
- * that all of its groups share, and then into an engine, where the later one of a key stays.
- * Thread-safe.
+ * One node's replica of an eventual shard. Writes are appended to the node's shared log, become
+ * durable with its group commit, and are then merged into an engine, where the last write of a key
+ * wins. Thread-safe.
  */
 public final class EventualReplica implements AutoCloseable {
   private static final int KIND = 1;
   private static final int TERM = 1;
 
   private static final long ENTRY_BYTES = 4L << 20;
-  private static final Duration SWEEPING = Duration.ofSeconds(1);
-  private static final Duration TENDING = Duration.ofMillis(200);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(200);
   private static final String RETIRED = "the replica on this node is being removed";
 
   private record Logged(long index, List<PendingWrites.Write> writes) {}
@@ -53,14 +53,14 @@ public final class EventualReplica implements AutoCloseable {
   private final ReplicaDirectory home;
   private final StorageEngine engine;
   private final LastWriteWinsStore store;
-  private final boolean readsAtOnce;
+  private final boolean canReadInline;
   private final SerialTask logging;
   private final SerialTask merging;
 
   private final PendingWrites pending = new PendingWrites();
   private final Queue<Logged> durable = new ConcurrentLinkedQueue<>();
 
-  /** All of these are of the thread that merges. */
+  /** Accessed only by the merge task, as are the next three fields. */
   private final List<Logged> unmerged = new ArrayList<>();
 
   private long merged;
@@ -69,12 +69,12 @@ public final class EventualReplica implements AutoCloseable {
 
   private volatile boolean isSyncing;
   private volatile long synced;
-  private volatile long tendedNanos;
+  private volatile long maintainedNanos;
   private volatile IntPredicate dropped = keyspace -> false;
   private volatile Configuration configuration = Configuration.NONE;
-  private volatile long known;
+  private volatile long purgeBefore;
   private volatile boolean lacksRoom;
-  private volatile boolean distrusted;
+  private volatile boolean isDigestSuspect;
   private volatile boolean retired;
   private volatile boolean closing;
 
@@ -92,17 +92,17 @@ public final class EventualReplica implements AutoCloseable {
     this.log = parts.log().group(spec.number());
     this.logging = new SerialTask(parts.loop()::beforeSync, this::log);
     this.merging = new SerialTask(parts.applying(), this::merge);
-    this.readsAtOnce = engine.capabilities().contains(Capability.MAPPED_READS);
+    this.canReadInline = engine.capabilities().contains(Capability.MAPPED_READS);
     this.merged = log.lastIndex();
     this.synced = log.state().trimMark().index();
     this.syncedNanos = parts.platform().clock().nanos();
   }
 
   /**
-   * Opens the replica where it was left, or makes it. Blocks.
+   * Opens or creates the replica and replays its log. Blocks.
    *
-   * @param grace for how long removals are remembered at least
-   * @throws KvException as its engine, and DAMAGED if that has lost something
+   * @param grace the minimum time to keep tombstones
+   * @throws KvException if the engine cannot be opened, or DAMAGED if it has lost durable writes
    */
   public static EventualReplica open(GroupSpec spec, GroupParts parts, Duration grace) {
     Path directory = parts.directory().resolve(Long.toString(spec.number()));
@@ -113,7 +113,7 @@ public final class EventualReplica implements AutoCloseable {
       LastWriteWinsStore store =
           LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), grace);
       GroupLog log = parts.log().group(spec.number());
-      checkWhole(log, store.position());
+      checkNoLostWrites(log, store.position());
       SeededGroup.identify(log, spec.self());
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
@@ -127,33 +127,33 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  private static void checkWhole(GroupLog log, long position) {
+  private static void checkNoLostWrites(GroupLog log, long position) {
     long applied = log.state().applied();
     if (position < applied) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "group %s: the engine has the writes up to %s (expected: >= %s, which were durable): its "
+          "the engine of group %s ends at entry %s, but entry %s was durable, so its files were lost "
                   .formatted(log.group(), position, applied)
-              + "files were lost or replaced. Start the node with an empty directory instead");
+              + "or replaced; start the node with an empty directory");
     }
   }
 
-  /** Returns the number of the group. */
+  /** Returns the group's number. */
   public long group() {
     return spec.number();
   }
 
-  /** Returns this node's identity in the group, which is a new one each time it joins. */
+  /** Returns this node's member id in the group, which differs each time the node joins it. */
   public NodeId member() {
     return spec.self();
   }
 
-  /** Returns the name of its pool. */
+  /** Returns the name of the group's pool. */
   public String pool() {
     return spec.pool();
   }
 
-  /** Returns what the engine takes on the disk; 0 as it is being closed. */
+  /** Returns the engine's size on disk, or 0 if the engine is closed. */
   public long diskBytes() {
     try {
       return engine.statistics().diskBytes();
@@ -165,55 +165,55 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  /** Returns whether reading a key takes no time to speak of, so that any thread may do it. */
-  boolean readsAtOnce() {
-    return readsAtOnce;
+  /** Returns whether a get is fast enough to run on any thread. */
+  boolean canReadInline() {
+    return canReadInline;
   }
 
-  /** Returns what the replica has. */
+  /** Returns the replica's data. */
   public LastWriteWinsStore store() {
     return store;
   }
 
-  /** Returns who else holds the group. */
+  /** Returns the group's current members. */
   Configuration configuration() {
     return configuration;
   }
 
-  /** Goes by a later state of the catalog. For one thread at a time. */
+  /** Adopts a newer catalog state. Must not be called concurrently. */
   public void follow(CatalogState state) {
     dropped = state::isDropped;
     configuration = configuration.next(state, spec.number());
   }
 
   /**
-   * Takes writes in.
+   * Stores writes.
    *
-   * @return completes when they are durable and visible, with the greatest hybrid time of a write
-   *     that beat one of them, or 0; fails NOT_APPLIED with OVERLOADED, NO_SPACE, UNAVAILABLE or
-   *     CLOSED
+   * @return a future that completes when the writes are durable and visible, with the greatest
+   *     hybrid time of any write that superseded one of them, or 0; a rejection is NOT_APPLIED with
+   *     OVERLOADED, NO_SPACE, UNAVAILABLE or CLOSED
    */
   public CompletableFuture<Long> store(List<Cell> cells) {
     long bytes = PendingWrites.bytes(cells);
     if (closing) {
-      return refused(ErrorCode.CLOSED, "it is closed");
+      return refused(ErrorCode.CLOSED, "the replica is closed");
     } else if (retired) {
       return refused(ErrorCode.UNAVAILABLE, RETIRED);
     } else if (lacksRoom || !parts.room().hasRoom(bytes + pending.bytes())) {
       return refused(
           ErrorCode.NO_SPACE,
-          "the disk of this node is full (expected: some MiB; writes go on by themselves when there"
-              + " is room)");
+          "this node's disk is full; writes resume automatically once a few MiB are free");
     }
     PendingWrites.Write write = pending.add(cells, bytes);
     if (write == null) {
       return refused(
-          ErrorCode.OVERLOADED, "writes of more than " + PendingWrites.MAX_BYTES + " bytes wait");
+          ErrorCode.OVERLOADED,
+          "more than " + PendingWrites.MAX_BYTES + " bytes of writes are queued");
     } else if (closing) {
       pending.fail(closed());
     }
     logging.run();
-    // A handover that began in between may have missed this write.
+    // A handoff that started since the check above may have missed this write.
     return retired
         ? CompletableFuture.failedFuture(
             new KvException(
@@ -227,12 +227,12 @@ public final class EventualReplica implements AutoCloseable {
     return pending.bytes() == 0;
   }
 
-  /** Returns whether the replica is being handed over, and so must not serve requests. */
+  /** Returns whether the replica is being handed off, and so must not serve requests. */
   public boolean isRetired() {
     return retired;
   }
 
-  /** Returns whether the disk takes no data any more. */
+  /** Returns whether the disk is too full to accept writes. */
   public boolean lacksRoom() {
     return lacksRoom || parts.room().isShort();
   }
@@ -242,7 +242,7 @@ public final class EventualReplica implements AutoCloseable {
         KvException.notApplied(code, "group " + spec.number() + ": " + why));
   }
 
-  /** On the loop: logs all that has come, in as few entries as it fits into. */
+  /** Appends the pending writes in as few log entries as possible. Runs on the Raft loop. */
   private void log() {
     for (long left = pending.bytes();
         left >= 0 && pending.hasNext() && !closing;
@@ -265,7 +265,9 @@ public final class EventualReplica implements AutoCloseable {
             });
   }
 
-  /** On a thread that applies: what is durable is seen. */
+  /**
+   * Merges the durable writes into the engine, which makes them visible. Runs on an apply thread.
+   */
   private void merge() {
     if (closing) {
       return;
@@ -273,12 +275,12 @@ public final class EventualReplica implements AutoCloseable {
     try {
       mergeDurable();
       lacksRoom = false;
-      tend();
+      maintain();
     } catch (KvException e) {
       if (e.code() != ErrorCode.NO_SPACE) {
         fail(e);
       }
-      // The same again at the next tick.
+      // The next tick retries the merge.
       lacksRoom = true;
     } catch (RuntimeException | Error e) {
       fail(e);
@@ -293,12 +295,13 @@ public final class EventualReplica implements AutoCloseable {
       return;
     }
     Map<Integer, Boolean> isDropped = new HashMap<>();
-    Predicate<Cell> isVoid = cell -> isDropped.computeIfAbsent(cell.keyspace(), dropped::test);
+    Predicate<Cell> isInDroppedKeyspace =
+        cell -> isDropped.computeIfAbsent(cell.keyspace(), dropped::test);
     List<List<Cell>> all = new ArrayList<>();
     for (Logged entry : unmerged) {
       for (PendingWrites.Write write : entry.writes()) {
         List<Cell> cells = new ArrayList<>(write.cells());
-        cells.removeIf(isVoid);
+        cells.removeIf(isInDroppedKeyspace);
         all.add(cells);
       }
     }
@@ -308,13 +311,13 @@ public final class EventualReplica implements AutoCloseable {
     int next = 0;
     for (Logged entry : unmerged) {
       for (PendingWrites.Write write : entry.writes()) {
-        pending.seen(write, winners[next++]);
+        pending.markVisible(write, winners[next++]);
       }
     }
     unmerged.clear();
   }
 
-  /** What fails as the engine is being closed is found in the log again. */
+  /** Reports a fatal error, unless the replica is closing: the next start then replays the log. */
   private void fail(Throwable why) {
     if (!closing) {
       closing = true;
@@ -322,19 +325,22 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  /** Lets the log go on what the engine has, and removals that all have heard of. */
-  private void tend() {
+  /**
+   * Does the periodic work: purges tombstones and dropped keyspaces, and syncs the engine so that
+   * the log can be truncated.
+   */
+  private void maintain() {
     long now = parts.platform().clock().nanos();
-    tendedNanos = now;
-    if (distrusted) {
-      distrusted = false;
+    maintainedNanos = now;
+    if (isDigestSuspect) {
+      isDigestSuspect = false;
       store.sumUpAgain();
     }
-    if (now - sweptNanos >= SWEEPING.toNanos()) {
+    if (now - sweptNanos >= SWEEP_INTERVAL.toNanos()) {
       sweptNanos = now;
       store.drop(dropped);
-      if (store.sweep(HybridLogicalClock.at(parts.platform().clock().wallMillis()), known)) {
-        sweptNanos = now - SWEEPING.toNanos();
+      if (store.sweep(HybridLogicalClock.at(parts.platform().clock().wallMillis()), purgeBefore)) {
+        sweptNanos = now - SWEEP_INTERVAL.toNanos();
         merging.run();
       }
     }
@@ -361,28 +367,28 @@ public final class EventualReplica implements AutoCloseable {
   }
 
   /**
-   * Says that all replicas have heard of every removal before a hybrid time, so that it may be
-   * forgotten.
+   * Records that all replicas have every tombstone before a hybrid time, so those may be purged.
    */
-  void know(long hybridTime) {
-    known = hybridTime;
+  void allowPurgeBefore(long hybridTime) {
+    purgeBefore = hybridTime;
   }
 
-  /** Has what the digest says added up anew, as it does not agree with what others found here. */
-  void distrust() {
-    distrusted = true;
+  /** Schedules a rebuild of the digest, which seems not to match the stored entries. */
+  void rebuildDigest() {
+    isDigestSuspect = true;
   }
 
-  /** Looks for what is due. Call it every 10 to 50 ms. */
+  /** Triggers the periodic work if it is due. Should be called every 10 to 50 ms. */
   public void tick() {
-    if (lacksRoom || parts.platform().clock().nanos() - tendedNanos >= TENDING.toNanos()) {
+    if (lacksRoom
+        || parts.platform().clock().nanos() - maintainedNanos >= MAINTENANCE_INTERVAL.toNanos()) {
       merging.run();
     }
   }
 
   /**
-   * Takes nothing more in, and closes the engine, which makes durable what it holds; what it lacks
-   * is in the log. Blocks. May be called twice.
+   * Rejects further writes and closes the engine, which syncs it. Durable writes that were not
+   * merged yet remain in the log. Blocks. Idempotent.
    */
   @Override
   public void close() {
@@ -394,13 +400,13 @@ public final class EventualReplica implements AutoCloseable {
 
   private static KvException closed() {
     return new KvException(
-        ErrorCode.CLOSED, Outcome.IN_DOUBT, "the replica was closed before it had the write");
+        ErrorCode.CLOSED, Outcome.IN_DOUBT, "the replica was closed before the write completed");
   }
 
-  /** Closes the replica and removes all that is left of it, in the log and on the disk. */
+  /** Closes the replica and deletes its log entries and files. */
   public void destroy() {
     close();
-    // On the loop, where nothing is appended any more by then.
+    // Forget the group on the loop, so that no append can follow.
     CompletableFuture<Void> forgotten = new CompletableFuture<>();
     parts
         .loop()
@@ -410,7 +416,7 @@ public final class EventualReplica implements AutoCloseable {
               forgotten.complete(null);
             });
     parts.loop().await(forgotten);
-    // Or a restart could find the group, and nothing in its engine.
+    // Sync first, or a restart could find the group in the log but its engine empty.
     parts.log().sync();
     home.destroy();
   }

@@ -13,21 +13,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds a group, by the ids of the nodes, in the order in which they coordinate its writes.
- * While a replica moves these are two sets, and whoever needs a majority needs one of each: so
- * nobody can have a majority without having heard of what others had one for.
+ * The ids of the nodes that hold a group, in order of preference as coordinator. During a move
+ * there are two sets, and a quorum needs a majority of each, as in Raft's joint consensus, so that
+ * any two quorums intersect.
  *
- * @param before those who held it when the move began
- * @param after those who will when it has ended
+ * @param before the members before the move
+ * @param after the members after the move
  */
 public record Members(List<String> before, List<String> after) {
-  /** Keeps copies. */
+  /** Copies the lists. */
   public Members {
     before = List.copyOf(before);
     after = List.copyOf(after);
   }
 
-  /** Returns the members of a group; nobody if the catalog does not know it. */
+  /** Returns the members of a group, which are empty if the catalog has no such group. */
   public static Members of(CatalogState state, long group) {
     CatalogState.Group known = state.groups().get(group);
     if (known == null) {
@@ -52,7 +52,7 @@ public record Members(List<String> before, List<String> after) {
     return new Members(inOrder(before, group), inOrder(after, group));
   }
 
-  /** Each node is the first one for as many groups as the others. */
+  /** Rotates the ids by the group number, which spreads the coordinator role over the nodes. */
   private static List<String> inOrder(Collection<String> ids, long group) {
     List<String> order = new ArrayList<>(ids);
     if (!order.isEmpty()) {
@@ -61,7 +61,7 @@ public record Members(List<String> before, List<String> after) {
     return order;
   }
 
-  /** Returns all of them, first those who stay. */
+  /** Returns the members of both sets, starting with those that remain after the move. */
   public Collection<String> all() {
     if (before.equals(after)) {
       return after;
@@ -71,7 +71,7 @@ public record Members(List<String> before, List<String> after) {
     return all;
   }
 
-  /** Returns whether these are enough to decide for all. */
+  /** Returns whether {@code ids} contains a majority of both sets. */
   public boolean isMajority(Collection<String> ids) {
     return isMajority(before, ids) && isMajority(after, ids);
   }
@@ -80,7 +80,7 @@ public record Members(List<String> before, List<String> after) {
     return all.stream().filter(ids::contains).count() > all.size() / 2;
   }
 
-  /** Returns the name of a node with this id. */
+  /** Returns the node name in a node id. */
   public static String name(String id) {
     return new NodeId(id).name();
   }

@@ -2,17 +2,17 @@ package dev.quoin.kv.consensus.eventual;
 
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of the cluster, as replicas need to know them. Nodes go by their ids. Thread-safe. */
+/** The liveness of the cluster's nodes, by node id, as eventual replicas need it. Thread-safe. */
 public interface PeerDirectory {
   /** Returns the id of this node. */
   String self();
 
-  /** Returns the name under which a node is reached, or null if somebody else has it now. */
+  /** Returns a node's name, or null unless {@code id} is its latest known incarnation. */
   @Nullable String name(String id);
 
-  /** Returns whether a node was heard just now, and can be reached; this one always is. */
-  boolean isThere(String id);
+  /** Returns whether a node has responded recently and is connected; always true for this node. */
+  boolean isLive(String id);
 
-  /** Returns whether a node says of itself that it lacks writes of a group. */
+  /** Returns whether a node may be missing writes of a group, or is unreachable or leaving. */
   boolean isBehind(String id, long group);
 }

@@ -14,12 +14,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Writes that a replica has taken in and that reads do not see yet. Thread-safe. */
+/** The writes that a replica has accepted but not yet made visible to reads. Thread-safe. */
 final class PendingWrites {
-  /** What may wait, beside a single write. */
+  /** The maximum total size of the pending writes. A single write may be larger. */
   static final long MAX_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64);
 
-  /** One of them. */
   record Write(long number, List<Cell> cells, long bytes, CompletableFuture<Long> done) {}
 
   private final Queue<Write> unlogged = new ConcurrentLinkedQueue<>();
@@ -39,7 +38,7 @@ final class PendingWrites {
     return bytes.get();
   }
 
-  /** Takes one in; returns null if too many wait already. */
+  /** Queues a write, or returns null if that would exceed {@link #MAX_BYTES}. */
   @Nullable Write add(List<Cell> cells, long size) {
     long now = bytes.addAndGet(size);
     if (now > MAX_BYTES && now > size) {
@@ -52,11 +51,11 @@ final class PendingWrites {
     return write;
   }
 
-  /** Returns what is to be logged next, in the order in which it came. */
-  List<Write> next(long mostBytes) {
+  /** Removes and returns the next batch to log, in arrival order. */
+  List<Write> next(long maxBytes) {
     List<Write> writes = new ArrayList<>();
     long size = 0;
-    while (size < mostBytes) {
+    while (size < maxBytes) {
       Write next = unlogged.poll();
       if (next == null) {
         break;
@@ -71,14 +70,14 @@ final class PendingWrites {
     return !unlogged.isEmpty();
   }
 
-  /** Says that reads see a write. */
-  void seen(Write write, long winner) {
+  /** Completes a write that is now visible to reads. */
+  void markVisible(Write write, long winner) {
     all.remove(write.number());
     bytes.addAndGet(-write.bytes());
     write.done().complete(winner);
   }
 
-  /** Has all of them fail, in the order in which they came. */
+  /** Fails all pending writes, in arrival order. */
   void fail(KvException why) {
     all.values().stream()
         .sorted(Comparator.comparingLong(Write::number))

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.eventual;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.eventual.RepairState.Pair;
+import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentDigest;
@@ -17,37 +17,39 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Finds out what the replicas of this node lack of what others have, and fetches it: at once where
- * a node was away, or this one was, and now and then from everybody. Next to nothing is sent where
- * nothing differs. Each node looks after itself. {@link #tick} is for one thread, the rest for any.
+ * Schedules anti-entropy, by which each local replica pulls the writes that it is missing from its
+ * peers: right after either node was unreachable, and periodically otherwise. Replicas that are in
+ * sync exchange only a digest. {@link #tick} must not be called concurrently; the other methods are
+ * thread-safe.
  */
 public final class Repair {
-  /** After this, what still differs does so for another reason than that it is on its way. */
-  static final Duration SETTLING = Duration.ofSeconds(2);
+  /** A difference that persists for this long is not caused by writes in flight. */
+  static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
   /**
-   * Where writes never pause, something always differs: after this it is gone through all the same.
+   * The longest time without a complete session. Under constant writes the digests always differ,
+   * so after this time all differences are fetched.
    */
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final Duration MAX_UNSYNCED_TIME = Duration.ofMinutes(10);
 
-  /** After this, what has failed or must be had is tried again. */
-  static final Duration PAUSE = Duration.ofMillis(200);
+  /** The delay before an urgent session that failed is retried. */
+  static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  private static final int MAX_AT_ONCE = 2;
+  private static final int MAX_SESSIONS = 2;
 
   /**
-   * What comparisons have come to.
+   * Anti-entropy statistics of one or more replicas.
    *
-   * @param comparedNanos when the replica was last found to have what all others have that are
-   *     there; of several replicas the first such time; 0 if never
-   * @param entries how many writes were had from others
-   * @param bytes what was sent for them
+   * @param comparedNanos when the replica was last in sync with all live peers, or 0 if never; for
+   *     several replicas, the earliest such time
+   * @param entries the number of writes fetched
+   * @param bytes the bytes transferred
    */
   public record Totals(long comparedNanos, long entries, long bytes) {
-    /** Of no replica. */
+    /** The totals of no replicas; the identity of {@link #plus}. */
     public static final Totals NONE = new Totals(Long.MAX_VALUE, 0, 0);
 
-    /** Returns what both come to. */
+    /** Returns the combined totals. */
     public Totals plus(Totals other) {
       return new Totals(
           Math.min(comparedNanos, other.comparedNanos),
@@ -59,14 +61,14 @@ public final class Repair {
   private final PeerDirectory others;
   private final Stamps stamps;
   private final Clock clock;
-  private final AntiEntropySession.Tools tools;
-  private final Map<Long, RepairState> standings = new ConcurrentHashMap<>();
-  private final Set<Pair> busy = ConcurrentHashMap.newKeySet();
+  private final AntiEntropySession.Context context;
+  private final Map<Long, RepairState> states = new ConcurrentHashMap<>();
+  private final Set<PeerState> busy = ConcurrentHashMap.newKeySet();
 
   /**
-   * Makes what has yet to look for the first time.
+   * Creates the scheduler and starts serving the requests of other replicas.
    *
-   * @param working runs what may block on the disk
+   * @param diskExecutor runs tasks that may block on the disk
    */
   public Repair(
       EventualCalls calls,
@@ -74,13 +76,14 @@ public final class Repair {
       Stamps stamps,
       Platform platform,
       Throttle throttle,
-      Executor working,
+      Executor diskExecutor,
       RepairListener listener) {
     this.others = others;
     this.stamps = stamps;
     this.clock = platform.clock();
-    this.tools =
-        new AntiEntropySession.Tools(calls, stamps, platform, throttle, working, listener, busy);
+    this.context =
+        new AntiEntropySession.Context(
+            calls, stamps, platform, throttle, diskExecutor, listener, busy);
     calls.serve(this, stamps);
   }
 
@@ -98,177 +101,185 @@ public final class Repair {
     return ContentDigest.total(sums);
   }
 
-  /** Has everything added up that a replica had when it was opened. */
+  /** Starts computing a replica's digest in the background, unless that is in progress. */
   void sumUp(EventualReplica replica) {
-    RepairState standing = standing(replica.group());
-    if (!standing.isAddingUp) {
-      standing.isAddingUp = true;
-      tools
-          .working()
+    RepairState state = state(replica.group());
+    if (!state.isComputingDigest) {
+      state.isComputingDigest = true;
+      context
+          .diskExecutor()
           .execute(
               () -> {
                 try {
                   sums(replica);
                 } catch (KvException e) {
-                  // It is being closed, or will be found damaged by whoever reads it.
+                  // The replica is closing, or is damaged, which the next read will report.
                 }
-                standing.isAddingUp = false;
+                state.isComputingDigest = false;
               });
     }
   }
 
-  /** Forgets how a replica stood that is not here any more. */
+  /** Discards the state of a removed replica. */
   public void forget(long group) {
-    standings.remove(group);
+    states.remove(group);
   }
 
-  /** Returns up to which hybrid time others have heard of everything that a replica had. */
-  public long told(long group) {
-    return standing(group).pairs.values().stream().mapToLong(pair -> pair.told).max().orElse(0);
+  /** Returns the latest hybrid time up to which some peer has all of a local replica's writes. */
+  public long sharedUntil(long group) {
+    return state(group).peers.values().stream().mapToLong(peer -> peer.sharedUntil).max().orElse(0);
   }
 
-  private RepairState standing(long group) {
-    return standings.computeIfAbsent(group, number -> new RepairState(Math.max(1, clock.nanos())));
+  private RepairState state(long group) {
+    return states.computeIfAbsent(group, number -> new RepairState(Math.max(1, clock.nanos())));
   }
 
-  /** Returns whether a replica may lack writes, so that others should coordinate. */
+  /** Returns whether a local replica may be missing writes, and so should not coordinate. */
   public boolean isBehind(long group) {
-    return standing(group).behindNanos != 0;
+    return state(group).behindNanos != 0;
   }
 
-  /** Returns what the comparisons of a replica have come to. */
+  /** Returns the statistics of a local replica. */
   public Totals totals(long group) {
-    RepairState standing = standing(group);
-    Collection<Pair> pairs = standing.pairs.values();
-    boolean isAlone = pairs.stream().noneMatch(pair -> pair.wasThere);
+    RepairState state = state(group);
+    Collection<PeerState> peers = state.peers.values();
+    boolean isAlone = peers.stream().noneMatch(peer -> peer.wasLive);
     long compared =
-        pairs.stream()
-            .filter(pair -> pair.wasThere || isAlone)
-            .mapToLong(pair -> pair.heardNanos)
+        peers.stream()
+            .filter(peer -> peer.wasLive || isAlone)
+            .mapToLong(peer -> peer.syncedNanos)
             .min()
             .orElse(0);
-    return new Totals(compared, standing.entries.get(), standing.bytes.get());
+    return new Totals(compared, state.entries.get(), state.bytes.get());
   }
 
   /**
-   * Returns whether a replica has heard of everything that some others had, when they knew an epoch
-   * of the catalog already.
+   * Returns whether a local replica has completed a session with each of the given peers since that
+   * peer reached a catalog epoch.
    */
-  public boolean hasHeard(long group, Collection<String> ids, long epoch) {
-    RepairState standing = standing(group);
+  public boolean hasSynced(long group, Collection<String> ids, long epoch) {
+    RepairState state = state(group);
     return ids.stream()
         .allMatch(
             id -> {
-              Pair pair = standing.pairs.get(id);
-              return pair != null && pair.heardNanos != 0 && pair.epoch >= epoch;
+              PeerState peer = state.peers.get(id);
+              return peer != null && peer.syncedNanos != 0 && peer.epoch >= epoch;
             });
   }
 
   /**
-   * Makes comparisons with another node urgent until {@link #hasHeard} holds for an epoch. Under
-   * constant writes the routine ones are rarely complete.
+   * Makes the sessions with a peer urgent until {@link #hasSynced} holds for an epoch. Under
+   * constant writes, routine sessions are rarely complete.
    */
-  public void hurry(long group, String id, long epoch) {
-    RepairState standing = standings.get(group);
-    Pair pair = standing == null ? null : standing.pairs.get(id);
-    if (pair != null) {
-      pair.awaitedEpoch = epoch;
+  public void prioritize(long group, String id, long epoch) {
+    RepairState state = states.get(group);
+    PeerState peer = state == null ? null : state.peers.get(id);
+    if (peer != null) {
+      peer.awaitedEpoch = epoch;
     }
   }
 
-  /** Takes note up to when another node has heard of everything here. */
-  void heard(EventualReplica replica, String node, long hybridTime) {
-    standing(replica.group())
-        .pairs
+  /** Records the hybrid time up to which a peer has all of a local replica's writes. */
+  void recordPeerProgress(EventualReplica replica, String node, long hybridTime) {
+    state(replica.group())
+        .peers
         .forEach(
-            (id, pair) -> {
+            (id, peer) -> {
               if (node.equals(Members.name(id))) {
-                pair.told = Math.max(pair.told, hybridTime);
+                peer.sharedUntil = Math.max(peer.sharedUntil, hybridTime);
               }
             });
   }
 
-  /** Begins what is due. Call it every 10 to 50 ms. */
+  /** Starts the sessions that are due. Should be called every 10 to 50 ms. */
   public void tick(Collection<EventualReplica> replicas) {
     long now = clock.nanos();
     for (EventualReplica replica : replicas) {
       if (replica.isRetired()) {
         continue;
       }
-      RepairState standing = standing(replica.group());
+      RepairState state = state(replica.group());
       Members members = replica.configuration().members();
-      Set<String> there = new HashSet<>(Set.of(others.self()));
+      Set<String> live = new HashSet<>(Set.of(others.self()));
       for (String id : members.all()) {
         if (!id.equals(others.self())) {
-          Pair pair = standing.pairs.computeIfAbsent(id, unseen -> new Pair());
-          look(replica, standing, id, pair, now);
-          if (others.isThere(id)) {
-            there.add(id);
+          PeerState peer = state.peers.computeIfAbsent(id, unseen -> new PeerState());
+          checkPeer(replica, state, id, peer, now);
+          if (others.isLive(id)) {
+            live.add(id);
           }
         }
       }
-      standing.pairs.keySet().retainAll(members.all());
-      judge(standing, members, there, now);
-      remember(replica, standing);
+      state.peers.keySet().retainAll(members.all());
+      updateBehind(state, members, live, now);
+      advancePurgeTime(replica, state);
     }
   }
 
-  private void look(EventualReplica replica, RepairState standing, String id, Pair pair, long now) {
-    boolean isThere = others.isThere(id);
-    if (isThere && !pair.wasThere) {
-      pair.isUrgent = true;
-      // Who is back says only after a moment that he has to catch up.
-      pair.nextNanos = isBehind(replica.group()) ? now : now + SETTLING.toNanos() / 2;
+  private void checkPeer(
+      EventualReplica replica, RepairState state, String id, PeerState peer, long now) {
+    boolean isLive = others.isLive(id);
+    if (isLive && !peer.wasLive) {
+      peer.isUrgent = true;
+      // Give a returning peer time to announce that it is catching up.
+      peer.nextNanos = isBehind(replica.group()) ? now : now + SETTLE_TIME.toNanos() / 2;
     }
-    pair.wasThere = isThere;
-    if (now - pair.heardNanos >= LONGEST.toNanos()) {
-      pair.isUrgent = true;
+    peer.wasLive = isLive;
+    if (now - peer.syncedNanos >= MAX_UNSYNCED_TIME.toNanos()) {
+      peer.isUrgent = true;
     }
-    if (pair.epoch < Math.max(replica.configuration().since(), pair.awaitedEpoch)) {
-      // A move waits until all that are concerned have heard of each other since it began.
-      pair.isUrgent = true;
-      pair.nextNanos = Math.min(pair.nextNanos, pair.triedNanos + PAUSE.toNanos());
+    if (peer.epoch < Math.max(replica.configuration().since(), peer.awaitedEpoch)) {
+      // A move waits for a complete session that is newer than the move.
+      peer.isUrgent = true;
+      peer.nextNanos = Math.min(peer.nextNanos, peer.attemptedNanos + RETRY_DELAY.toNanos());
     }
-    // Whoever catches up has little of his own, and will be like the others soon.
-    boolean isWorthIt = !others.isBehind(id, replica.group()) || isBehind(replica.group());
-    if (isThere
-        && isWorthIt
-        && !standing.isBusy
-        && now - pair.nextNanos >= 0
-        && busy.size() < MAX_AT_ONCE) {
-      // From one after the other, so that nothing comes twice.
-      standing.isBusy = true;
-      pair.triedNanos = now;
-      busy.add(pair);
-      new AntiEntropySession(tools, replica, standing, id, pair).begin();
-    }
-  }
-
-  /** Who had no majority may have missed what the others did. */
-  private void judge(RepairState standing, Members members, Set<String> there, long now) {
-    if (!members.isMajority(there)) {
-      standing.behindNanos = Math.max(1, now);
-    } else if (standing.behindNanos != 0
-        && there.stream()
-            .filter(id -> !id.equals(others.self()))
-            .map(standing.pairs::get)
-            .allMatch(pair -> pair.heardNanos - standing.behindNanos > 0)) {
-      standing.behindNanos = 0;
+    // Skip a peer that is catching up: it has few writes of its own and will converge soon.
+    boolean isUseful = !others.isBehind(id, replica.group()) || isBehind(replica.group());
+    if (isLive
+        && isUseful
+        && !state.isBusy
+        && now - peer.nextNanos >= 0
+        && busy.size() < MAX_SESSIONS) {
+      // Sync with one peer at a time, so that no write is fetched twice.
+      state.isBusy = true;
+      peer.attemptedNanos = now;
+      busy.add(peer);
+      new AntiEntropySession(context, replica, state, id, peer).begin();
     }
   }
 
   /**
-   * Removals are forgotten that all have heard of twice: after the first time one of them may have
-   * got the entry back from another one that had not heard yet.
+   * Marks a replica as behind while it cannot reach a majority, and clears the mark once it has
+   * synced with all live peers.
    */
-  private void remember(EventualReplica replica, RepairState standing) {
-    long told =
-        standing.pairs.values().stream().mapToLong(pair -> pair.told).min().orElse(stamps.now());
-    if (told > standing.mark) {
-      // A removal may arrive with a stamp from before the mark.
-      replica.know(standing.lastMark - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
-      standing.lastMark = standing.mark;
-      standing.mark = stamps.now();
+  private void updateBehind(RepairState state, Members members, Set<String> live, long now) {
+    if (!members.isMajority(live)) {
+      state.behindNanos = Math.max(1, now);
+    } else if (state.behindNanos != 0
+        && live.stream()
+            .filter(id -> !id.equals(others.self()))
+            .map(state.peers::get)
+            .allMatch(peer -> peer.syncedNanos - state.behindNanos > 0)) {
+      state.behindNanos = 0;
+    }
+  }
+
+  /**
+   * Advances the time before which tombstones may be purged. Every peer must have synced past a
+   * tombstone twice, because after the first round a replica may have got the deleted entry back
+   * from a peer that did not have the tombstone yet.
+   */
+  private void advancePurgeTime(EventualReplica replica, RepairState state) {
+    long sharedUntil =
+        state.peers.values().stream()
+            .mapToLong(peer -> peer.sharedUntil)
+            .min()
+            .orElse(stamps.now());
+    if (sharedUntil > state.mark) {
+      // A tombstone may arrive late, with a stamp from before the mark.
+      replica.allowPurgeBefore(state.lastMark - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
+      state.lastMark = state.mark;
+      state.mark = stamps.now();
     }
   }
 }

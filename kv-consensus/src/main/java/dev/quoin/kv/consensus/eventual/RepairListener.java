@@ -1,16 +1,14 @@
 package dev.quoin.kv.consensus.eventual;
 
-/**
- * Is told what replicas of eventual shards had from others. Called on any thread; must not block.
- */
+/** Receives the results of anti-entropy. May be called on any thread and must not block. */
 public interface RepairListener {
   /**
-   * A comparison has ended in which this node lacked something.
+   * Called after a session that transferred any data.
    *
-   * @param group the number of the group
-   * @param node the name of the node that had it
-   * @param entries how many writes those were
-   * @param bytes what was sent for it, in both directions
+   * @param group the group's number
+   * @param node the name of the peer
+   * @param entries the number of missing writes that were fetched, possibly 0
+   * @param bytes the bytes transferred in both directions
    */
   void repaired(long group, String node, int entries, long bytes);
 }

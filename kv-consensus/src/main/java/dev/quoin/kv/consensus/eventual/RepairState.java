@@ -5,50 +5,57 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** How a replica stands with those of other nodes. What is not volatile is for one thread. */
+/**
+ * The anti-entropy state of one local replica. Non-volatile fields are accessed by one thread at a
+ * time.
+ */
 final class RepairState {
-  /** How the replica stands with that of another node. */
-  static final class Pair {
-    /** Whether that node was there at the last look. */
-    volatile boolean wasThere;
+  /** The replica's state with respect to one peer. */
+  static final class PeerState {
+    /** Whether the peer was live at the last tick. */
+    volatile boolean wasLive;
 
-    /** Whether everything that differs is to be had, and not only what has done so for a while. */
+    /** Whether to fetch every differing bucket, not only those unchanged since the last session. */
     boolean isUrgent = true;
 
     long nextNanos;
-    long triedNanos;
+    long attemptedNanos;
 
-    /** How often something differed, and there was nothing to be had. */
-    int vain;
+    /** The number of consecutive sessions in which buckets differed but no write was missing. */
+    int fruitlessRounds;
 
-    long @Nullable [] own;
-    long @Nullable [] its;
+    long @Nullable [] localSums;
+    long @Nullable [] remoteSums;
 
-    /** When the last complete comparison began. */
-    volatile long heardNanos;
+    /** When the last complete session began, or 0 if there was none. */
+    volatile long syncedNanos;
 
-    /** Its epoch then, and its hybrid time. */
+    /** The catalog epoch that the peer reported in the last complete session. */
     volatile long epoch;
 
-    volatile long heard;
+    /** The peer's hybrid time up to which the local replica has all of its writes. */
+    volatile long fetchedUntil;
 
-    /** A move waits for a complete comparison in this epoch or a later one. */
+    /** The minimum epoch in which a move needs a complete session. */
     volatile long awaitedEpoch;
 
-    /** Up to when it has heard of everything here. */
-    volatile long told;
+    /** The hybrid time up to which the peer has all of the local replica's writes. */
+    volatile long sharedUntil;
   }
 
-  final Map<String, Pair> pairs = new ConcurrentHashMap<>();
+  final Map<String, PeerState> peers = new ConcurrentHashMap<>();
 
-  /** Since when it may lack something; it does not if that is 0. */
+  /** The last time at which the replica may have missed writes, or 0 if it has caught up. */
   volatile long behindNanos;
 
   volatile boolean isBusy;
-  volatile boolean isAddingUp;
+  volatile boolean isComputingDigest;
   final AtomicLong entries = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
+
+  /** The last two hybrid times that the peers had to sync past before tombstones are purged. */
   long lastMark;
+
   long mark;
 
   RepairState(long now) {

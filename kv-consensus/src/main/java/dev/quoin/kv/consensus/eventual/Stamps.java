@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.Collection;
 
 /**
- * Stamps writes, each later than all that this node has heard of. Versions are times and no
- * counters: with counters, five writes of a node that was cut off would beat a later one of the
- * others. Thread-safe.
+ * The hybrid clock that stamps eventual writes, each later than any write this node has seen.
+ * Versions are times rather than counters; with counters, five writes on a partitioned node would
+ * beat one later write elsewhere. Thread-safe.
  */
 public final class Stamps {
-  /** Replicas reject a stamped write that is older. Far less than removals are remembered. */
+  /** The maximum age of a client's stamp, which is far below the lifetime of a tombstone. */
   public static final Duration MAX_AGE = Duration.ofMinutes(5);
 
   private final HybridLogicalClock clock;
@@ -23,9 +23,9 @@ public final class Stamps {
   private final int node;
 
   /**
-   * Makes stamps.
+   * Creates a clock.
    *
-   * @param name that of this node, which decides between writes of the same moment
+   * @param name this node's name, whose hash breaks ties between writes with the same time
    */
   public Stamps(Clock clock, String name) {
     this.time = clock;
@@ -43,17 +43,17 @@ public final class Stamps {
     return clock.next();
   }
 
-  /** Returns the time of this node alone, by which entries expire. */
+  /** Returns the wall-clock time in hybrid format, ignoring observed stamps. Used for expiry. */
   long wall() {
     return HybridLogicalClock.at(time.wallMillis());
   }
 
-  /** Returns the hybrid time of now. */
+  /** Returns the current hybrid time. */
   public long now() {
     return clock.now();
   }
 
-  /** Takes note of a time, so that later stamps are greater. */
+  /** Advances the clock so that later stamps are greater than {@code hybridTime}. */
   public void observe(long hybridTime) {
     clock.observe(hybridTime);
   }

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tells other nodes of fast writes, many in one message: what came since the last {@link #tick}.
- * Nothing is kept for a node that is not there, or too slow; it finds out by {@link Repair} what it
- * lacks. Thread-safe.
+ * Pushes fast writes to the other replicas, batched per {@link #tick}. There is no hinted handoff:
+ * writes for an unreachable or slow node are dropped, and that node fetches them later through
+ * {@link Repair}. Thread-safe.
  */
 public final class WriteFeed {
   private static final long MAX_QUEUED_BYTES = 32L << 20;
@@ -25,14 +25,14 @@ public final class WriteFeed {
 
   private record Write(long group, List<Cell> cells, long bytes) {}
 
-  private final class Way {
+  private final class PeerQueue {
     final String id;
     final Queue<Write> queue = new ConcurrentLinkedQueue<>();
     final AtomicLong bytes = new AtomicLong();
     final SerialTask sending = new SerialTask(this::send);
     volatile boolean isBusy;
 
-    Way(String id) {
+    PeerQueue(String id) {
       this.id = id;
     }
 
@@ -40,7 +40,7 @@ public final class WriteFeed {
       String node = others.name(id);
       if (isBusy || queue.isEmpty()) {
         return;
-      } else if (node == null || !others.isThere(id)) {
+      } else if (node == null || !others.isLive(id)) {
         queue.clear();
         bytes.set(0);
         return;
@@ -59,9 +59,9 @@ public final class WriteFeed {
       isBusy = true;
       var unused =
           calls
-              .tell(node, next, clock.nanos() + TIMEOUT.toNanos())
+              .push(node, next, clock.nanos() + TIMEOUT.toNanos())
               .whenComplete(
-                  (answer, failure) -> {
+                  (response, failure) -> {
                     isBusy = false;
                     if (bytes.get() >= MESSAGE_BYTES) {
                       sending.run();
@@ -73,30 +73,30 @@ public final class WriteFeed {
   private final EventualCalls calls;
   private final PeerDirectory others;
   private final Clock clock;
-  private final Map<String, Way> ways = new ConcurrentHashMap<>();
+  private final Map<String, PeerQueue> queues = new ConcurrentHashMap<>();
 
-  /** Makes a feed that has told nobody of anything. */
+  /** Creates a feed with empty queues. */
   public WriteFeed(EventualCalls calls, PeerDirectory others, Clock clock) {
     this.calls = calls;
     this.others = others;
     this.clock = clock;
   }
 
-  void tell(String id, long group, List<Cell> cells) {
-    Way way = ways.computeIfAbsent(id, Way::new);
+  void push(String id, long group, List<Cell> cells) {
+    PeerQueue peer = queues.computeIfAbsent(id, PeerQueue::new);
     long size = PendingWrites.bytes(cells);
-    if (way.bytes.addAndGet(size) > MAX_QUEUED_BYTES) {
-      way.bytes.addAndGet(-size);
+    if (peer.bytes.addAndGet(size) > MAX_QUEUED_BYTES) {
+      peer.bytes.addAndGet(-size);
       return;
     }
-    way.queue.add(new Write(group, cells, size));
-    if (way.bytes.get() >= MESSAGE_BYTES) {
-      way.sending.run();
+    peer.queue.add(new Write(group, cells, size));
+    if (peer.bytes.get() >= MESSAGE_BYTES) {
+      peer.sending.run();
     }
   }
 
-  /** Sends what there is. Call it every 10 to 50 ms. */
+  /** Sends the queued writes. Should be called every 10 to 50 ms. */
   public void tick() {
-    ways.values().forEach(way -> way.sending.run());
+    queues.values().forEach(peer -> peer.sending.run());
   }
 }

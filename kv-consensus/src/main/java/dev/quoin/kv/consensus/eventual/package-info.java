@@ -1,10 +1,10 @@
 /**
- * Shards that need no leader: every replica takes writes, and of two writes of a key the later one
- * stays. {@code docs/consistency.md} says what that gives and costs.
+ * Leaderless, Dynamo-style shards: every replica accepts writes, and the last write of a key wins.
+ * {@code docs/consistency.md} describes the guarantees and costs.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.eventual.EventualReplica}, which has the writes; {@link
- * dev.quoin.kv.consensus.eventual.Coordinator} carries out what clients ask, and {@link
- * dev.quoin.kv.consensus.eventual.Repair} finds out what a replica lacks.
+ * <p>Start at {@link dev.quoin.kv.consensus.eventual.EventualReplica}, which stores the writes.
+ * {@link dev.quoin.kv.consensus.eventual.Coordinator} executes client requests, and {@link
+ * dev.quoin.kv.consensus.eventual.Repair} fetches the writes that a replica has missed.
  */
 @NullMarked
 package dev.quoin.kv.consensus.eventual;

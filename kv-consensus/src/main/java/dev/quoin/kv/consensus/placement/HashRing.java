@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A consistent-hash ring (Karger et al., 1997): every node has many points on the circle of 64-bit
- * hashes, and what lies at a position prefers the nodes in the order in which their points come,
- * clockwise. A node that comes or goes changes the preference of nothing but what it takes or
- * leaves. Immutable; the same for the same nodes, in whatever order they are given.
+ * A consistent-hash ring (Karger et al., 1997). Each node has many points on the ring of 64-bit
+ * hashes, and a position prefers the nodes in the clockwise order of their points. Adding or
+ * removing a node does not change the relative order of the others. Immutable, and independent of
+ * the order in which the nodes are given.
  */
 final class HashRing {
   /**
-   * How many points a node has. The largest share of the circle against the mean, over 40 rings of
-   * ten nodes each: 1.40 with 16 points, 1.20 with 64, 1.14 with 128, 1.10 with 256, 1.07 with 512.
-   * {@link Placement} evens out what is left, so that more would buy nothing.
+   * The number of points per node. Over 40 rings of ten nodes, the largest share of a ring relative
+   * to the mean was 1.40 with 16 points, 1.20 with 64, 1.14 with 128, 1.10 with 256 and 1.07 with
+   * 512. {@link Placement} evens out the rest, so more points would not help.
    */
   static final int POINTS = 128;
 
@@ -35,18 +35,18 @@ final class HashRing {
     this.nodes = distinct.size();
     for (String node : distinct) {
       for (int i = 0; i < points; i++) {
-        // Of two nodes with the same point the same one has it, whoever came first.
+        // Resolve a collision by name, so that the result does not depend on insertion order.
         ring.merge(position(node + "/" + i), node, (a, b) -> a.compareTo(b) < 0 ? a : b);
       }
     }
   }
 
-  /** Returns the position of a name on the circle. */
+  /** Returns the position of a name on the ring. */
   static long position(String name) {
     return KeyHash.of(Bytes.utf8(name));
   }
 
-  /** Returns all nodes, those that a position prefers first. */
+  /** Returns all nodes in a position's order of preference. */
   List<String> preferences(long position) {
     Set<String> found = new LinkedHashSet<>();
     for (String node : ring.tailMap(position, true).values()) {

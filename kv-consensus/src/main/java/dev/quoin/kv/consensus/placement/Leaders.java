@@ -11,23 +11,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which group another node should lead, so that the nodes lead as evenly as the replicas
- * allow. A leader stays unless another node is better off by it.
+ * Chooses leadership transfers that spread the leaders as evenly as the placement of replicas
+ * allows. A leader is changed only if that helps to even the load.
  *
- * <p>Leadership goes from a node to one that leads at least two groups fewer, along the shortest
- * chain of groups that connects any such two. Where there is no such chain left, no other choice of
- * leaders is more even (optimal semi-matchings: Harvey, Ladner, Lovász, Tamir, 2006). A chain is
- * taken from its end: each step evens the loads or shortens the chain that is left, so that
- * everybody who goes on from what he finds comes to an end, whoever took the steps before.
+ * <p>Load moves from one node to another that leads at least two fewer groups, along the shortest
+ * chain of groups that connects such a pair. When no such chain is left, the assignment is optimal
+ * (optimal semi-matchings: Harvey, Ladner, Lovász, Tamir, 2006). A chain is applied from its end.
+ * Each step either evens the loads or shortens the remaining chain, so the process terminates even
+ * though every step is computed from scratch.
  */
 public final class Leaders {
-  /** A group, and the node that should lead it from now on. */
+  /** The transfer of a group's leadership to a node. */
   public record Handover(long group, String node) {}
 
-  /** The end of a chain of {@code length} hand-overs. */
+  /** The last transfer in a chain of {@code length} transfers. */
   private record Chain(int length, Handover end) {}
 
-  /** What each node that can lead does lead. */
+  /** The groups that each eligible node currently leads. */
   private final Map<String, List<PlacedGroup>> led = new TreeMap<>();
 
   private Leaders(Collection<String> nodes) {
@@ -35,12 +35,13 @@ public final class Leaders {
   }
 
   /**
-   * Returns the next hand-over, or null if there is none to gain by. Of groups that would do as
-   * well, that of the highest number goes: the catalog last, as its leader decides.
+   * Returns the next transfer, or null if none would improve the balance. Among equally good groups
+   * the one with the highest number is chosen, so the catalog, whose leader runs this algorithm,
+   * moves last.
    *
-   * @param groups the groups with their replicas
-   * @param leaders which node leads a group now; a group without a leader stays without
-   * @param nodes the nodes that can lead: that live and are not about to go
+   * @param groups the groups and their replicas
+   * @param leaders the current leader of each group; groups without a leader are ignored
+   * @param nodes the nodes that are eligible to lead: live and not shutting down
    */
   public static @Nullable Handover next(
       Collection<PlacedGroup> groups, Map<Long, String> leaders, Collection<String> nodes) {
@@ -51,15 +52,15 @@ public final class Leaders {
         .filter(group -> leaders.containsKey(group.group()))
         .forEach(group -> now.led.getOrDefault(leaders.get(group.group()), orphans).add(group));
     for (PlacedGroup orphan : orphans) {
-      String heir = now.leastLoaded(orphan.replicas());
-      if (heir != null) {
-        return new Handover(orphan.group(), heir);
+      String successor = now.leastLoaded(orphan.replicas());
+      if (successor != null) {
+        return new Handover(orphan.group(), successor);
       }
     }
-    return now.even();
+    return now.rebalance();
   }
 
-  private @Nullable Handover even() {
+  private @Nullable Handover rebalance() {
     List<String> byLoad = new ArrayList<>(led.keySet());
     byLoad.sort(Comparator.comparingInt(this::load).reversed());
     Chain shortest = null;
@@ -75,24 +76,27 @@ public final class Leaders {
     return shortest == null ? null : shortest.end;
   }
 
-  /** Searches breadth first, from node to node over the groups that the former leads. */
+  /**
+   * Finds the shortest chain by breadth-first search. Edges run from a group's leader to its other
+   * replicas.
+   */
   private @Nullable Chain chain(String start) {
     Set<String> seen = new HashSet<>(Set.of(start));
     Set<String> reached = Set.of(start);
     for (int length = 1; !reached.isEmpty(); length++) {
       Map<String, Long> next = new TreeMap<>();
-      for (String giver : reached) {
-        for (PlacedGroup group : led.getOrDefault(giver, List.of())) {
-          for (String taker : group.replicas()) {
-            if (led.containsKey(taker) && !seen.contains(taker)) {
-              next.putIfAbsent(taker, group.group());
+      for (String source : reached) {
+        for (PlacedGroup group : led.getOrDefault(source, List.of())) {
+          for (String target : group.replicas()) {
+            if (led.containsKey(target) && !seen.contains(target)) {
+              next.putIfAbsent(target, group.group());
             }
           }
         }
       }
-      String taker = leastLoaded(next.keySet());
-      if (taker != null && load(taker) <= load(start) - 2) {
-        return new Chain(length, new Handover(next.getOrDefault(taker, 0L), taker));
+      String target = leastLoaded(next.keySet());
+      if (target != null && load(target) <= load(start) - 2) {
+        return new Chain(length, new Handover(next.getOrDefault(target, 0L), target));
       }
       seen.addAll(next.keySet());
       reached = next.keySet();

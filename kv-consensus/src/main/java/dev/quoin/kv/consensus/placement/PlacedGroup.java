@@ -5,12 +5,12 @@ import java.util.List;
 /**
  * A group and the nodes that hold its replicas.
  *
- * @param group its number
- * @param pool the name of its pool, over which replicas are spread for themselves
- * @param replicas the nodes, distinct
+ * @param group the group's number
+ * @param pool the name of its pool; each pool is balanced separately
+ * @param replicas the distinct ids of the nodes
  */
 public record PlacedGroup(long group, String pool, List<String> replicas) {
-  /** Keeps a copy. */
+  /** Copies the list. */
   public PlacedGroup {
     replicas = List.copyOf(replicas);
   }

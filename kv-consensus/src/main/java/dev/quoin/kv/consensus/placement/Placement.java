@@ -9,25 +9,24 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which nodes hold which groups.
+ * Assigns the replicas of groups to nodes.
  *
- * <p>A group prefers nodes in the order of the {@link HashRing}. The ring alone would load them
- * unevenly, with a dozen shards very much so; therefore no node takes more than its even share of a
- * pool (consistent hashing with bounded loads: Mirrokni, Thorup, Zadimoghaddam, 2018), and what is
- * placed stays where it is unless its node is out of use or has two replicas more than another.
- * Afterwards
+ * <p>A group prefers nodes in the order of the {@link HashRing}. The ring alone would load the
+ * nodes unevenly, especially with only a dozen shards, so no node gets more than its even share of
+ * a pool (consistent hashing with bounded loads: Mirrokni, Thorup, Zadimoghaddam, 2018). An
+ * existing replica stays in place unless its node is unusable or has two more replicas than another
+ * node. In the result:
  *
  * <ul>
- *   <li>each group has as many replicas as asked for, on distinct nodes, or as many as there are
- *       nodes;
- *   <li>of any two nodes none has over one replica more than the other, within each pool and in
- *       total;
- *   <li>a node that was added has got replicas from others and nothing else has moved; what a
- *       removed one held has gone elsewhere, and hardly anything else has moved.
+ *   <li>each group has the requested number of replicas on distinct nodes, or one on every node if
+ *       there are too few nodes;
+ *   <li>the replica counts of any two nodes differ by at most one, within each pool and in total;
+ *   <li>adding a node moves replicas only to that node, and removing a node moves little besides
+ *       that node's replicas.
  * </ul>
  */
 public final class Placement {
-  /** How many replicas a group has, where there are nodes for them. */
+  /** The replication factor, provided that the cluster has enough nodes. */
   public static final int COPIES = 3;
 
   private final Set<String> usable;
@@ -58,11 +57,11 @@ public final class Placement {
   }
 
   /**
-   * Returns the same groups in the order of their numbers, with the replicas they should have.
+   * Returns the groups, sorted by number, with the replicas that they should have.
    *
-   * @param groups the groups with the replicas they have; none for a new one
+   * @param groups the groups with their current replicas; a new group has none
    * @param nodes the nodes that may hold replicas
-   * @param copies how many replicas a group is to have
+   * @param copies the desired number of replicas per group
    */
   public static List<PlacedGroup> place(
       Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
@@ -70,8 +69,8 @@ public final class Placement {
   }
 
   /**
-   * Returns the moves that lead from what is there to what should be, those of the groups with the
-   * fewest usable replicas first.
+   * Returns the moves from the current placement to the desired one, starting with the groups that
+   * have the fewest usable replicas.
    */
   public static List<Move> moves(
       Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
@@ -97,7 +96,7 @@ public final class Placement {
       added.removeAll(slot.group.replicas());
       List<String> removed = new ArrayList<>(slot.group.replicas());
       removed.removeAll(slot.replicas);
-      // Those out of use go first.
+      // Remove the replicas on unusable nodes first.
       removed.sort(Comparator.comparing(usable::contains));
       for (int i = 0; i < Math.max(added.size(), removed.size()); i++) {
         moves.add(
@@ -124,15 +123,15 @@ public final class Placement {
     }
     for (Map.Entry<String, Loads> pool : pools.entrySet()) {
       while (pool.getValue().spread() > 1) {
-        even(pool.getValue(), Set.of(pool.getKey()));
+        rebalance(pool.getValue(), Set.of(pool.getKey()));
       }
     }
     while (total.spread() > 1) {
-      even(total, pools.keySet());
+      rebalance(total, pools.keySet());
     }
   }
 
-  /** Drops the replica on the fullest node. */
+  /** Drops the group's replica on the most loaded node. */
   private void drop(Slot slot) {
     Loads pool = loads(slot);
     String fullest = slot.replicas.get(0);
@@ -146,7 +145,10 @@ public final class Placement {
     count(slot, fullest, -1);
   }
 
-  /** Adds a replica on the first node on the ring that has room, or on the emptiest one. */
+  /**
+   * Adds a replica on the first preferred node that is below its share, or else on the least loaded
+   * one.
+   */
   private void add(Slot slot) {
     Loads pool = loads(slot);
     int share = (pool.groups * wanted + usable.size() - 1) / usable.size();
@@ -163,20 +165,21 @@ public final class Placement {
       }
     }
     if (chosen == null) {
-      throw new IllegalStateException("no node for " + slot.group + " of " + usable);
+      throw new IllegalStateException(
+          "cannot place a replica of " + slot.group + " on any of " + usable);
     }
     slot.replicas.add(chosen);
     count(slot, chosen, 1);
   }
 
   /**
-   * Moves one replica from a fullest node to an emptiest one. There always is one to move: the
-   * fuller node holds a group that the emptier one does not. In total, it is of a pool of which the
-   * fuller one holds more, so that no pool gets uneven.
+   * Moves one replica from a most loaded node to a least loaded one. Such a replica always exists,
+   * because the first node holds a group that the second does not. When balancing the totals, it
+   * comes from a pool of which the first node holds more, so that every pool stays balanced.
    */
-  private void even(Loads loads, Set<String> within) {
-    int most = loads.most();
-    int least = loads.least();
+  private void rebalance(Loads loads, Set<String> within) {
+    int maxLoad = loads.maxLoad();
+    int minLoad = loads.minLoad();
     Slot best = null;
     String from = "";
     String to = "";
@@ -185,8 +188,8 @@ public final class Placement {
       if (within.contains(slot.group.pool())) {
         for (String full : slot.replicas) {
           for (String empty : slot.preferences) {
-            if (loads.of(full) == most
-                && loads.of(empty) == least
+            if (loads.of(full) == maxLoad
+                && loads.of(empty) == minLoad
                 && loads(slot).of(full) > loads(slot).of(empty)
                 && !slot.replicas.contains(empty)
                 && cost(slot, full, empty) < bestCost) {
@@ -200,7 +203,8 @@ public final class Placement {
       }
     }
     if (best == null) {
-      throw new IllegalStateException("nothing to move within " + within + " of " + usable);
+      throw new IllegalStateException(
+          "cannot find a replica to move in pools " + within + " on nodes " + usable);
     }
     best.replicas.set(best.replicas.indexOf(from), to);
     count(best, from, -1);
@@ -208,13 +212,13 @@ public final class Placement {
   }
 
   /**
-   * Of several replicas the best to move is one that is not there yet, since that costs nothing;
-   * then one that makes the totals more even; then one whose group prefers the new node.
+   * Ranks a candidate move. The cheapest moves a replica that is only planned and has no data yet;
+   * ties go to the move that evens the totals most, then to the group's preferred node.
    */
   private long cost(Slot slot, String from, String to) {
-    long there = slot.group.replicas().contains(from) ? 1 : 0;
-    long totals = (long) total.most() - total.of(from) + total.of(to);
-    return there << 62 | totals << 31 | slot.preferences.indexOf(to);
+    long hasData = slot.group.replicas().contains(from) ? 1 : 0;
+    long totals = (long) total.maxLoad() - total.of(from) + total.of(to);
+    return hasData << 62 | totals << 31 | slot.preferences.indexOf(to);
   }
 
   private Loads loads(Slot slot) {
@@ -238,7 +242,7 @@ public final class Placement {
     }
   }
 
-  /** How many replicas each node has. */
+  /** The number of replicas on each node. */
   private static final class Loads {
     private final Map<String, Integer> byNode = new TreeMap<>();
     int groups;
@@ -255,16 +259,16 @@ public final class Placement {
       byNode.merge(node, change, Integer::sum);
     }
 
-    int most() {
+    int maxLoad() {
       return byNode.values().stream().mapToInt(Integer::intValue).max().orElse(0);
     }
 
-    int least() {
+    int minLoad() {
       return byNode.values().stream().mapToInt(Integer::intValue).min().orElse(0);
     }
 
     int spread() {
-      return most() - least();
+      return maxLoad() - minLoad();
     }
   }
 }

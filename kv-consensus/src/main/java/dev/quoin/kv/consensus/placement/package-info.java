@@ -1,12 +1,12 @@
 /**
- * Which nodes hold which groups, and which of them lead: pure functions of what is there now and
- * which nodes may be used.
+ * Pure functions that decide which nodes hold and lead each group, given the current placement and
+ * the usable nodes.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.placement.Placement}. May use {@code spi.routing} and
- * {@code kv-api} only; nodes are opaque texts, which carry their incarnation.
+ * <p>Start at {@link dev.quoin.kv.consensus.placement.Placement}. May use only {@code spi.routing}
+ * and {@code kv-api}. Node ids are opaque strings that include the incarnation.
  *
- * <p>What comes out is proposed to the catalog, which records it. It is never worked out again
- * where a log is applied, so that these functions may get better from one version to the next.
+ * <p>The results are proposed to the catalog, which records them. They are never recomputed when
+ * the log is applied, so these functions may change between releases.
  */
 @NullMarked
 package dev.quoin.kv.consensus.placement;

@@ -18,12 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the transactions that this node coordinates, and finds those that no node does. A wrong
- * answer costs time but never safety: only the deciding group commits or aborts. Thread-safe.
+ * Tracks the transactions that this node coordinates, and finds orphans, which have no coordinator.
+ * A wrong result costs time but is safe, because only the deciding group commits or aborts a
+ * transaction. Thread-safe.
  */
 public final class Coordinators {
-  /** A node that does not answer in this time coordinates nothing. */
-  private static final Duration ANSWER = Duration.ofMillis(750);
+  /** A node that does not respond within this time is assumed to coordinate no transaction. */
+  private static final Duration QUERY_TIMEOUT = Duration.ofMillis(750);
 
   private final PeerCalls calls;
   private final Clock clock;
@@ -35,7 +36,7 @@ public final class Coordinators {
     calls.serve(Kind.COORDINATED, (from, request) -> serve(request));
   }
 
-  /** Claims a transaction for this node until the returned task is run. */
+  /** Registers this node as a transaction's coordinator until the returned task is run. */
   public Runnable claim(TransactionId id) {
     own.add(id);
     return () -> own.remove(id);
@@ -46,7 +47,10 @@ public final class Coordinators {
         encode(decode(request).stream().filter(own::contains).toList()));
   }
 
-  /** Returns those of some transactions that neither this node nor one of {@code nodes} claims. */
+  /**
+   * Returns the transactions in {@code ids} that neither this node nor any of {@code nodes}
+   * coordinates.
+   */
   public CompletableFuture<List<TransactionId>> orphans(
       List<TransactionId> ids, Collection<String> nodes) {
     List<TransactionId> foreign = without(ids, own);
@@ -58,15 +62,15 @@ public final class Coordinators {
     for (String node : nodes) {
       CompletableFuture<List<TransactionId>> claimed =
           calls
-              .call(node, Kind.COORDINATED, request, clock.nanos() + ANSWER.toNanos())
+              .call(node, Kind.COORDINATED, request, clock.nanos() + QUERY_TIMEOUT.toNanos())
               .thenApply(Coordinators::decode)
               .exceptionally(failure -> isEarlierRelease(failure) ? foreign : List.of());
-      orphans = orphans.thenCombine(claimed, (left, its) -> without(left, Set.copyOf(its)));
+      orphans = orphans.thenCombine(claimed, (left, remote) -> without(left, Set.copyOf(remote)));
     }
     return orphans;
   }
 
-  /** Such a node cannot tell, and may coordinate any of them. */
+  /** Returns whether a node predates this query, and so might coordinate any transaction. */
   private static boolean isEarlierRelease(Throwable failure) {
     return Failure.of(failure).code() == ErrorCode.UNSUPPORTED;
   }

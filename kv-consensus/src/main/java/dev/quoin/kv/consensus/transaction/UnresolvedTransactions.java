@@ -24,21 +24,21 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Ends transactions over several groups whose own node has not, as it died or is slow: whoever
- * leads a group does so for what that group holds or has decided. For one thread at a time.
+ * Completes cross-shard transactions whose coordinator has failed or is too slow. Each group's
+ * leader resolves the group's prepared transactions and propagates its decisions. Not thread-safe.
  */
 public final class UnresolvedTransactions {
-  /** How old a lock is before the nodes are asked whether one still coordinates its transaction. */
-  private static final Duration SUSPECT = Duration.ofMillis(200);
+  /** The age of a lock at which the nodes are asked whether its transaction has a coordinator. */
+  private static final Duration ORPHAN_CHECK_AFTER = Duration.ofMillis(200);
 
-  /** How old a lock is before its transaction is ended, whatever its coordinator says. */
-  private static final Duration OVERDUE = Duration.ofSeconds(3);
+  /** The age of a lock at which its transaction is resolved even if it has a coordinator. */
+  private static final Duration RESOLVE_AFTER = Duration.ofSeconds(3);
 
-  /** How old a decision is before its group sees to it that all others hear of it. */
-  private static final Duration FORGETTING = Duration.ofSeconds(5);
+  /** The age of a decision at which it is resent to all participants and then forgotten. */
+  private static final Duration FORGET_AFTER = Duration.ofSeconds(5);
 
-  private static final Duration ANSWER = Duration.ofSeconds(5);
-  private static final int AT_ONCE = 256;
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_IN_FLIGHT = 256;
 
   private static final System.Logger LOG = System.getLogger(UnresolvedTransactions.class.getName());
 
@@ -46,7 +46,7 @@ public final class UnresolvedTransactions {
   private final LongFunction<Shard> shards;
   private final Set<Work> inFlight = ConcurrentHashMap.newKeySet();
 
-  /** When this node first saw each lock: the clock that stamped it may be wrong. */
+  /** When this node first saw each lock. The lock's own timestamp may come from a wrong clock. */
   private Map<Work, Long> seenNanos = Map.of();
 
   private record Work(long group, TransactionId id) {}
@@ -57,9 +57,9 @@ public final class UnresolvedTransactions {
   }
 
   /**
-   * Begins what there is to do.
+   * Starts the recovery work that is due.
    *
-   * @param orphans finds those of some transactions that no node coordinates
+   * @param orphans selects the transactions that have no coordinator
    */
   public void tick(
       Collection<GroupReplica> replicas,
@@ -75,18 +75,22 @@ public final class UnresolvedTransactions {
         Work lock = new Work(group, prepared.getKey());
         long since = seenNanos.getOrDefault(lock, now);
         seen.put(lock, since);
-        if (leads && now - since >= OVERDUE.toNanos()) {
+        if (leads && now - since >= RESOLVE_AFTER.toNanos()) {
           begin(lock, () -> resolve(lock, prepared.getValue()));
-        } else if (leads && now - since >= SUSPECT.toNanos() && !inFlight.contains(lock)) {
+        } else if (leads
+            && now - since >= ORPHAN_CHECK_AFTER.toNanos()
+            && !inFlight.contains(lock)) {
           suspects.put(lock, prepared.getValue());
         }
       }
       if (leads) {
-        long forgetting = replica.replica().now() - HybridLogicalClock.at(FORGETTING.toMillis());
+        long forgetBefore =
+            replica.replica().now() - HybridLogicalClock.at(FORGET_AFTER.toMillis());
         replica
             .machine()
-            .decidedBefore(forgetting)
-            .forEach((id, what) -> begin(new Work(group, id), () -> tell(group, id, what)));
+            .decidedBefore(forgetBefore)
+            .forEach(
+                (id, decision) -> begin(new Work(group, id), () -> propagate(group, id, decision)));
       }
     }
     seenNanos = seen;
@@ -110,17 +114,20 @@ public final class UnresolvedTransactions {
   }
 
   private void begin(Work work, Supplier<CompletableFuture<?>> task) {
-    if (inFlight.size() >= AT_ONCE || !inFlight.add(work)) {
+    if (inFlight.size() >= MAX_IN_FLIGHT || !inFlight.add(work)) {
       return;
     }
     var unused =
         CompletableFuture.completedFuture(work)
-            .thenCompose(its -> task.get())
+            .thenCompose(same -> task.get())
             .whenComplete(
                 (done, failure) -> {
                   inFlight.remove(work);
                   if (failure != null) {
-                    LOG.log(System.Logger.Level.DEBUG, work + " is resolved later", failure);
+                    LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "recovery of " + work + " failed and will be retried",
+                        failure);
                   }
                 });
   }
@@ -128,21 +135,23 @@ public final class UnresolvedTransactions {
   private CompletableFuture<?> resolve(Work lock, long decider) {
     return submit(decider, new Command.Abort(lock.id()))
         .thenCompose(
-            answer -> {
-              long time = answer.result() instanceof Result.Decided decided ? decided.time() : 0;
+            applied -> {
+              long time = applied.result() instanceof Result.Decided decided ? decided.time() : 0;
               return submit(lock.group(), new Command.Resolve(lock.id(), time));
             });
   }
 
-  private CompletableFuture<?> tell(long group, TransactionId id, Decision decision) {
+  private CompletableFuture<?> propagate(long group, TransactionId id, Decision decision) {
     return CompletableFuture.allOf(
             decision.others().stream()
                 .map(other -> submit(other, new Command.Resolve(id, decision.time())))
                 .toArray(CompletableFuture[]::new))
-        .thenCompose(told -> submit(group, new Command.Forget(id)));
+        .thenCompose(resolved -> submit(group, new Command.Forget(id)));
   }
 
   private CompletableFuture<Applied> submit(long group, Command command) {
-    return shards.apply(group).submit(Submission.of(command), clock.nanos() + ANSWER.toNanos());
+    return shards
+        .apply(group)
+        .submit(Submission.of(command), clock.nanos() + COMMAND_TIMEOUT.toNanos());
   }
 }

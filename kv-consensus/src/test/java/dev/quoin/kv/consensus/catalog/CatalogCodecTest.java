@@ -170,8 +170,8 @@ class CatalogCodecTest {
     "010f, kind: 15 (expected: 1 to 14)",
     "0103016e00, 1 bytes follow its end",
     "0104016e02, force: 2 (expected: 0 to 1)",
-    "01090500" + "00, move from \"\" to itself",
-    "010905" + "01610161, move from \"a\" to itself",
+    "01090500" + "00, a move adds and removes the same node \"\"",
+    "010905" + "01610161, a move adds and removes the same node \"a\"",
     "010a0503, stage: 3 (expected: 1 to 2)",
     "010c8080808008, feature level: 2147483648",
     "0102016e0001017f, endpoints: 127 (expected: 0 to 1)",
@@ -197,9 +197,9 @@ class CatalogCodecTest {
     CatalogState before = catalog.state();
     String good = hex(catalog.snapshot());
     String[][] wrong = {
-      {good.replace("016d0109", "017a0109"), "\"n\" after \"z\" (expected: in order)"},
-      {good.replace("01700165" + "0101", "01700165" + "0107"), "groups [7] are not there"},
-      {good.replace("0102" + "0007", "0102" + "0107"), "group 1 after 1 (expected: in order)"},
+      {good.replace("016d0109", "017a0109"), "\"n\" is out of order after \"z\""},
+      {good.replace("01700165" + "0101", "01700165" + "0107"), "unknown group among [7]"},
+      {good.replace("0102" + "0007", "0102" + "0107"), "group 1 is out of order after group 1"},
       {good + "00", "eventual pools: [] (expected: some of [catalog, p], in order)"},
       {good + "01" + "0171", "eventual pools: [q]"},
       {good + "01" + "0170" + "00", "stage: 0 (expected: 1 to 2)"},

@@ -51,7 +51,12 @@ class CatalogTest {
     assertThat(result).isInstanceOf(CatalogResult.Refused.class);
     CatalogResult.Refused refused = (CatalogResult.Refused) result;
     assertThat(refused.reason()).as(refused.message()).isEqualTo(reason);
-    assertThat(refused.message()).contains(why).contains("expected: ");
+    // Unless the caller quotes the message to its end, it must also give advice or valid values.
+    assertThat(refused.message())
+        .contains(why)
+        .satisfiesAnyOf(
+            message -> assertThat(message).endsWith(why),
+            message -> assertThat(message).containsAnyOf("expected: ", "; ", "must be"));
     KvException failure = refused.toException();
     assertThat(failure.code()).isEqualTo(reason.code());
     assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -70,7 +75,11 @@ class CatalogTest {
     Catalog empty = new Catalog();
     assertThat(empty.state().isBootstrapped()).isFalse();
     assertThat(empty.state().nextMove(node -> true)).isEmpty();
-    refused(empty, keyspace("users"), Refusal.NOT_BOOTSTRAPPED, "there is no cluster");
+    refused(
+        empty,
+        keyspace("users"),
+        Refusal.NOT_BOOTSTRAPPED,
+        "the cluster has not been bootstrapped yet");
     Bootstrap bootstrap = Samples.bootstrap(3, 2);
     assertThat(ask(empty, bootstrap)).isEqualTo(new CatalogResult.Accepted(1, 0));
     CatalogState state = empty.state();
@@ -81,7 +90,8 @@ class CatalogTest {
     assertThat(state.keyspaces().get("default").number()).isEqualTo(1);
     assertThat(state.usable()).containsExactly("n1#1", "n2#1", "n3#1");
     assertThat(state.nextMove(node -> true)).isEmpty();
-    refused(empty, bootstrap, Refusal.ALREADY_BOOTSTRAPPED, "the cluster is sample");
+    refused(
+        empty, bootstrap, Refusal.ALREADY_BOOTSTRAPPED, "cluster sample is already bootstrapped");
   }
 
   @Test
@@ -90,18 +100,21 @@ class CatalogTest {
     List<NewNode> twice = List.of(good.nodes().get(0), good.nodes().get(0));
     Catalog empty = new Catalog();
     refused(empty, with(good, "a b", good.nodes(), good.catalog()), Refusal.INVALID, "\"a b\"");
-    refused(empty, with(good, "c", twice, good.catalog()), Refusal.INVALID, "node n1: twice");
+    refused(
+        empty, with(good, "c", twice, good.catalog()), Refusal.INVALID, "duplicate node name n1");
     refused(empty, with(good, "c", List.of(), good.catalog()), Refusal.INVALID, "nodes: 0");
     refused(
         empty,
         with(good, "c", good.nodes(), List.of("n4#1")),
         Refusal.WRONG_STATE,
-        "catalog, replicas: [n4#1]");
+        "the replicas of catalog must be on distinct nodes among [n1#1, n2#1, n3#1], but are on"
+            + " [n4#1]");
     NewNode nowhere = new NewNode("n1", 1, 1, Map.of("native", new Endpoint("h", 0)));
     refused(
         empty, with(good, "c", List.of(nowhere), good.catalog()), Refusal.INVALID, "endpoint: h:0");
     NewNode odd = new NewNode("n1", 1, 1, Map.of("a b", new Endpoint("h", 1)));
-    refused(empty, with(good, "c", List.of(odd), good.catalog()), Refusal.INVALID, "wire: \"a b\"");
+    refused(
+        empty, with(good, "c", List.of(odd), good.catalog()), Refusal.INVALID, "protocol: \"a b\"");
   }
 
   private static Bootstrap with(Bootstrap b, String id, List<NewNode> nodes, List<String> catalog) {
@@ -124,20 +137,27 @@ class CatalogTest {
   @Test
   void keyspacesThatCannotBeAreRefused() {
     RouteRule rule = RouteRule.whole();
-    refused(keyspace("default"), Refusal.EXISTS, "keyspace: default");
+    refused(keyspace("default"), Refusal.EXISTS, "keyspace default already exists");
     refused(keyspace("-x"), Refusal.INVALID, "keyspace: \"-x\"");
     refused(new CreateKeyspace("k", "main", rule, 481, 1), Refusal.INVALID, "key limit: 481");
     refused(new CreateKeyspace("k", "main", rule, 0, 1), Refusal.INVALID, "key limit: 0");
     refused(
         new CreateKeyspace("k", "main", rule, 1, (16 << 20) + 1), Refusal.INVALID, "value limit");
-    refused(new CreateKeyspace("k", "other", rule, 1, 1), Refusal.NOT_FOUND, "pool: other");
-    refused(new CreateKeyspace("k", "catalog", rule, 1, 1), Refusal.NOT_FOUND, "pool: catalog");
-    refused(new DropKeyspace("carts"), Refusal.NOT_FOUND, "keyspace: carts");
-    refused(new DropKeyspace("default"), Refusal.INVALID, "keyspace: default");
+    refused(
+        new CreateKeyspace("k", "other", rule, 1, 1), Refusal.NOT_FOUND, "in pool other; choose");
+    refused(
+        new CreateKeyspace("k", "catalog", rule, 1, 1),
+        Refusal.NOT_FOUND,
+        "in pool catalog; choose");
+    refused(new DropKeyspace("carts"), Refusal.NOT_FOUND, "keyspace carts does not exist");
+    refused(
+        new DropKeyspace("default"),
+        Refusal.INVALID,
+        "keyspace default cannot be dropped because every cluster must have it");
     for (int i = 2; i <= ClusterCommands.MAX_KEYSPACES; i++) {
       accepted(catalog, keyspace("k" + i));
     }
-    refused(keyspace("more"), Refusal.LIMIT, "1024 keyspaces (expected: < 1024)");
+    refused(keyspace("more"), Refusal.LIMIT, "1024 keyspaces; the limit is 1024");
   }
 
   @Test
@@ -145,8 +165,12 @@ class CatalogTest {
     List<String> ids = List.of("n1#1", "n2#1");
     assertThat(accepted(catalog, new CreatePool("hot", "rocks", List.of(ids, ids)))).isEqualTo(3);
     assertThat(catalog.state().pools().get("hot").groups()).containsExactly(3L, 4L);
-    refused(new CreatePool("hot", "rocks", List.of(ids)), Refusal.EXISTS, "pool: hot");
-    refused(new CreatePool("catalog", "rocks", List.of(ids)), Refusal.EXISTS, "pool: catalog");
+    refused(
+        new CreatePool("hot", "rocks", List.of(ids)), Refusal.EXISTS, "pool hot already exists");
+    refused(
+        new CreatePool("catalog", "rocks", List.of(ids)),
+        Refusal.EXISTS,
+        "pool catalog already exists");
     refused(new CreatePool("x", "", List.of(ids)), Refusal.INVALID, "engine: \"\"");
     refused(new CreatePool("x", "rocks", List.of()), Refusal.INVALID, "shards: 0");
     refused(new CreatePool("x", "rocks", List.of(List.of())), Refusal.INVALID, "replicas: 0");
@@ -180,7 +204,7 @@ class CatalogTest {
     assertThat(accepted(catalog, register("n1", 0, 78))).isEqualTo(2);
     assertThat(stateOf("n1")).isEqualTo(NodeState.UP);
     assertThat(catalog.state().usable()).containsExactly("n1#2", "n2#1", "n3#1");
-    refused(register("n1", 1, 1), Refusal.SUPERSEDED, "node n1#1 (expected: n1#2");
+    refused(register("n1", 1, 1), Refusal.SUPERSEDED, "node n1#1 was superseded by n1#2");
     refused(register("n1", 2, 77), Refusal.SUPERSEDED, "node n1#2");
     Move move = catalog.state().nextMove(node -> true).orElseThrow();
     assertThat(move).isEqualTo(new Move(0, "n1#2", "n1#1"));
@@ -190,7 +214,7 @@ class CatalogTest {
 
   @Test
   void registrationsThatMakeNoSenseAreRefused() {
-    refused(register("n9", 3, 7), Refusal.NOT_FOUND, "node n9#3 (expected: one of cluster sample");
+    refused(register("n9", 3, 7), Refusal.NOT_FOUND, "node n9#3 is not a member of cluster sample");
     refused(register("n9", 0, 0), Refusal.INVALID, "disk: 0");
     refused(register("n 9", 0, 7), Refusal.INVALID, "node: \"n 9\"");
     refused(new RegisterNode("n9", 0, 7, 0, Map.of()), Refusal.FEATURE_LEVEL, "feature level 0");
@@ -227,15 +251,18 @@ class CatalogTest {
     assertThat(accepted(catalog, register("n4", 0, 5))).as("with an empty disk").isEqualTo(2);
     assertThat(stateOf("n4")).isEqualTo(NodeState.JOINING);
     accepted(catalog, new RemoveNode("n4"));
-    refused(new RemoveNode("n5"), Refusal.NOT_FOUND, "node: n5 (expected: of [n1, n2, n3, n4])");
+    refused(
+        new RemoveNode("n5"),
+        Refusal.NOT_FOUND,
+        "node n5 is not among the known nodes [n1, n2, n3, n4]");
   }
 
   @Test
   void copiesAreNotGivenUpUnlessForced() {
-    refused(new DrainNode("n1", false), Refusal.TOO_FEW_NODES, "without n1 2 nodes are left");
+    refused(new DrainNode("n1", false), Refusal.TOO_FEW_NODES, "draining n1 would leave 2 nodes");
     accepted(catalog, new DrainNode("n1", true));
     accepted(catalog, new DrainNode("n2", true));
-    refused(new DrainNode("n3", true), Refusal.TOO_FEW_NODES, "without n3 0 nodes are left");
+    refused(new DrainNode("n3", true), Refusal.TOO_FEW_NODES, "draining n3 would leave 0 nodes");
     accepted(catalog, new AdmitNode("n2"));
     assertThat(catalog.state().usable()).containsExactly("n2#1", "n3#1");
     carryOutMoves();
@@ -266,20 +293,29 @@ class CatalogTest {
     accepted(catalog, new StartMove(move));
     accepted(catalog, new StartMove(move));
     assertThat(catalog.state().nextMove(node -> true)).as("one at a time").isEmpty();
-    refused(new StartMove(new Move(2, "n4#1", "n2#1")), Refusal.WRONG_STATE, "under way: ");
-    refused(new FinishStep(1, Stage.REMOVING), Refusal.WRONG_STATE, "group 1, REMOVING");
-    refused(new FinishStep(2, Stage.ADDING), Refusal.WRONG_STATE, "group 2, ADDING");
+    refused(
+        new StartMove(new Move(2, "n4#1", "n2#1")),
+        Refusal.WRONG_STATE,
+        "another move is in progress: ");
+    refused(
+        new FinishStep(1, Stage.REMOVING),
+        Refusal.WRONG_STATE,
+        "group 1 has no move in stage REMOVING");
+    refused(
+        new FinishStep(2, Stage.ADDING),
+        Refusal.WRONG_STATE,
+        "group 2 has no move in stage ADDING");
     accepted(catalog, new FinishStep(1, Stage.ADDING));
     assertThat(catalog.state().groups().get(1L).replicas())
         .containsExactly("n1#1", "n2#1", "n3#1", "n4#1");
     refused(new FinishStep(1, Stage.ADDING), Refusal.WRONG_STATE, "REMOVING");
-    refused(new AbandonMove(1), Refusal.WRONG_STATE, "under way is");
+    refused(new AbandonMove(1), Refusal.WRONG_STATE, "its current move is");
     accepted(catalog, new FinishStep(1, Stage.REMOVING));
     assertThat(catalog.state().groups().get(1L).replicas()).containsExactly("n1#1", "n3#1", "n4#1");
     assertThat(catalog.state().groups().get(1L).originalMembers())
         .containsExactly("n1#1", "n2#1", "n3#1");
     assertThat(catalog.state().moves()).isEmpty();
-    refused(new FinishStep(1, Stage.REMOVING), Refusal.WRONG_STATE, "no move");
+    refused(new FinishStep(1, Stage.REMOVING), Refusal.WRONG_STATE, "its current move is none");
   }
 
   @Test
@@ -310,7 +346,7 @@ class CatalogTest {
     accepted(catalog, new AdmitNode("n4"));
     accepted(catalog, new StartMove(new Move(1, "n4#1", "n2#1")));
     accepted(catalog, new DrainNode("n4", false));
-    refused(new RemoveNode("n4"), Refusal.WRONG_STATE, "none on its way");
+    refused(new RemoveNode("n4"), Refusal.WRONG_STATE, "is part of a move");
     accepted(catalog, new AbandonMove(1));
     accepted(catalog, new RemoveNode("n4"));
     assertThat(catalog.state().groups().get(1L).replicas()).containsExactly("n1#1", "n2#1", "n3#1");
@@ -319,32 +355,39 @@ class CatalogTest {
   @Test
   void movesThatCannotBeAreRefused() {
     accepted(catalog, register("n4", 0, 4));
-    refused(new StartMove(new Move(9, "n1#1", null)), Refusal.NOT_FOUND, "group: 9");
-    refused(new StartMove(new Move(1, "n4#1", "n1#1")), Refusal.WRONG_STATE, "add: n4#1");
-    refused(new StartMove(new Move(1, "n1#1", "n2#1")), Refusal.WRONG_STATE, "add: n1#1");
+    refused(new StartMove(new Move(9, "n1#1", null)), Refusal.NOT_FOUND, "group 9 does not exist");
+    refused(
+        new StartMove(new Move(1, "n4#1", "n1#1")),
+        Refusal.WRONG_STATE,
+        "add a replica of group 1 on n4#1");
+    refused(
+        new StartMove(new Move(1, "n1#1", "n2#1")),
+        Refusal.WRONG_STATE,
+        "add a replica of group 1 on n1#1");
     accepted(catalog, new AdmitNode("n4"));
-    refused(new StartMove(new Move(1, "n4#1", "n9#1")), Refusal.WRONG_STATE, "remove: n9#1");
-    refused(new StartMove(new Move(1, "n4#1", null)), Refusal.WRONG_STATE, "copies afterwards: 4");
+    refused(
+        new StartMove(new Move(1, "n4#1", "n9#1")), Refusal.WRONG_STATE, "has no replica on n9#1");
+    refused(new StartMove(new Move(1, "n4#1", null)), Refusal.WRONG_STATE, "with 4 replicas");
     accepted(catalog, new StartMove(new Move(1, null, "n1#1")));
     accepted(catalog, new FinishStep(1, Stage.REMOVING));
     accepted(catalog, new StartMove(new Move(1, null, "n2#1")));
     accepted(catalog, new FinishStep(1, Stage.REMOVING));
-    refused(new StartMove(new Move(1, null, "n3#1")), Refusal.WRONG_STATE, "copies afterwards: 0");
+    refused(new StartMove(new Move(1, null, "n3#1")), Refusal.WRONG_STATE, "with 0 replicas");
   }
 
   @Test
   void theFeatureLevelRisesWhenAllNodesUnderstand() {
     refused(new RaiseFeatureLevel(0), Refusal.INVALID, "feature level: 0");
-    refused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n1 understands");
+    refused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n1 supports");
     for (int i = 1; i <= 3; i++) {
       accepted(catalog, new RegisterNode("n" + i, 0, i, 2, Samples.endpoints("n" + i)));
     }
     accepted(catalog, register("n4", 0, 4));
-    refused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n4 understands");
+    refused(new RaiseFeatureLevel(2), Refusal.FEATURE_LEVEL, "node n4 supports");
     accepted(catalog, new RemoveNode("n4"));
     assertThat(accepted(catalog, new RaiseFeatureLevel(2))).isEqualTo(2);
     assertThat(catalog.state().featureLevel()).isEqualTo(2);
-    refused(register("n5", 0, 5), Refusal.FEATURE_LEVEL, "it needs a newer version");
+    refused(register("n5", 0, 5), Refusal.FEATURE_LEVEL, "upgrade the node");
   }
 
   @Test

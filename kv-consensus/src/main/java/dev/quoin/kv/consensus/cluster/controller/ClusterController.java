@@ -5,11 +5,11 @@ import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.Bootstrapping;
-import dev.quoin.kv.consensus.cluster.membership.Founding;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
-import dev.quoin.kv.consensus.cluster.routing.CatalogAccess;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogBootstrap;
+import dev.quoin.kv.consensus.cluster.lifecycle.FoundingRecord;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.runtime.Clock;
@@ -19,26 +19,26 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a member does for the whole cluster when it falls to it, as it leads the catalog or a group.
- * Nothing of it is remembered: what comes next is told by the catalog, so that anybody goes on
- * where another one has ended. For one thread at a time.
+ * Runs the cluster-wide tasks that belong to the leader of the catalog or of a group. It persists
+ * nothing: each step is derived from the catalog, so a new leader continues where the old one
+ * stopped. Not thread-safe.
  */
 public final class ClusterController {
-  /** For how many heartbeats everything must have been as it is before leaders are exchanged. */
-  private static final int CALM_HEARTBEATS = 30;
+  /** How many heartbeats the cluster must be stable for before leadership is rebalanced. */
+  private static final int STABLE_HEARTBEATS = 30;
 
   private final NodeDirectory directory;
 
-  /** So long a founder that has said nothing yet is waited for. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  /** How long the bootstrap waits for a founder's first heartbeat. */
+  private static final Duration FOUNDER_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClusterOptions options;
   private final String engine;
   private final Replication replication;
-  private final PeerNodes neighbours;
-  private final Moves moves;
-  private final LeaderBalance balance;
-  private final DroppedKeyspaces dropped;
+  private final PeerNodes peerNodes;
+  private final MoveExecutor moves;
+  private final LeaderBalancer balancer;
+  private final KeyspacePurger purger;
   private final Clock clock;
   private long ledSinceNanos;
   private CompletableFuture<?> bootstrap = CompletableFuture.completedFuture(null);
@@ -47,52 +47,53 @@ public final class ClusterController {
       ClusterOptions options,
       ClusterParts parts,
       NodeDirectory directory,
-      PeerNodes neighbours,
-      CatalogAccess catalog,
+      PeerNodes peerNodes,
+      CatalogClient catalog,
       PeerCalls calls,
       Replication replication) {
     this.directory = directory;
     this.options = options;
     this.engine = parts.engine().name();
     this.replication = replication;
-    this.neighbours = neighbours;
+    this.peerNodes = peerNodes;
     this.clock = parts.platform().clock();
     this.ledSinceNanos = clock.nanos();
     NodeId self = directory.identity().id();
-    this.moves = new Moves(clock, neighbours, catalog, replication, self.text());
-    Duration calm = options.heartbeat().multipliedBy(CALM_HEARTBEATS);
-    this.balance = new LeaderBalance(clock, calm, neighbours, calls, replication, self);
-    this.dropped = new DroppedKeyspaces(clock, replication.groups());
+    this.moves = new MoveExecutor(clock, peerNodes, catalog, replication, self.text());
+    Duration stablePeriod = options.heartbeat().multipliedBy(STABLE_HEARTBEATS);
+    this.balancer = new LeaderBalancer(clock, stablePeriod, peerNodes, calls, replication, self);
+    this.purger = new KeyspacePurger(clock, replication.groups());
   }
 
   public void tick(CatalogState state) {
     if (state.isBootstrapped()) {
       moves.tick(state);
-      balance.tick(state);
-      dropped.tick(state);
+      balancer.tick(state);
+      purger.tick(state);
       return;
     }
     CatalogReplica catalog = replication.catalog();
-    Founding founding = directory.identity().founding();
+    FoundingRecord founding = directory.identity().founding();
     if (catalog == null || founding == null || !catalog.member().leads()) {
       ledSinceNanos = clock.nanos();
-    } else if (bootstrap.isDone() && (hasHeardAll(founding) || isLate())) {
+    } else if (bootstrap.isDone() && (allFoundersSeen(founding) || isWaitOver())) {
       bootstrap =
           catalog
-              .propose(Bootstrapping.command(founding, options, engine, neighbours.heard()))
+              .propose(
+                  CatalogBootstrap.command(founding, options, engine, peerNodes.lastHeartbeats()))
               .handle((result, failure) -> result);
     }
   }
 
-  /** What all founders understand is what the cluster begins with. */
-  private boolean hasHeardAll(Founding founding) {
+  /** Returns whether every founder has sent a heartbeat, and with it its feature level. */
+  private boolean allFoundersSeen(FoundingRecord founding) {
     Set<String> silent = new TreeSet<>(founding.disks().keySet());
     silent.remove(directory.identity().node());
-    silent.removeAll(neighbours.heard().keySet());
+    silent.removeAll(peerNodes.lastHeartbeats().keySet());
     return silent.isEmpty();
   }
 
-  private boolean isLate() {
-    return clock.nanos() - ledSinceNanos > TIMEOUT.toNanos();
+  private boolean isWaitOver() {
+    return clock.nanos() - ledSinceNanos > FOUNDER_TIMEOUT.toNanos();
   }
 }

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -17,38 +17,42 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands over what a node leads before it ends, so that nobody has to wait for an election, and
- * while its disk is full.
+ * Transfers leadership away from a node that is shutting down, so that clients need not wait for an
+ * election, or whose disk is full.
  */
 public final class LeadershipHandover {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private LeadershipHandover() {}
 
-  /** Hands over what it can, evenly; the future is done when that is, or takes too long. */
+  /**
+   * Spreads the groups that this node leads over the eligible nodes. The future completes when the
+   * transfers have finished or timed out.
+   */
   public static CompletableFuture<?> handOver(
-      Replication replication, PeerNodes neighbours, Platform platform) {
+      Replication replication, PeerNodes peerNodes, Platform platform) {
     List<GroupMember> led = replication.members().stream().filter(GroupMember::leads).toList();
-    return soon(led.stream().map(GroupMember::refresh).toList(), platform)
+    return withTimeout(led.stream().map(GroupMember::refresh).toList(), platform)
         .thenComposeAsync(
-            done -> soon(give(led, neighbours.present()), platform), platform.scheduler()::execute);
+            done -> withTimeout(startTransfers(led, peerNodes.live()), platform),
+            platform.scheduler()::execute);
   }
 
-  private static List<CompletableFuture<?>> give(
-      List<GroupMember> led, Map<String, NodeHeartbeat> present) {
-    Map<String, Integer> given = new HashMap<>();
-    List<CompletableFuture<?>> under = new ArrayList<>();
+  private static List<CompletableFuture<?>> startTransfers(
+      List<GroupMember> led, Map<String, NodeHeartbeat> live) {
+    Map<String, Integer> assigned = new HashMap<>();
+    List<CompletableFuture<?>> transfers = new ArrayList<>();
     for (GroupMember member : led) {
-      NodeId heir = heir(LogPositions.of(member), present, given);
-      if (heir != null) {
-        given.merge(heir.name(), 1, Integer::sum);
-        under.add(member.handOver(heir).exceptionally(failure -> null));
+      NodeId successor = successor(LogPositions.of(member), live, assigned);
+      if (successor != null) {
+        assigned.merge(successor.name(), 1, Integer::sum);
+        transfers.add(member.handOver(successor).exceptionally(failure -> null));
       }
     }
-    return under;
+    return transfers;
   }
 
-  private static CompletableFuture<Void> soon(
+  private static CompletableFuture<Void> withTimeout(
       List<? extends CompletableFuture<?>> all, Platform platform) {
     CompletableFuture<Void> done =
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
@@ -60,10 +64,10 @@ public final class LeadershipHandover {
   }
 
   /**
-   * How the voters of a group stand, as its leader sees them.
+   * The replication progress of a group's voters, as seen by its leader.
    *
-   * @param matches up to where the log of each of the others is known to be the leader's
-   * @param committed the last entry that is committed
+   * @param matches the match index of each other voter
+   * @param committed the commit index
    */
   record LogPositions(Map<NodeId, Long> matches, long committed) {
     static LogPositions of(GroupMember member) {
@@ -74,28 +78,28 @@ public final class LeadershipHandover {
     }
   }
 
-  /** Returns who should lead next, or null if nobody else can now. */
-  static @Nullable NodeId heir(LogPositions standing, Map<String, NodeHeartbeat> present) {
-    return heir(standing, present, Map.of());
+  /** Returns the best successor as leader, or null if no voter is eligible. */
+  static @Nullable NodeId successor(LogPositions positions, Map<String, NodeHeartbeat> live) {
+    return successor(positions, live, Map.of());
   }
 
   /**
-   * Returns who votes, keeps up, is there to stay, and was given the least. The group takes no
-   * entries until its next leader has all there are, so that one that lags is none.
+   * Returns the least loaded voter that is live, caught up and not leaving. A lagging voter is not
+   * eligible, because the group would accept no entries until it caught up.
    */
-  private static @Nullable NodeId heir(
-      LogPositions standing, Map<String, NodeHeartbeat> present, Map<String, Integer> given) {
+  private static @Nullable NodeId successor(
+      LogPositions positions, Map<String, NodeHeartbeat> live, Map<String, Integer> assigned) {
     NodeId best = null;
-    int least = Integer.MAX_VALUE;
-    for (Map.Entry<NodeId, Long> voter : standing.matches().entrySet()) {
-      NodeHeartbeat greeting = present.get(voter.getKey().name());
-      if (greeting != null
-          && voter.getValue() >= standing.committed()
-          && !greeting.leaving()
-          && greeting.identity().id().equals(voter.getKey().node())) {
-        int load = greeting.leads().size() + given.getOrDefault(voter.getKey().name(), 0);
-        if (load < least) {
-          least = load;
+    int minLoad = Integer.MAX_VALUE;
+    for (Map.Entry<NodeId, Long> voter : positions.matches().entrySet()) {
+      NodeHeartbeat heartbeat = live.get(voter.getKey().name());
+      if (heartbeat != null
+          && voter.getValue() >= positions.committed()
+          && !heartbeat.leaving()
+          && heartbeat.identity().id().equals(voter.getKey().node())) {
+        int load = heartbeat.leads().size() + assigned.getOrDefault(voter.getKey().name(), 0);
+        if (load < minLoad) {
+          minLoad = load;
           best = voter.getKey();
         }
       }

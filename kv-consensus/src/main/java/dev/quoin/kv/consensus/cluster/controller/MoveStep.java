@@ -6,66 +6,66 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done next of the move of a replica, told from how things stand: whoever leads the
- * group does it, whatever became of the one who did the step before.
+ * The next step in moving a Raft replica. It is derived only from the catalog and the group's
+ * current members, so a new leader can continue a move at any point.
  */
 sealed interface MoveStep {
-  /** A node is to get all entries, without a vote. */
+  /** Adds the node as a learner, which receives entries but does not vote. */
   record AddLearner(NodeId node) implements MoveStep {}
 
-  /** A node is to have a vote, as it has what the others have. */
+  /** Promotes a learner that has caught up to a voter. */
   record Promote(NodeId node) implements MoveStep {}
 
-  /** A node is to be a member no longer. */
+  /** Removes the node from the group. */
   record RemoveMember(NodeId node) implements MoveStep {}
 
-  /** Another one is to lead, as this node is to be dismissed. */
+  /** Transfers leadership, because the leader itself is to be removed. */
   record StepDown() implements MoveStep {}
 
-  /** The catalog is to be told that a stage is done. */
+  /** Reports to the catalog that a stage is complete. */
   record Report(Stage stage) implements MoveStep {}
 
-  /** The catalog is to be told that the move is given up. */
-  record GiveUp() implements MoveStep {}
+  /** Reports to the catalog that the move is abandoned. */
+  record Abandon() implements MoveStep {}
 
-  /** There is nothing to do now. */
+  /** Waits; there is nothing to do yet. */
   record Await() implements MoveStep {}
 
   /**
-   * How a new replica is doing.
+   * The state of the replica being added.
    *
-   * @param ready whether it has what the others have
-   * @param lost whether nothing was heard of its node for long
+   * @param ready whether it has caught up with the leader
+   * @param lost whether its node has been unreachable for too long
    */
   record NewReplica(boolean ready, boolean lost) {}
 
   /**
    * Returns the next step.
    *
-   * @param stage what the catalog says is to be done
-   * @param added who is to be added, or null
-   * @param removed who is to be removed, or null
-   * @param self who leads the group, and asks
-   * @param members the members of the group, those without a vote included
-   * @param voters those that vote
+   * @param stage the move's stage in the catalog
+   * @param added the member to add, or null
+   * @param removed the member to remove, or null
+   * @param self the group's leader, which is the caller
+   * @param members all members of the group, including learners
+   * @param voters the voting members
    */
   static MoveStep next(
       Stage stage,
       @Nullable NodeId added,
       @Nullable NodeId removed,
-      NewReplica newcomer,
+      NewReplica newReplica,
       NodeId self,
       Collection<NodeId> members,
       Collection<NodeId> voters) {
     if (stage == Stage.ADDING && added != null) {
       if (voters.contains(added)) {
         return new Report(stage);
-      } else if (newcomer.lost()) {
-        return members.contains(added) ? new RemoveMember(added) : new GiveUp();
+      } else if (newReplica.lost()) {
+        return members.contains(added) ? new RemoveMember(added) : new Abandon();
       } else if (!members.contains(added)) {
         return new AddLearner(added);
       }
-      return newcomer.ready() ? new Promote(added) : new Await();
+      return newReplica.ready() ? new Promote(added) : new Await();
     }
     if (stage == Stage.REMOVING && removed != null) {
       if (!members.contains(removed)) {

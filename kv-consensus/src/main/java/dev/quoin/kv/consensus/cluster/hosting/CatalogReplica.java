@@ -5,7 +5,7 @@ import dev.quoin.kv.consensus.catalog.Catalog;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupSpec;
@@ -22,15 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * This node's replica of the catalog, group {@value CatalogState#CATALOG_GROUP}. Its state is in
- * memory; what is on disk is its log and a snapshot of it, which is small and stands in the log as
- * well. Thread-safe; the methods of {@link StateMachine} are the loop's.
+ * This node's replica of the catalog, which is group {@value CatalogState#CATALOG_GROUP}. The state
+ * is held in memory, and its snapshots are small enough to be stored in the log. Thread-safe; the
+ * {@link StateMachine} methods run on the Raft loop.
  */
 public final class CatalogReplica implements StateMachine, AutoCloseable {
   private static final int CHUNK_BYTES = 32 << 10;
   private static final Operation NOTHING = Operation.of(Bytes.EMPTY);
 
-  /** The catalog changes seldom; what is replayed at a start is at most so much. */
+  /** The snapshot interval bounds the number of entries that are replayed at startup. */
   private static final GroupOptions OPTIONS = GroupOptions.usual().snapshotEvery(500);
 
   private final GroupParts parts;
@@ -48,7 +48,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
     this.parts = parts;
     this.log = parts.log().group(CatalogState.CATALOG_GROUP);
     this.view = view;
-    // There is no engine that lags behind the log.
+    // The catalog has no storage engine, so log truncation never has to wait for one.
     log.appliedDurably(Long.MAX_VALUE);
     this.member =
         GroupMember.of(
@@ -60,9 +60,9 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Opens the replica where it was left, or makes it, and takes part.
+   * Opens or creates the replica and starts its Raft member.
    *
-   * @param view is told what is decided
+   * @param view receives every committed state
    */
   static CatalogReplica start(
       GroupParts parts,
@@ -90,7 +90,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
     return member;
   }
 
-  /** Has a change decided, if this replica leads. */
+  /** Proposes an encoded command. Fails unless this replica is the leader. */
   public CompletableFuture<CatalogResult> propose(Bytes command) {
     CatalogCommand.decode(command);
     return member.propose(Operation.of(command)).thenApply(CatalogResult.class::cast);
@@ -107,7 +107,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
       view.learn(catalog.state());
       return result;
     } catch (RuntimeException e) {
-      // Others may have understood it: this replica would differ from them.
+      // Other replicas may have applied the command, so skipping it would make this one diverge.
       parts.loop().halt(e);
       throw e;
     }
@@ -118,7 +118,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
     chunks(catalog.snapshot()).forEach(chunk -> chunks.accept(Operation.of(chunk)));
   }
 
-  /** Returns the parts in which a snapshot of the catalog is kept and sent. */
+  /** Splits a catalog snapshot into the chunks in which it is stored and sent. */
   public static List<Bytes> chunks(Bytes snapshot) {
     List<Bytes> chunks = new ArrayList<>();
     for (int at = 0; at < snapshot.length(); at += CHUNK_BYTES) {
@@ -164,7 +164,10 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
         false);
   }
 
-  /** Ceases to take part. Blocks; the loop goes on turning meanwhile. May be called twice. */
+  /**
+   * Stops the Raft member and blocks until it has terminated; the Raft loop must still be running.
+   * Idempotent.
+   */
   @Override
   public void close() {
     parts.router().leave(member.group());

@@ -5,14 +5,14 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.EventualPoolStatus;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
 import dev.quoin.kv.consensus.eventual.Coordinator;
 import dev.quoin.kv.consensus.eventual.EventualCalls;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
-import dev.quoin.kv.consensus.eventual.HandOver;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.Repair;
 import dev.quoin.kv.consensus.eventual.RepairListener;
+import dev.quoin.kv.consensus.eventual.ReplicaHandoff;
 import dev.quoin.kv.consensus.eventual.Stamps;
 import dev.quoin.kv.consensus.eventual.WriteFeed;
 import dev.quoin.kv.consensus.group.GroupParts;
@@ -43,10 +43,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of eventual shards on this node, and what they have in common. Thread-safe. */
+/** The replicas of eventual shards on this node, and the services they share. Thread-safe. */
 public final class EventualGroups {
-  /** For how long removals are remembered at least: longer than any message is on its way. */
-  private static final Duration GRACE = Duration.ofHours(1);
+  /** The minimum time to keep tombstones, which exceeds the delay of any message. */
+  private static final Duration TOMBSTONE_GRACE = Duration.ofHours(1);
 
   private static final int READING_THREADS =
       Math.max(2, Runtime.getRuntime().availableProcessors());
@@ -61,7 +61,7 @@ public final class EventualGroups {
   private final WriteFeed feed;
   private final EventualCalls calls;
   private final Map<Long, EventualReplica> replicas = new ConcurrentSkipListMap<>();
-  private final Map<Long, HandOver> leaving = new ConcurrentHashMap<>();
+  private final Map<Long, ReplicaHandoff> handoffs = new ConcurrentHashMap<>();
 
   EventualGroups(
       String node, GroupParts parts, PeerCalls peers, EventualRing ring, RepairListener listener) {
@@ -86,7 +86,7 @@ public final class EventualGroups {
             new BoundedExecutor(threads, 1),
             listener);
 
-    ring.judge(group -> repair.isBehind(group) || lacksRoom(group));
+    ring.setBehindCheck(group -> repair.isBehind(group) || lacksRoom(group));
   }
 
   private boolean lacksRoom(long group) {
@@ -94,38 +94,39 @@ public final class EventualGroups {
     return replica != null && replica.lacksRoom();
   }
 
-  /** Opens a replica, or makes it. Blocks. */
+  /** Opens or creates a replica. Blocks. */
   void open(GroupSpec spec, CatalogState state) {
-    EventualReplica replica = EventualReplica.open(spec, parts, GRACE);
+    EventualReplica replica = EventualReplica.open(spec, parts, TOMBSTONE_GRACE);
     stamps.observe(replica.store().latest());
     replica.follow(state);
     replicas.put(spec.number(), replica);
   }
 
   /**
-   * Returns whether others have all that a replica took which is to go; sees to it that they do.
+   * Advances the handoff of a replica that is to be removed, and returns whether a member has all
+   * of its writes.
    */
-  boolean isHandedOver(long group, CatalogState state) {
+  boolean isHandedOff(long group, CatalogState state) {
     EventualReplica replica = replicas.get(group);
     return replica == null
-        || leaving
+        || handoffs
             .computeIfAbsent(
                 group,
                 number ->
-                    new HandOver(
+                    new ReplicaHandoff(
                         calls,
                         ring,
                         replica,
-                        repair.told(group),
+                        repair.sharedUntil(group),
                         parts.platform().clock(),
                         parts.platform().scheduler()::execute))
             .isDone(state);
   }
 
-  /** Closes a replica and removes all that is left of it; returns whether there was one. */
+  /** Closes a replica and deletes its data. Returns false if the replica was not open. */
   boolean remove(long group) {
     EventualReplica replica = replicas.remove(group);
-    leaving.remove(group);
+    handoffs.remove(group);
     repair.forget(group);
     if (replica != null) {
       replica.destroy();
@@ -137,7 +138,7 @@ public final class EventualGroups {
     return replicas.containsKey(group);
   }
 
-  /** Returns the replica of a group, unless there is none here or it is catching up. */
+  /** Returns the local replica of a group, or null if there is none or it is catching up. */
   public @Nullable EventualReplica upToDate(long group) {
     return has(group) && !repair.isBehind(group) ? replicas.get(group) : null;
   }
@@ -146,7 +147,7 @@ public final class EventualGroups {
     return replicas.values();
   }
 
-  /** Returns the hybrid time that all eventual replicas here share. */
+  /** Returns the hybrid time that this node's eventual replicas share. */
   long now() {
     return stamps.now();
   }
@@ -177,13 +178,13 @@ public final class EventualGroups {
   }
 
   void tick() {
-    ring.look();
+    ring.refresh();
     feed.tick();
     replicas.values().forEach(EventualReplica::tick);
     repair.tick(replicas.values());
   }
 
-  /** Returns how the replicas are doing: they have no common log, and so no indexes. */
+  /** Returns the status of each replica. Terms and indexes are 0: there is no replicated log. */
   List<ReplicaStatus> status() {
     List<ReplicaStatus> all = new ArrayList<>();
     for (EventualReplica replica : replicas.values()) {
@@ -205,7 +206,7 @@ public final class EventualGroups {
     return all;
   }
 
-  /** Returns what there is to say of each eventual pool, by its name. */
+  /** Returns the status of each eventual pool, by pool name. */
   public Map<String, EventualPoolStatus> describe(
       CatalogState state, Map<String, NodeHeartbeat> present) {
     Map<String, EventualPoolStatus> pools = new TreeMap<>();
@@ -218,7 +219,7 @@ public final class EventualGroups {
   }
 
   private EventualPoolStatus describe(
-      CatalogState.Pool pool, CatalogState state, Map<String, NodeHeartbeat> there) {
+      CatalogState.Pool pool, CatalogState state, Map<String, NodeHeartbeat> live) {
     int coordinated = 0;
     int behind = 0;
     Set<String> suspects = new TreeSet<>();
@@ -231,7 +232,7 @@ public final class EventualGroups {
       }
       for (String id : Members.of(state, group).all()) {
         String name = Members.name(id);
-        if (!name.equals(ring.node()) && !there.containsKey(name)) {
+        if (!name.equals(ring.node()) && !live.containsKey(name)) {
           suspects.add(name);
         }
       }
@@ -249,7 +250,7 @@ public final class EventualGroups {
         totals.bytes());
   }
 
-  /** Closes all replicas. May be called twice. */
+  /** Closes all replicas. Idempotent. */
   void close() {
     feed.tick();
     List<EventualReplica> last = List.copyOf(replicas.values());
@@ -257,16 +258,16 @@ public final class EventualGroups {
     last.forEach(EventualReplica::close);
   }
 
-  /** Returns this node's replica of a shard, as clients and other nodes use it; or null. */
+  /** Returns the local replica that serves requests for a shard, or null if there is none. */
   public @Nullable LocalShard get(long group) {
     EventualReplica replica = replicas.get(group);
-    return replica == null || replica.isRetired() ? null : new Here(replica);
+    return replica == null || replica.isRetired() ? null : new LocalEventualShard(replica);
   }
 
-  private final class Here implements LocalShard {
+  private final class LocalEventualShard implements LocalShard {
     private final EventualReplica replica;
 
-    Here(EventualReplica replica) {
+    LocalEventualShard(EventualReplica replica) {
       this.replica = replica;
     }
 
@@ -301,7 +302,7 @@ public final class EventualGroups {
     private KvException hasNoLog() {
       return KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "group " + replica.group() + " is of mode eventual and has no common log");
+          "group " + replica.group() + " is in an eventual pool and has no replicated log");
     }
   }
 }

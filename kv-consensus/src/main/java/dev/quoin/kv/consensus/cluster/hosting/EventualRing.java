@@ -1,10 +1,10 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;
@@ -16,44 +16,44 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who coordinates the writes of an eventual shard, as this node sees it: of its replicas the first
- * one that is there and lacks nothing. Nobody is asked for that, so two nodes that do not hear each
- * other may both do it. Thread-safe.
+ * Chooses the write coordinator of each eventual shard: the first of its replicas that is live and
+ * up to date. The choice is local, so both sides of a partition may have a coordinator.
+ * Thread-safe.
  */
 public final class EventualRing implements PeerDirectory {
-  /** The members of groups under one state of the catalog: every call needs them. */
-  private record Placed(long epoch, Map<Long, Collection<String>> members) {}
+  /** Caches the members of each group for one catalog epoch, since every request needs them. */
+  private record MemberCache(long epoch, Map<Long, Collection<String>> members) {}
 
   private final CatalogView view;
-  private final PeerNodes neighbours;
+  private final PeerNodes peerNodes;
   private final NodeDirectory directory;
-  private volatile Placed placed = new Placed(-1, new ConcurrentHashMap<>());
+  private volatile MemberCache cache = new MemberCache(-1, new ConcurrentHashMap<>());
   private volatile LongPredicate behind = group -> false;
 
-  /** What those that are there last said of themselves, by their ids. */
-  private volatile Map<String, NodeHeartbeat> present = Map.of();
+  /** The latest heartbeats of the reachable nodes, by node id. */
+  private volatile Map<String, NodeHeartbeat> live = Map.of();
 
-  public EventualRing(CatalogView view, PeerNodes neighbours, NodeDirectory directory) {
+  public EventualRing(CatalogView view, PeerNodes peerNodes, NodeDirectory directory) {
     this.view = view;
-    this.neighbours = neighbours;
+    this.peerNodes = peerNodes;
     this.directory = directory;
   }
 
-  /** Says how to find out whether this node lacks writes of a group. */
-  void judge(LongPredicate lacks) {
-    behind = lacks;
+  /** Sets the test for whether the local replica of a group may be missing writes. */
+  void setBehindCheck(LongPredicate check) {
+    behind = check;
   }
 
-  /** Looks who is there. Call it every 10 to 50 ms. */
-  void look() {
+  /** Refreshes the set of reachable nodes. Should be called every 10 to 50 ms. */
+  void refresh() {
     Map<String, NodeHeartbeat> now = new TreeMap<>();
-    neighbours
+    peerNodes
         .reachable()
-        .forEach((name, greeting) -> now.put(greeting.identity().id().text(), greeting));
-    present = now;
+        .forEach((name, heartbeat) -> now.put(heartbeat.identity().id().text(), heartbeat));
+    live = now;
   }
 
-  /** Returns whether a group needs no leader. */
+  /** Returns whether a group belongs to an eventual pool. */
   public boolean isEventual(long group) {
     CatalogState state = view.state();
     CatalogState.Group known = state.groups().get(group);
@@ -61,11 +61,11 @@ public final class EventualRing implements PeerDirectory {
     return pool != null && pool.mode() == PoolMode.EVENTUAL;
   }
 
-  /** Returns the name of the node that coordinates, or null if no replica is there. */
+  /** Returns the name of a group's coordinator, or null if no replica is reachable. */
   public @Nullable String primary(long group) {
     String first = null;
     for (String id : members(group)) {
-      if (isThere(id)) {
+      if (isLive(id)) {
         if (!isBehind(id, group)) {
           return Members.name(id);
         }
@@ -77,16 +77,16 @@ public final class EventualRing implements PeerDirectory {
 
   private Collection<String> members(long group) {
     CatalogState state = view.state();
-    Placed known = placed;
+    MemberCache known = cache;
     if (known.epoch() != state.epoch()) {
-      known = new Placed(state.epoch(), new ConcurrentHashMap<>());
-      placed = known;
+      known = new MemberCache(state.epoch(), new ConcurrentHashMap<>());
+      cache = known;
     }
     return known.members().computeIfAbsent(group, number -> Members.of(state, number).all());
   }
 
-  /** Returns whether this node lacks writes of a group. */
-  public boolean isBehindHere(long group) {
+  /** Returns whether the local replica of a group may be missing writes. */
+  public boolean isLocalBehind(long group) {
     return behind.test(group);
   }
 
@@ -103,15 +103,15 @@ public final class EventualRing implements PeerDirectory {
   @Override
   public @Nullable String name(String id) {
     String name = Members.name(id);
-    NodeHeartbeat last = neighbours.heard().get(name);
+    NodeHeartbeat last = peerNodes.lastHeartbeats().get(name);
     return id.equals(self()) || (last != null && last.identity().id().text().equals(id))
         ? name
         : null;
   }
 
   @Override
-  public boolean isThere(String id) {
-    return id.equals(self()) || present.containsKey(id);
+  public boolean isLive(String id) {
+    return id.equals(self()) || live.containsKey(id);
   }
 
   @Override
@@ -119,7 +119,7 @@ public final class EventualRing implements PeerDirectory {
     if (id.equals(self())) {
       return behind.test(group);
     }
-    NodeHeartbeat greeting = present.get(id);
-    return greeting == null || greeting.leaving() || greeting.learns().containsKey(group);
+    NodeHeartbeat heartbeat = live.get(id);
+    return heartbeat == null || heartbeat.leaving() || heartbeat.catchingUp().containsKey(group);
   }
 }

@@ -4,7 +4,7 @@ import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.spi.event.ListenerGuard;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener that is not ours, so that no group depends on it. */
+/** Wraps an application's listener so that its exceptions cannot affect replication. */
 record GuardedClusterListener(ClusterListener listener, ListenerGuard guard)
     implements ClusterListener {
   GuardedClusterListener(ClusterListener listener) {

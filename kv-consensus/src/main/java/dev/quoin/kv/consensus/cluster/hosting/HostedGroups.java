@@ -27,11 +27,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas on this node, but for the catalog's: opened, made and removed as the catalog says,
- * several at a time, in the background. Thread-safe.
+ * The shard replicas on this node; the catalog replica is not among them. Opens, creates and
+ * removes replicas in the background, several at a time, to match the catalog. Thread-safe.
  */
 public final class HostedGroups implements AutoCloseable {
-  private static final int AT_ONCE = 4;
+  private static final int MAX_CONCURRENT = 4;
 
   private final NodeId self;
   private final GroupParts parts;
@@ -57,12 +57,12 @@ public final class HostedGroups implements AutoCloseable {
   }
 
   /**
-   * Opens no replica yet; removes what is left of those that were being removed.
+   * Deletes the leftovers of interrupted removals. Replicas are opened later, by {@link #follow}.
    *
-   * @param self this node, with its incarnation
-   * @param eventual has the replicas that need no leader
-   * @param leaderships makes a listener for a group
-   * @param failed is told if a replica cannot be opened or removed: the node must stop
+   * @param self this node's id, including its incarnation
+   * @param eventual holds the replicas of eventual shards
+   * @param leaderships creates the leadership listener for a group
+   * @param failed receives a failure to open or remove a replica, which is fatal to the node
    */
   static HostedGroups open(
       NodeId self,
@@ -71,11 +71,11 @@ public final class HostedGroups implements AutoCloseable {
       LongFunction<LeadershipListener> leaderships,
       Consumer<Throwable> failed) {
     HostedGroups groups = new HostedGroups(self, parts, eventual, leaderships, failed);
-    groups.removeRemains();
+    groups.deleteOrphanedDirectories();
     return groups;
   }
 
-  private void removeRemains() {
+  private void deleteOrphanedDirectories() {
     FileStore files = parts.platform().files();
     Set<Long> logged = parts.log().groups();
     try {
@@ -92,24 +92,24 @@ public final class HostedGroups implements AutoCloseable {
     }
   }
 
-  /** Returns the replica of a group, or null if it is not open here. */
+  /** Returns the local Raft replica of a group, or null if it is not open. */
   public @Nullable GroupReplica get(long group) {
     return replicas.get(group);
   }
 
-  /** Returns the replicas that are open, in the order of their groups. */
+  /** Returns a live view of the open Raft replicas, ordered by group. */
   public Collection<GroupReplica> all() {
     return replicas.values();
   }
 
-  /** Begins what there is to do until this node has the replicas that it should have. */
+  /** Starts opening and removing replicas to match a catalog state. */
   synchronized void follow(CatalogState now) {
     state = now;
     eventual.follow(now);
-    goOn();
+    reconcile();
   }
 
-  private synchronized void goOn() {
+  private synchronized void reconcile() {
     if (closed || !state.isBootstrapped()) {
       return;
     }
@@ -117,24 +117,24 @@ public final class HostedGroups implements AutoCloseable {
     groups.addAll(parts.log().groups());
     groups.remove(CatalogState.CATALOG_GROUP);
     for (long group : groups) {
-      if (inFlight.size() >= AT_ONCE) {
+      if (inFlight.size() >= MAX_CONCURRENT) {
         return;
       }
       if (!inFlight.containsKey(group)) {
-        settle(group);
+        reconcileGroup(group);
       }
     }
   }
 
-  private void settle(long group) {
+  private void reconcileGroup(long group) {
     NodeId wanted = state.member(group, self.text());
-    NodeId here = RestoredGroup.member(parts.log().group(group));
+    NodeId stored = RestoredGroup.member(parts.log().group(group));
     CatalogState.Group known = state.groups().get(group);
-    if (here != null && !here.equals(wanted)) {
-      if (known != null && isEventual(known) && !eventual.has(group) && isOver(group, here)) {
-        // It may have writes of which nobody else has heard.
-        open(group, known, here);
-      } else if (isOver(group, here) && eventual.isHandedOver(group, state)) {
+    if (stored != null && !stored.equals(wanted)) {
+      if (known != null && isEventual(known) && !eventual.has(group) && hasEnded(group, stored)) {
+        // Open the obsolete replica to hand it off: it may hold writes that no other replica has.
+        open(group, known, stored);
+      } else if (hasEnded(group, stored) && eventual.isHandedOff(group, state)) {
         run(group, () -> remove(group));
       }
     } else if (wanted != null && known != null && !isOpen(group)) {
@@ -159,10 +159,10 @@ public final class HostedGroups implements AutoCloseable {
   }
 
   /**
-   * Returns whether a membership has ended for good. A state that is older than the membership has
-   * just not heard of it.
+   * Returns whether the catalog state is recent enough to prove that a membership has ended. An
+   * older state merely predates the membership.
    */
-  private boolean isOver(long group, NodeId member) {
+  private boolean hasEnded(long group, NodeId member) {
     return member.joined() == 0 ? group <= state.lastGroup() : member.joined() <= state.epoch();
   }
 
@@ -178,11 +178,11 @@ public final class HostedGroups implements AutoCloseable {
                 task.run();
                 inFlight.remove(group);
               } catch (RuntimeException | Error e) {
-                // It stays there, so that it is not tried again.
+                // Leave the group in inFlight so that the task is not retried.
                 failed.accept(e);
               }
               done.complete(null);
-              goOn();
+              reconcile();
             });
   }
 
@@ -217,7 +217,7 @@ public final class HostedGroups implements AutoCloseable {
     replicas.values().forEach(GroupReplica::tick);
   }
 
-  /** Closes all replicas, and returns when they are. May be called twice. */
+  /** Closes all replicas and waits until they are closed. Idempotent. */
   @Override
   public void close() {
     synchronized (this) {
@@ -225,7 +225,7 @@ public final class HostedGroups implements AutoCloseable {
     }
     inFlight.values().forEach(CompletableFuture::join);
     List<GroupReplica> last = List.copyOf(replicas.values());
-    // Whoever asks for one is sent elsewhere from now on.
+    // From now on, requests are routed to other nodes.
     replicas.clear();
     eventual.close();
     CompletableFuture.allOf(

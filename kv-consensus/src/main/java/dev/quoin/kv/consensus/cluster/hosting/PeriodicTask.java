@@ -6,8 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A task that is run again and again on the scheduler, never twice at once, until it is closed or
- * fails.
+ * Runs a task repeatedly on a scheduler, never concurrently, until the task throws or is closed.
  */
 public final class PeriodicTask implements AutoCloseable {
   private final Scheduler scheduler;
@@ -22,16 +21,16 @@ public final class PeriodicTask implements AutoCloseable {
   }
 
   /**
-   * Begins to run a task.
+   * Starts running a task.
    *
-   * @param task returns how long to wait before it is run again
-   * @param failed is told if it throws; it is not run again then
+   * @param task does the work and returns the delay until its next run
+   * @param failed receives the exception if the task throws, after which it does not run again
    */
   public static PeriodicTask start(
       Scheduler scheduler, Supplier<Duration> task, Consumer<Throwable> failed) {
-    PeriodicTask repeated = new PeriodicTask(scheduler, task, failed);
-    scheduler.execute(repeated::run);
-    return repeated;
+    PeriodicTask periodic = new PeriodicTask(scheduler, task, failed);
+    scheduler.execute(periodic::run);
+    return periodic;
   }
 
   private synchronized void run() {
@@ -46,7 +45,7 @@ public final class PeriodicTask implements AutoCloseable {
     }
   }
 
-  /** Returns when the task is not run and never will be. Not to be called by the task. */
+  /** Stops the task and waits for a run in progress. The task itself must not call this. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -4,9 +4,9 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.Founding;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.FoundingRecord;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.group.DiskRoom;
 import dev.quoin.kv.consensus.group.GroupMember;
@@ -46,32 +46,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member of a cluster runs: its log, the loop of its Raft groups, and their replicas.
- * Thread-safe.
+ * The replication runtime of a cluster member: its shared log, Raft loop and replicas. Thread-safe.
  */
 public final class Replication implements AutoCloseable {
 
-  /** How many threads apply entries; a few groups that are slow must not hold up all others. */
+  /** The number of threads that apply entries; at least two, so one slow group cannot stall all. */
   private static final int APPLYING_THREADS =
       Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
 
-  /** What entries of all groups may take in memory; every garbage collection copies them. */
+  /**
+   * The memory budget for the cached entries of all groups; small, because every GC copies them.
+   */
   private static final long PAYLOAD_BYTES =
       Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 64);
 
-  /** What states on their way to other nodes may take of the disk and the network. */
+  /** Limits the disk and network bandwidth of snapshot transfers and anti-entropy. */
   private static final long TRANSFER_BYTES_PER_SECOND = 64L << 20;
 
   /**
-   * What it stands on.
+   * The node-level services that replication uses.
    *
-   * @param view the catalog
-   * @param router the way between replicas
-   * @param shards the replicas of other nodes
-   * @param peers what carries their calls
-   * @param ring who coordinates eventual shards
-   * @param leadershipChanged is run on the loop
-   * @param failed is told what the node must stop for
+   * @param view the latest known catalog
+   * @param router routes Raft messages between replicas
+   * @param shards calls replicas on other nodes
+   * @param peers carries requests between nodes
+   * @param ring chooses the coordinators of eventual shards
+   * @param leadershipChanged runs on the Raft loop when a group's leader changes
+   * @param failed receives errors that are fatal to the node
    */
   public record Context(
       CatalogView view,
@@ -83,8 +84,8 @@ public final class Replication implements AutoCloseable {
       Consumer<Throwable> failed) {}
 
   private final NodeId self;
-  private final @Nullable Founding founding;
-  private final Context around;
+  private final @Nullable FoundingRecord founding;
+  private final Context context;
   private final ClusterListener listener;
   private final Closers opened = new Closers();
   private final DiskRoom room;
@@ -94,10 +95,10 @@ public final class Replication implements AutoCloseable {
   private volatile @Nullable CatalogReplica catalog;
 
   private Replication(
-      ClusterOptions options, ClusterParts given, NodeDirectory directory, Context around) {
+      ClusterOptions options, ClusterParts given, NodeDirectory directory, Context context) {
     this.self = directory.identity().id();
     this.founding = directory.identity().founding();
-    this.around = around;
+    this.context = context;
     this.listener = new GuardedClusterListener(given.listener());
     boolean complete = false;
     try {
@@ -117,8 +118,8 @@ public final class Replication implements AutoCloseable {
               HistoryBudget.usual(),
               driver.loop(),
               new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS),
-              around.router(),
-              around.shards(),
+              context.router(),
+              context.shards(),
               at ->
                   given
                       .engine()
@@ -130,20 +131,20 @@ public final class Replication implements AutoCloseable {
               SnapshotListener.NONE);
       this.eventual =
           new EventualGroups(
-              options.node(), parts, around.peers(), around.ring(), listener::repaired);
-      this.groups = HostedGroups.open(self, parts, eventual, this::leadership, around.failed());
+              options.node(), parts, context.peers(), context.ring(), listener::repaired);
+      this.groups = HostedGroups.open(self, parts, eventual, this::leadership, context.failed());
       opened.add(this::closeReplicas);
-      PeriodicTask carrier =
+      PeriodicTask maintenance =
           PeriodicTask.start(
               given.platform().scheduler(),
-              new LogUpkeep(log, options.logBytes(), room, groups, around.ring())::step,
-              around.failed());
-      opened.add(carrier::close);
+              new LogMaintenance(log, options.logBytes(), room, groups, context.ring())::step,
+              context.failed());
+      opened.add(maintenance::close);
       PeriodicTask reclaimer =
           PeriodicTask.start(
               given.platform().scheduler(),
               new SpaceReclaimer(room, groups, given.platform().clock())::step,
-              around.failed());
+              context.failed());
       opened.add(reclaimer::close);
       complete = true;
     } finally {
@@ -154,13 +155,13 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * Opens what the node has, and takes part with it.
+   * Opens the shared log and starts the Raft loop. {@link #follow} opens the replicas.
    *
-   * @throws dev.quoin.kv.KvException as the physical and the shared log
+   * @throws dev.quoin.kv.KvException if the physical or the shared log cannot be opened
    */
   public static Replication open(
-      ClusterOptions options, ClusterParts given, NodeDirectory directory, Context around) {
-    return new Replication(options, given, directory, around);
+      ClusterOptions options, ClusterParts given, NodeDirectory directory, Context context) {
+    return new Replication(options, given, directory, context);
   }
 
   private LoopDriver startLoop(ClusterOptions options, ClusterParts given, SharedLog log) {
@@ -185,7 +186,7 @@ public final class Replication implements AutoCloseable {
         new LoopListener() {
           @Override
           public void halted(Throwable why) {
-            around.failed().accept(why);
+            context.failed().accept(why);
           }
 
           @Override
@@ -204,7 +205,7 @@ public final class Replication implements AutoCloseable {
                     scale,
                     barrier,
                     lane,
-                    around.router().outbox(),
+                    context.router().outbox(),
                     loops));
   }
 
@@ -212,7 +213,7 @@ public final class Replication implements AutoCloseable {
     return new ReplicaListener() {
       @Override
       public void failed(Throwable error) {
-        around.failed().accept(error);
+        context.failed().accept(error);
       }
 
       @Override
@@ -235,24 +236,24 @@ public final class Replication implements AutoCloseable {
   private LeadershipListener leadership(long group) {
     return (leader, term) -> {
       listener.ledBy(group, leader == null ? null : leader.name(), term);
-      around.leadershipChanged().run();
+      context.leadershipChanged().run();
     };
   }
 
   /**
-   * Has the replicas that the catalog wants here. Before there is a catalog the founders have made
-   * out who begins it.
+   * Opens and removes replicas to match a catalog state. Until the catalog is bootstrapped, the
+   * founding record determines which nodes hold its replicas.
    */
   public void follow(CatalogState state) {
-    NodeId here = RestoredGroup.member(parts.log().group(CatalogState.CATALOG_GROUP));
-    NodeId wanted = here;
-    if (state.isBootstrapped() && (here == null || here.joined() <= state.epoch())) {
+    NodeId stored = RestoredGroup.member(parts.log().group(CatalogState.CATALOG_GROUP));
+    NodeId wanted = stored;
+    if (state.isBootstrapped() && (stored == null || stored.joined() <= state.epoch())) {
       wanted = state.member(CatalogState.CATALOG_GROUP, self.text());
-    } else if (here == null && founding != null && founding.catalog().contains(self.text())) {
+    } else if (stored == null && founding != null && founding.catalog().contains(self.text())) {
       wanted = self;
     }
     CatalogReplica own = catalog;
-    if (here != null && !here.equals(wanted)) {
+    if (stored != null && !stored.equals(wanted)) {
       catalog = null;
       if (own != null) {
         own.close();
@@ -274,11 +275,11 @@ public final class Replication implements AutoCloseable {
         parts,
         member,
         originals.stream().map(NodeId::new).toList(),
-        around.view(),
+        context.view(),
         leadership(CatalogState.CATALOG_GROUP));
   }
 
-  /** Returns whether others should lead, as the disk of this node is full. */
+  /** Returns whether this node's disk is full, so that it should give up leadership. */
   public boolean lacksRoom() {
     return room.isShort() || groups.all().stream().anyMatch(GroupReplica::lacksRoom);
   }
@@ -291,7 +292,7 @@ public final class Replication implements AutoCloseable {
     return eventual;
   }
 
-  /** Returns this node's replica of a shard of either kind, or null. */
+  /** Returns the local replica of a Raft or eventual shard, or null. */
   public @Nullable LocalShard shard(long group) {
     GroupReplica replica = groups.get(group);
     return replica == null ? eventual.get(group) : replica;
@@ -301,7 +302,7 @@ public final class Replication implements AutoCloseable {
     return catalog;
   }
 
-  /** Returns this node's membership in a group, or null if it has none. */
+  /** Returns this node's Raft member of a group, or null if it has none. */
   public @Nullable GroupMember member(long group) {
     if (group == CatalogState.CATALOG_GROUP) {
       CatalogReplica own = catalog;
@@ -311,7 +312,7 @@ public final class Replication implements AutoCloseable {
     return replica == null ? null : replica.member();
   }
 
-  /** Returns the memberships of this node, that in the catalog's group first. */
+  /** Returns all Raft members on this node, starting with the catalog's. */
   public List<GroupMember> members() {
     List<GroupMember> members = new ArrayList<>();
     CatalogReplica own = catalog;
@@ -322,7 +323,7 @@ public final class Replication implements AutoCloseable {
     return members;
   }
 
-  /** Returns the groups that this node leads, with the term in which it does. */
+  /** Returns the current term of each group that this node leads. */
   public Map<Long, Integer> leads() {
     Map<Long, Integer> leads = new TreeMap<>();
     for (GroupMember member : members()) {
@@ -333,31 +334,31 @@ public final class Replication implements AutoCloseable {
     return leads;
   }
 
-  /** Returns the groups that this node has yet to join, and up to where it has applied entries. */
-  public Map<Long, Long> learns() {
-    Map<Long, Long> learns = new TreeMap<>();
+  /** Returns the applied index of each group in which this node is still catching up. */
+  public Map<Long, Long> catchingUp() {
+    Map<Long, Long> catchingUp = new TreeMap<>();
     for (GroupMember member : members()) {
-      // One that was restarted before it could vote takes itself for a follower.
+      // A learner that restarted before its promotion has the role of a follower.
       if (member.role() == RaftRole.LEARNER || !member.voters().contains(member.self())) {
         long group = member.group().id();
         GroupReplica replica = groups.get(group);
         if (replica == null) {
           var unused = member.refresh();
-          learns.put(group, member.commitIndex());
+          catchingUp.put(group, member.commitIndex());
         } else {
           long learnt = replica.learnt();
           if (learnt >= 0) {
-            learns.put(group, learnt);
+            catchingUp.put(group, learnt);
           }
         }
       }
     }
     for (EventualReplica replica : eventual.all()) {
       if (eventual.repair().isBehind(replica.group())) {
-        learns.put(replica.group(), 0L);
+        catchingUp.put(replica.group(), 0L);
       }
     }
-    return learns;
+    return catchingUp;
   }
 
   public List<ReplicaStatus> status() {
@@ -372,12 +373,15 @@ public final class Replication implements AutoCloseable {
     return all;
   }
 
-  /** Returns those of the replica that knows most; a client has one in each group it writes to. */
+  /**
+   * Returns the largest session count of any replica; a client has a session in each group that it
+   * writes to.
+   */
   public int sessions() {
     return groups.all().stream().mapToInt(replica -> replica.machine().sessions()).max().orElse(0);
   }
 
-  /** Returns the latest hybrid time of any replica here, in milliseconds since 1970. */
+  /** Returns the latest hybrid time of any local replica, in epoch milliseconds. */
   public long hybridMillis() {
     long latest = eventual.now();
     for (GroupReplica replica : groups.all()) {
@@ -394,7 +398,7 @@ public final class Replication implements AutoCloseable {
     return parts.log().bytes();
   }
 
-  /** Stops taking part at once, after a failure; {@link #close} is still to be called. */
+  /** Halts the Raft loop immediately after a fatal error. The caller must still {@link #close}. */
   public void halt(Throwable why) {
     parts.loop().halt(why);
   }
@@ -407,7 +411,7 @@ public final class Replication implements AutoCloseable {
     }
   }
 
-  /** Ends all replicas and makes durable what they hold. Blocks. May be called twice. */
+  /** Stops all replicas and syncs their data. Blocks. Idempotent. */
   @Override
   public void close() {
     opened.close();

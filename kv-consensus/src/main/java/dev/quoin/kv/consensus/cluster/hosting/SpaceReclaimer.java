@@ -9,16 +9,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Turns deletions into free space while the disk is full. Engines compact when writes make it
- * worthwhile, and on a full disk no writes come. For one thread at a time.
+ * Compacts the engines while the disk is full, so that deletions free space. Engines normally
+ * compact in response to writes, which a full disk prevents. Not thread-safe.
  */
 final class SpaceReclaimer {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** A compaction is followed by a pause of so many times its duration. */
-  private static final int REST = 2;
+  /** The pause after a compaction, as a multiple of its duration. */
+  private static final int PAUSE_FACTOR = 2;
 
-  /** The statistic of an engine that reuses free space in its files instead of returning it. */
+  /**
+   * The statistic reported by engines that reuse free space in their files instead of releasing it.
+   */
   private static final String REUSABLE = "reusable_bytes";
 
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
@@ -27,7 +29,7 @@ final class SpaceReclaimer {
   private final HostedGroups groups;
   private final Clock clock;
 
-  /** By group, the applied index at its last compaction. */
+  /** The applied index of each group at its last compaction. */
   private final Map<Long, Long> compacted = new HashMap<>();
 
   SpaceReclaimer(DiskRoom room, HostedGroups groups, Clock clock) {
@@ -36,7 +38,7 @@ final class SpaceReclaimer {
     this.clock = clock;
   }
 
-  /** Does a step, and returns when the next one is due. Blocks. */
+  /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
     if (!room.isLow()) {
       room.setReusable(0);
@@ -52,14 +54,14 @@ final class SpaceReclaimer {
         reusable += replica.engine().statistics().details().getOrDefault(REUSABLE, 0L);
       } catch (KvException e) {
         compacted.remove(replica.member().group().id());
-        LOG.log(System.Logger.Level.DEBUG, "space is reclaimed later", e);
+        LOG.log(System.Logger.Level.DEBUG, "reclaiming disk space failed and will be retried", e);
       }
     }
     room.setReusable(reusable);
-    return PERIOD.plusNanos(REST * (clock.nanos() - began));
+    return PERIOD.plusNanos(PAUSE_FACTOR * (clock.nanos() - began));
   }
 
-  /** Records a replica's applied index, and returns whether that differs from the last one. */
+  /** Records a replica's applied index and returns whether it has changed since the last call. */
   private boolean markIfChanged(GroupReplica replica) {
     long applied = replica.replica().appliedIndex();
     Long before = compacted.put(replica.member().group().id(), applied);

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A copy of the catalog on disk, by which a node that starts finds the others and its replicas
- * before anybody leads the catalog. For one thread at a time.
+ * A copy of the catalog on disk, from which a starting node finds its peers and replicas before the
+ * catalog has a leader. Not thread-safe.
  */
 public final class CatalogFile {
   private static final Bytes KEY = Bytes.utf8("catalog");
@@ -26,7 +26,7 @@ public final class CatalogFile {
     this.file = file;
   }
 
-  /** Returns what was saved last; an empty catalog if there is nothing that can be read. */
+  /** Returns the last saved state, or an empty catalog if the file is missing or unreadable. */
   public CatalogState load() {
     try {
       if (files.exists(file)) {
@@ -38,12 +38,15 @@ public final class CatalogFile {
         return state;
       }
     } catch (IOException | KvException e) {
-      LOG.log(System.Logger.Level.WARNING, file + " is asked for again, as it cannot be read", e);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot read " + file + "; the node will fetch the catalog from the cluster",
+          e);
     }
     return CatalogState.EMPTY;
   }
 
-  /** Saves a state, unless it is the one that was saved last. */
+  /** Saves a state unless its epoch is already saved. A failure is only logged. */
   public void save(CatalogState state) {
     if (state.epoch() == savedEpoch) {
       return;
@@ -54,7 +57,10 @@ public final class CatalogFile {
       files.replace(file, MetaRecord.seal(KEY, fields).toByteArray());
       savedEpoch = state.epoch();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, file + " is behind, as it cannot be written", e);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot write " + file + "; the catalog copy on disk is out of date",
+          e);
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.core.export.KeyspaceLifetimes;
@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The newest state of the catalog that this node knows of: from its own replica, or a copy of
- * another node's. Thread-safe. It never goes back, and holds nothing that is not decided for good.
+ * The newest catalog state that this node has, from its own replica or from another node. The state
+ * is always committed, and its epoch never decreases. Thread-safe.
  */
 public final class CatalogView {
   private record Waiter(long epoch, CompletableFuture<Void> reached) {}
@@ -24,12 +24,12 @@ public final class CatalogView {
     this.lifetimes = new KeyspaceLifetimes(clock);
   }
 
-  /** Returns when this node learned of keyspaces, and of their end. */
+  /** Returns the times at which this node learned that keyspaces were created and dropped. */
   public synchronized List<Layout.Lifetime> lifetimes() {
     return lifetimes.all();
   }
 
-  /** Returns the time of day, but none before those in {@link #lifetimes}. */
+  /** Returns the wall-clock time, which is never earlier than any time in {@link #lifetimes}. */
   public long now() {
     return lifetimes.now();
   }
@@ -38,7 +38,7 @@ public final class CatalogView {
     return state;
   }
 
-  /** Takes a state that was decided, unless it knows a newer one. */
+  /** Adopts a committed state if it is newer than the current one. */
   public void learn(CatalogState decided) {
     List<Waiter> reached = new ArrayList<>();
     synchronized (this) {
@@ -55,7 +55,7 @@ public final class CatalogView {
     reached.forEach(waiter -> waiter.reached.complete(null));
   }
 
-  /** Returns a future that is completed once this knows an epoch. */
+  /** Returns a future that completes when the view has reached {@code epoch}. */
   public synchronized CompletableFuture<Void> reached(long epoch) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     if (epoch <= state.epoch()) {

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -12,13 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time of day as the majority of the cluster's nodes has it. Thread-safe.
+ * The wall-clock time that a majority of the cluster's nodes agrees on. Thread-safe.
  *
  * <p>Hybrid time never goes back, so a single write stamped by a wrong clock would have lasting
- * effects. This clock therefore returns the system's time only while that is within a bound of the
- * agreed time. The agreed time is kept as an offset from monotonic time, so a step of the system's
- * clock is rejected at once, before the next heartbeat. The offset follows the median of the clocks
- * that the members report.
+ * effects. This clock therefore returns the system time only while that is within a bound of the
+ * agreed time. The agreed time is kept as an offset from monotonic time, so a step of the system
+ * clock is rejected immediately, before the next heartbeat. The offset follows the median of the
+ * clocks that the members report.
  */
 public final class ClusterClock implements Clock {
   /** A reading whose round trip took longer is too imprecise to use. */
@@ -26,18 +26,18 @@ public final class ClusterClock implements Clock {
 
   private static final long MAX_AGE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** How long a starting node waits to hear another clock before it relies on its own. */
-  private static final long SETTLING_NANOS = Duration.ofSeconds(3).toNanos();
+  /** How long a starting node waits for another node's clock before it relies on its own. */
+  private static final long STARTUP_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** A step of all clocks takes a few heartbeats to be agreed on, and is not worth a warning. */
+  /** Suppresses warnings during the few heartbeats it takes to agree on a step of all clocks. */
   private static final long WARN_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
 
   /**
-   * What a node reports of its clocks.
+   * The clock values that a node reports in its heartbeat.
    *
-   * @param systemMillis its system clock, uncorrected
+   * @param systemMillis its uncorrected system time
    * @param leadMillis how far the hybrid time of its replicas is ahead of the agreed time
    */
   record Reading(long systemMillis, long leadMillis) {}
@@ -50,7 +50,7 @@ public final class ClusterClock implements Clock {
   private final long maxSkewMillis;
   private final Map<String, Sample> samples = new ConcurrentHashMap<>();
 
-  /** The agreed time of day minus monotonic time. */
+  /** The agreed wall-clock time minus monotonic time. */
   private volatile long offsetMillis;
 
   private volatile boolean isSettled;
@@ -58,18 +58,18 @@ public final class ClusterClock implements Clock {
   private volatile long ownLeadMillis;
   private volatile long leadMillis;
 
-  // For the thread that calls update.
+  // Accessed only by the thread that calls update().
   private boolean isConfirmed;
   private boolean hasWarned;
-  private long rightAtNanos;
+  private long lastInBoundNanos;
 
   public ClusterClock(String node, Clock system, Duration maxSkew) {
     this.node = node;
     this.system = system;
     this.maxSkewMillis = maxSkew.toMillis();
     this.startNanos = system.nanos();
-    this.rightAtNanos = startNanos;
-    this.offsetMillis = system.wallMillis() - millis(rightAtNanos);
+    this.lastInBoundNanos = startNanos;
+    this.offsetMillis = system.wallMillis() - millis(lastInBoundNanos);
   }
 
   private static long millis(long nanos) {
@@ -97,7 +97,7 @@ public final class ClusterClock implements Clock {
     return millis(system.nanos()) + offsetMillis;
   }
 
-  /** Returns how far the system's clock is ahead of the agreed time; negative if it is behind. */
+  /** Returns how far the system clock is ahead of the agreed time; negative if it is behind. */
   public long skewMillis() {
     return isAlone ? 0 : system.wallMillis() - agreedMillis();
   }
@@ -107,7 +107,7 @@ public final class ClusterClock implements Clock {
     return leadMillis;
   }
 
-  /** Returns about the latest hybrid time in the cluster, in milliseconds since 1970. */
+  /** Returns the approximate latest hybrid time in the cluster, in epoch milliseconds. */
   public long latestMillis() {
     return wallMillis() + leadMillis;
   }
@@ -116,8 +116,8 @@ public final class ClusterClock implements Clock {
     return new Reading(system.wallMillis(), ownLeadMillis);
   }
 
-  /** Records the reading that a node has returned to a request sent at {@code sentNanos}. */
-  void heard(String other, Reading reading, long sentNanos) {
+  /** Records the reading that a node returned for a request sent at {@code sentNanos}. */
+  void record(String other, Reading reading, long sentNanos) {
     long now = system.nanos();
     if (now - sentNanos <= MAX_ROUND_TRIP_NANOS) {
       long offset = reading.systemMillis() - millis(sentNanos + (now - sentNanos) / 2);
@@ -126,9 +126,9 @@ public final class ClusterClock implements Clock {
   }
 
   /**
-   * Recomputes the agreed time. For one thread at a time.
+   * Recomputes the agreed time. Must not be called concurrently.
    *
-   * @param members the nodes whose clocks count
+   * @param members the nodes whose clocks are considered
    * @param hybridMillis the latest hybrid time of this node's replicas
    */
   public void update(Set<String> members, long hybridMillis) {
@@ -150,10 +150,10 @@ public final class ClusterClock implements Clock {
     isAlone = members.equals(Set.of(node));
     agree(offsets, members.size());
     int others = offsets.size() - (members.contains(node) ? 1 : 0);
-    if (isAlone || others > 0 || now - startNanos > SETTLING_NANOS) {
+    if (isAlone || others > 0 || now - startNanos > STARTUP_WAIT_NANOS) {
       isSettled = true;
     }
-    report(now);
+    logSkew(now);
   }
 
   private void agree(List<Long> offsets, int members) {
@@ -163,7 +163,8 @@ public final class ClusterClock implements Clock {
     Collections.sort(offsets);
     long lower = offsets.get((offsets.size() - 1) / 2);
     long upper = offsets.get(offsets.size() / 2);
-    // Without history the earlier clock wins a tie: being behind is harmless, being ahead is not.
+    // Of two middle values, take the one nearer to the confirmed offset. Without a confirmed offset
+    // take the earlier one, because only a clock that runs ahead does harm.
     long median =
         isConfirmed && Math.abs(upper - offsetMillis) < Math.abs(lower - offsetMillis)
             ? upper
@@ -178,22 +179,22 @@ public final class ClusterClock implements Clock {
     }
   }
 
-  private void report(long now) {
+  private void logSkew(long now) {
     String problem = problem();
     if (problem == null) {
-      rightAtNanos = now;
+      lastInBoundNanos = now;
       if (hasWarned) {
         hasWarned = false;
         LOG.log(
             System.Logger.Level.INFO, "the clock of node {0} agrees with the cluster again", node);
       }
-    } else if (!hasWarned && now - rightAtNanos >= WARN_AFTER_NANOS) {
+    } else if (!hasWarned && now - lastInBoundNanos >= WARN_AFTER_NANOS) {
       hasWarned = true;
       LOG.log(System.Logger.Level.WARNING, problem);
     }
   }
 
-  /** Returns a description of the skew if it is beyond the bound, or null. */
+  /** Returns a description of the skew if it exceeds the bound, or null. */
   public @Nullable String problem() {
     long skew = skewMillis();
     if (Math.abs(skew) <= maxSkewMillis) {

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.spi.runtime.RandomSource;
 import java.util.Map;
@@ -8,21 +8,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node that knows of no cluster gets into one, told from what others say of themselves.
+ * Decides, from the heartbeats of other nodes, whether a new node founds a cluster or joins one.
  *
- * <p>The founder whose name comes first writes down the {@link Founding} once all have told it that
- * they are new; the others take it from whoever has it. So there is one, and it names the disks of
- * those who act by it. A founder who has lost his disk finds himself not in it, and joins as any
- * other node does.
+ * <p>The founder whose name sorts first creates the {@link FoundingRecord} once all founders have
+ * reported empty disks, and the others copy it from any node that has it. There is thus only one
+ * such record, and it identifies the disk of each founder. A founder that has lost its disk no
+ * longer matches the record, and joins like any other node.
  */
 public final class Founders {
   /**
-   * What comes next.
+   * The outcome of {@link #next}.
    *
-   * @param identity who the node is from now on, to be written down before it acts by it; or null
-   * @param waitsFor what it waits for otherwise, for people
+   * @param identity the node's new identity, which must be saved before the node uses it; null if
+   *     the node has to wait
+   * @param waitingFor a description of what the node is waiting for, for the log
    */
-  public record Step(@Nullable NodeIdentity identity, String waitsFor) {
+  public record Step(@Nullable NodeIdentity identity, String waitingFor) {
     private static Step become(NodeIdentity identity) {
       return new Step(identity, "");
     }
@@ -37,9 +38,9 @@ public final class Founders {
   /**
    * Returns the next step.
    *
-   * @param self the node, which knows of no cluster
-   * @param founders the names of those that are to found one
-   * @param others what was heard lately, by name
+   * @param self this node, which is not in a cluster yet
+   * @param founders the names of the configured founders
+   * @param others the identities of the live peers, by name
    */
   public static Step next(
       NodeIdentity self,
@@ -47,7 +48,7 @@ public final class Founders {
       Map<String, NodeIdentity> others,
       RandomSource random) {
     Set<String> clusters = new TreeSet<>();
-    @Nullable Founding agreed = null;
+    @Nullable FoundingRecord agreed = null;
     for (NodeIdentity other : others.values()) {
       if (!other.clusterId().isEmpty()) {
         clusters.add(other.clusterId());
@@ -55,13 +56,13 @@ public final class Founders {
       }
     }
     if (clusters.size() > 1) {
-      return Step.await("nodes of one cluster; those found are of " + clusters);
+      return Step.await("its peers to be in a single cluster; found clusters " + clusters);
     }
     if (agreed != null && agreed.includes(self.node(), self.disk())) {
-      return Step.become(self.founds(agreed));
+      return Step.become(self.asFounder(agreed));
     }
     if (!clusters.isEmpty()) {
-      return Step.become(self.joins(clusters.iterator().next()));
+      return Step.become(self.asJoiner(clusters.iterator().next()));
     }
     Set<String> missing = new TreeSet<>(founders);
     missing.remove(self.node());
@@ -77,7 +78,7 @@ public final class Founders {
     }
     String first = new TreeSet<>(founders).first();
     if (!first.equals(self.node())) {
-      return Step.await(first + ", which founds the cluster");
+      return Step.await(first + " to found the cluster");
     }
     Map<String, Long> disks = new TreeMap<>(Map.of(self.node(), self.disk()));
     others.forEach(
@@ -86,6 +87,7 @@ public final class Founders {
             disks.put(name, other.disk());
           }
         });
-    return Step.become(self.founds(new Founding("%016x".formatted(random.nextLong()), disks)));
+    return Step.become(
+        self.asFounder(new FoundingRecord("%016x".formatted(random.nextLong()), disks)));
   }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
@@ -8,50 +8,50 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where other nodes are looked for, by the catalog and the configuration. For one thread at a time.
+ * Keeps the addresses of peers up to date from the catalog and the configuration. Not thread-safe.
  */
 public final class NodeAddresses {
   /** The key of the peer endpoint among a node's endpoints in the catalog. */
   public static final String PEER = "peer";
 
   private final ClusterOptions options;
-  private final PeerNodes neighbours;
-  private CatalogState met = CatalogState.EMPTY;
+  private final PeerNodes peerNodes;
+  private CatalogState applied = CatalogState.EMPTY;
 
-  public NodeAddresses(ClusterOptions options, PeerNodes neighbours) {
+  public NodeAddresses(ClusterOptions options, PeerNodes peerNodes) {
     this.options = options;
-    this.neighbours = neighbours;
+    this.peerNodes = peerNodes;
   }
 
-  /** Goes by a state of the catalog; returns whether it is another one than last time. */
+  /** Applies a catalog state and returns whether its epoch differs from the previous one's. */
   public boolean follow(CatalogState state) {
-    boolean isNew = state.epoch() != met.epoch();
+    boolean isNew = state.epoch() != applied.epoch();
     if (isNew) {
-      meet(state);
+      connectMoved(state);
     }
-    neighbours.lookElsewhere(places(state));
-    neighbours.forgetLost(this::isExpected);
+    peerNodes.tryOtherAddresses(candidates(state));
+    peerNodes.forgetSilent(this::isExpected);
     return isNew;
   }
 
-  /** Goes where the catalog says that nodes have moved to; where they were may be somebody else. */
-  private void meet(CatalogState state) {
+  /** Connects to each node whose address has changed; another node may now have the old one. */
+  private void connectMoved(CatalogState state) {
     for (CatalogState.Node node : state.nodes().values()) {
-      CatalogState.Node before = met.nodes().get(node.name());
+      CatalogState.Node before = applied.nodes().get(node.name());
       Endpoint peer = node.endpoints().get(PEER);
       if (peer != null && (before == null || !peer.equals(before.endpoints().get(PEER)))) {
-        neighbours.meet(node.name(), peer);
+        peerNodes.addPeer(node.name(), peer);
       }
     }
-    met = state;
+    applied = state;
   }
 
   /**
-   * Returns the founders that may be in two places. The catalog knows of each node that has moved,
-   * but not if all have: then only their configuration says where they are.
+   * Returns both addresses of each founder on which the catalog and the configuration disagree. The
+   * catalog is normally right, but it is stale if all nodes have moved at once.
    */
-  private Map<String, List<Endpoint>> places(CatalogState state) {
-    Map<String, List<Endpoint>> places = new TreeMap<>();
+  private Map<String, List<Endpoint>> candidates(CatalogState state) {
+    Map<String, List<Endpoint>> candidates = new TreeMap<>();
     options
         .founders()
         .forEach(
@@ -59,14 +59,14 @@ public final class NodeAddresses {
               CatalogState.Node known = state.nodes().get(name);
               Endpoint last = known == null ? null : known.endpoints().get(PEER);
               if (last != null && !last.equals(configured) && !name.equals(options.node())) {
-                places.put(name, List.of(last, configured));
+                candidates.put(name, List.of(last, configured));
               }
             });
-    return places;
+    return candidates;
   }
 
   private boolean isExpected(String node) {
-    CatalogState.Node known = met.nodes().get(node);
+    CatalogState.Node known = applied.nodes().get(node);
     return known == null
         ? options.founders().containsKey(node)
         : known.state() != CatalogState.NodeState.REMOVED;

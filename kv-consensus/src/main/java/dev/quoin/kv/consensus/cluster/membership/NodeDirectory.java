@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
@@ -19,24 +19,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The directory of a node, held against everybody else while it is open.
+ * The data directory of a node, locked while it is open.
  *
  * <pre>
- *   node       who it is
- *   source     the store that is being copied, while a cluster is made of one; empty for a restore
- *   catalog    a copy of what it knows of the cluster
- *   log/       the log of all its replicas
- *   groups/N/  the engine of its replica of group N
+ *   node       the node's identity
+ *   source     the path of the store being imported; empty for a restore
+ *   catalog    a copy of the catalog
+ *   log/       the log that all replicas share
+ *   groups/N/  the storage engine of the replica of group N
  * </pre>
  */
 public final class NodeDirectory implements AutoCloseable {
-  /** What the directory is marked with, so that no engine takes it for its own. */
+  /** The engine name in the directory's marker, which stops any storage engine from opening it. */
   private static final String KIND = "cluster";
 
   private static final int FORMAT = 1;
   private static final String IDENTITY = "node";
 
-  /** Is there while a cluster is made of a store, whose directory it names. */
+  /** The file that marks the start of an import or restore. */
   private static final String SOURCE = "source";
 
   private final FileStore files;
@@ -50,19 +50,19 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * Takes hold of a directory; one that is empty becomes that of a node that nobody knows.
+   * Opens and locks a directory. An empty directory gets a fresh identity.
    *
-   * @throws KvException NOT_APPLIED: as {@link EngineDirectory#open}, and INVALID_ARGUMENT if it is
-   *     another node's
+   * @throws KvException NOT_APPLIED, as for {@link EngineDirectory#open}, or with INVALID_ARGUMENT
+   *     if the directory belongs to another node
    */
   public static NodeDirectory open(FileStore files, Path path, String node, RandomSource random) {
     String engine = files.exists(path) ? EngineDirectory.engineAt(files, path) : null;
     if (engine != null && !engine.equals(KIND)) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
-          ("directory %s holds a store of engine %s (expected: the directory of a node of a"
-               + " cluster, or an empty one); `kv cluster create --from %s` begins a cluster with"
-               + " its entries in another directory")
+          ("directory %s holds a standalone store (engine %s), not a cluster node; use an empty"
+                  + " directory, or run `kv cluster create --from %s` to copy the store into a new"
+                  + " cluster")
               .formatted(path, engine, path));
     }
     EngineDirectory directory = EngineDirectory.open(files, path, KIND, FORMAT);
@@ -71,7 +71,7 @@ public final class NodeDirectory implements AutoCloseable {
       Path file = path.resolve(IDENTITY);
       NodeIdentity identity;
       if (directory.isFresh()) {
-        identity = NodeIdentity.fresh(node, draw(random));
+        identity = NodeIdentity.fresh(node, newDiskId(random));
         files.replace(file, identity.encode().toByteArray());
         EngineDirectory.mark(files, path, KIND, FORMAT);
       } else {
@@ -80,7 +80,8 @@ public final class NodeDirectory implements AutoCloseable {
       if (!identity.node().equals(node)) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "directory %s is of node %s (expected: %s)".formatted(path, identity.node(), node));
+            "directory %s belongs to node %s, not to node %s"
+                .formatted(path, identity.node(), node));
       }
       NodeDirectory own = new NodeDirectory(files, directory, identity);
       if (identity.clusterId().isEmpty()) {
@@ -97,7 +98,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Takes hold of the directory of a member of a cluster, whatever its name. */
+  /** Opens and locks the directory of a cluster member, whatever the node's name. */
   public static NodeDirectory openMember(FileStore files, Path path, RandomSource random) {
     try {
       if (files.exists(path.resolve(IDENTITY))
@@ -113,10 +114,12 @@ public final class NodeDirectory implements AutoCloseable {
     }
     throw KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        path + " holds no member of a cluster (expected: the quoin.store.data of a node)");
+        path
+            + " does not hold the data of a cluster member; pass the quoin.store.data directory of"
+            + " a node");
   }
 
-  /** A node that is in no cluster has what an attempt to begin one has left. */
+  /** Deletes the data that an interrupted import or restore has left. */
   private void removeUnfinished() throws IOException {
     if (files.exists(groups())) {
       ReplicaDirectory.removeLeftovers(files, groups());
@@ -132,31 +135,32 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  private static long draw(RandomSource random) {
+  private static long newDiskId(RandomSource random) {
     long disk = random.nextLong();
     return disk == 0 ? 1 : disk;
   }
 
   /**
-   * Notes durably that a cluster is being made of a store, until {@link #save} says which.
+   * Durably marks the start of an import from {@code store}. The directory is incomplete until
+   * {@link #save} stores a cluster id.
    *
-   * @throws KvException IO_ERROR, NO_SPACE
+   * @throws KvException IO_ERROR or NO_SPACE
    */
   public void begin(Path store) {
     write(SOURCE, store.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Notes durably that the node is being restored, until {@link #save} says into which cluster. */
+  /** Durably marks the start of a restore, which ends when {@link #save} stores a cluster id. */
   public void beginRestore() {
     write(SOURCE, new byte[0]);
   }
 
   /**
-   * Refuses to go on with a directory that is to get the entries of a store and has not.
+   * Checks that the directory is not left over from an interrupted import or restore.
    *
-   * @throws KvException INVALID_ARGUMENT, IO_ERROR
+   * @throws KvException INVALID_ARGUMENT or IO_ERROR
    */
-  public void checkWhole() {
+  public void checkComplete() {
     Path source = directory.path().resolve(SOURCE);
     if (!identity.clusterId().isEmpty() || !files.exists(source)) {
       return;
@@ -165,14 +169,14 @@ public final class NodeDirectory implements AutoCloseable {
       if (files.size(source) == 0) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "the restore into %s was cut off (expected: a finished one); remove the directory and restore again"
+            "the restore into %s was interrupted; remove the directory and restore again"
                 .formatted(directory.path()));
       }
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          ("directory %s lacks the entries of store %s, as `kv cluster create` was cut off"
-               + " (expected: that it has ended); run that again, or remove the directory to begin"
-               + " an empty cluster")
+          ("directory %s has an incomplete copy of store %s because `kv cluster create` was"
+                  + " interrupted; run the command again, or remove the directory to start an empty"
+                  + " cluster")
               .formatted(
                   directory.path(), new String(files.readAll(source), StandardCharsets.UTF_8)));
     } catch (IOException e) {
@@ -185,9 +189,9 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * Writes down who the node is, durably.
+   * Durably stores a new identity.
    *
-   * @throws KvException IO_ERROR, NO_SPACE: the node must not act by it
+   * @throws KvException IO_ERROR or NO_SPACE, in which case the node must not use the identity
    */
   public void save(NodeIdentity other) {
     write(IDENTITY, other.encode().toByteArray());
@@ -216,19 +220,19 @@ public final class NodeDirectory implements AutoCloseable {
     return directory.path().resolve("groups");
   }
 
-  /** Returns the directory of a group's engine, for work on a node that is not running. */
+  /** Returns the directory of a group's engine, for offline tools. */
   public Path engine(long group) {
     return ReplicaDirectory.open(files, groups().resolve(Long.toString(group))).engine();
   }
 
-  /** Opens the log of a node that is not running; nothing is cut from it. */
+  /** Opens the log of a stopped node, with a target size that avoids truncation. */
   public SharedLog openLog(PhysicalLogFactory factory, Platform platform, Closers opened) {
     PhysicalLog physical = factory.open(log(), platform);
     opened.add(physical::close);
     return SharedLog.open(physical, Integer.MAX_VALUE, SharedLogListener.NONE);
   }
 
-  /** Lets go of the directory. May be called twice. */
+  /** Releases the lock. Idempotent. */
   @Override
   public void close() {
     directory.close();

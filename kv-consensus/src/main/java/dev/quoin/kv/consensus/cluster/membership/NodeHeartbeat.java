@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
@@ -11,16 +11,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself to others, several times a second. Immutable.
+ * The status that a node sends to its peers several times a second. Immutable.
  *
- * @param identity who it is
- * @param endpoint where it is reached
- * @param epoch the epoch of the catalog it knows
- * @param leaving whether it is about to end, and should not be made to lead anything
- * @param leads the groups that it leads, with the term in which it does
- * @param featureLevel the highest feature level that it understands
- * @param learns the groups that it has yet to join, and up to where it has applied their entries
- * @param time its clocks, or null if its release does not report them
+ * @param identity the sender's identity
+ * @param endpoint its advertised peer endpoint
+ * @param epoch the epoch of its catalog
+ * @param leaving whether it must not be given leadership, because it is shutting down, has failed
+ *     or has a full disk
+ * @param leads the term of each group that it leads
+ * @param featureLevel the highest feature level that it supports
+ * @param catchingUp the applied index of each group in which it is still catching up
+ * @param time its clock reading, or null if its release does not report one
  */
 public record NodeHeartbeat(
     NodeIdentity identity,
@@ -29,11 +30,12 @@ public record NodeHeartbeat(
     boolean leaving,
     int featureLevel,
     Map<Long, Integer> leads,
-    Map<Long, Long> learns,
+    Map<Long, Long> catchingUp,
     ClusterClock.@Nullable Reading time) {
   private static final int FORMAT = 1;
 
-  // Older nodes accept no further fields, so these travel in learns, under numbers of no group.
+  // Older nodes reject extra fields, so these values are sent as entries of the learner map, under
+  // negative group numbers.
   private static final long FEATURE_LEVEL = -1;
   private static final long SYSTEM_MILLIS = -2;
   private static final long LEAD_MILLIS = -3;
@@ -43,7 +45,7 @@ public record NodeHeartbeat(
 
   public NodeHeartbeat {
     leads = Collections.unmodifiableSortedMap(new TreeMap<>(leads));
-    learns = Collections.unmodifiableSortedMap(new TreeMap<>(learns));
+    catchingUp = Collections.unmodifiableSortedMap(new TreeMap<>(catchingUp));
   }
 
   public String node() {
@@ -55,7 +57,7 @@ public record NodeHeartbeat(
     out.text(endpoint.host()).number(endpoint.port());
     out.number(epoch).number(leaving ? 1 : 0).number(leads.size());
     leads.forEach((group, term) -> out.number(group).number(term));
-    Map<Long, Long> fields = new TreeMap<>(learns);
+    Map<Long, Long> fields = new TreeMap<>(catchingUp);
     if (featureLevel != FeatureLevel.FIRST) {
       fields.put(FEATURE_LEVEL, (long) featureLevel);
     }
@@ -69,7 +71,7 @@ public record NodeHeartbeat(
   }
 
   static NodeHeartbeat decode(Bytes bytes) {
-    BinaryReader in = new BinaryReader(bytes, "greeting of a node");
+    BinaryReader in = new BinaryReader(bytes, "node heartbeat");
     in.format(FORMAT);
     NodeIdentity identity = NodeIdentity.decode(in.bytes("identity", MAX_IDENTITY_BYTES));
     Endpoint endpoint = new Endpoint(in.text("host", MAX_HOST_BYTES), in.number("port", 0, 0xFFFF));
@@ -79,17 +81,18 @@ public record NodeHeartbeat(
     for (int left = in.number("groups", 0, in.remaining()); left > 0; left--) {
       leads.put(in.number(), in.number("term", 0, Integer.MAX_VALUE));
     }
-    Map<Long, Long> learns = new TreeMap<>();
+    Map<Long, Long> catchingUp = new TreeMap<>();
     for (int left = in.number("groups", 0, in.remaining()); left > 0; left--) {
-      learns.put(in.number(), in.number());
+      catchingUp.put(in.number(), in.number());
     }
     in.end();
-    Long level = learns.remove(FEATURE_LEVEL);
+    Long level = catchingUp.remove(FEATURE_LEVEL);
     int featureLevel = level == null ? FeatureLevel.FIRST : Math.toIntExact(level);
-    Long system = learns.remove(SYSTEM_MILLIS);
-    Long lead = learns.remove(LEAD_MILLIS);
+    Long system = catchingUp.remove(SYSTEM_MILLIS);
+    Long lead = catchingUp.remove(LEAD_MILLIS);
     ClusterClock.Reading time =
         system == null || lead == null ? null : new ClusterClock.Reading(system, lead);
-    return new NodeHeartbeat(identity, endpoint, epoch, leaving, featureLevel, leads, learns, time);
+    return new NodeHeartbeat(
+        identity, endpoint, epoch, leaving, featureLevel, leads, catchingUp, time);
   }
 }

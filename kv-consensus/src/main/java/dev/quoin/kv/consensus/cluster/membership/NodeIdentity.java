@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
@@ -9,17 +9,17 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a node is, as it stands in its directory. Immutable.
+ * The identity of a node, as stored in its directory. Immutable.
  *
- * @param node its name
- * @param disk the number it drew when the directory was empty, not 0
- * @param clusterId the cluster it belongs to, or empty if it knows of none yet
- * @param incarnation how often it began with an empty directory, from 1; 0 if the cluster has not
- *     said it yet
- * @param founding what it has founded the cluster by, or null if it came later
+ * @param node the node's name
+ * @param disk a random nonzero id, chosen when the directory was empty
+ * @param clusterId the id of its cluster, or empty if it has not found one yet
+ * @param incarnation how many times the node has started with an empty directory, from 1; 0 until
+ *     the catalog has assigned it
+ * @param founding the founding record, or null if the node joined later
  */
 public record NodeIdentity(
-    String node, long disk, String clusterId, int incarnation, @Nullable Founding founding) {
+    String node, long disk, String clusterId, int incarnation, @Nullable FoundingRecord founding) {
   private static final Bytes KEY = Bytes.utf8("node");
   private static final int MAX_TEXT_BYTES = 255;
 
@@ -27,13 +27,13 @@ public record NodeIdentity(
     return new NodeIdentity(node, disk, "", 0, null);
   }
 
-  /** Returns this node as one of those that begin a cluster. */
-  public NodeIdentity founds(Founding agreed) {
+  /** Returns this identity as a founder of a cluster. */
+  public NodeIdentity asFounder(FoundingRecord agreed) {
     return new NodeIdentity(node, disk, agreed.clusterId(), 1, agreed);
   }
 
-  /** Returns this node as one that is to be let into a cluster. */
-  public NodeIdentity joins(String cluster) {
+  /** Returns this identity as a node that is joining a cluster and has no incarnation yet. */
+  public NodeIdentity asJoiner(String cluster) {
     return new NodeIdentity(node, disk, cluster, 0, null);
   }
 
@@ -60,22 +60,22 @@ public record NodeIdentity(
   }
 
   /**
-   * Returns the identity of these bytes.
+   * Decodes an identity.
    *
-   * @throws dev.quoin.kv.KvException DAMAGED, INVALID_ARGUMENT, FORMAT_TOO_NEW
+   * @throws dev.quoin.kv.KvException DAMAGED, INVALID_ARGUMENT or FORMAT_TOO_NEW
    */
   static NodeIdentity decode(Bytes record) {
     ByteBuffer fields = MetaRecord.open(KEY, record);
     byte[] content = new byte[fields.remaining()];
     fields.get(content);
-    BinaryReader in = new BinaryReader(Bytes.copyOf(content), "identity of a node");
+    BinaryReader in = new BinaryReader(Bytes.copyOf(content), "node identity");
     NodeIdentity identity =
         new NodeIdentity(
             in.text("name", MAX_TEXT_BYTES),
             in.number(),
             in.text("cluster", MAX_TEXT_BYTES),
             in.number("incarnation", 0, Integer.MAX_VALUE),
-            in.flag("founder") ? Founding.decode(in) : null);
+            in.flag("founder") ? FoundingRecord.decode(in) : null);
     in.end();
     return identity;
   }

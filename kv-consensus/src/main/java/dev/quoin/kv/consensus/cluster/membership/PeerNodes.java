@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
@@ -22,88 +22,87 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other nodes as this one meets them: links to each, and what it last said of itself. All greet
- * each other several times a second, from the first moment on, whatever cluster they are of. A node
- * that does not answer is also greeted through a third node, which then serves as a detour.
- * Thread-safe.
+ * Maintains the links to other nodes and the latest heartbeat of each. Nodes exchange heartbeats
+ * several times a second from startup, whatever cluster they belong to. A peer that stops
+ * responding is also probed through a third node, which then serves as a relay. Thread-safe.
  */
 public final class PeerNodes implements AutoCloseable {
-  /** Where greetings go, on every node: they come before there is a cluster. */
+  /** The heartbeat channel. It is fixed because heartbeats start before there is a cluster id. */
   public static final long CHANNEL = 0;
 
-  /** Who has not answered for so long is not there. */
+  /** A peer that has not responded for this long is no longer live. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** After this much silence on the direct link, a detour is looked for. */
-  private static final Duration SUSPECT = Duration.ofMillis(600);
+  /** After this much silence on the direct link, the node looks for a relay. */
+  private static final Duration SUSPECT_AFTER = Duration.ofMillis(600);
 
-  /** After how long a stranger is forgotten. */
-  private static final Duration LOST = Duration.ofSeconds(5);
+  /** After this much silence, a peer is forgotten unless it is a known member or founder. */
+  private static final Duration FORGET_AFTER = Duration.ofSeconds(5);
 
-  /** After how long a node is looked for in another place. */
-  private static final Duration MOVED = Duration.ofSeconds(2);
+  /** After this much silence, a peer's alternative address is tried. */
+  private static final Duration OTHER_ADDRESS_AFTER = Duration.ofSeconds(2);
 
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** How often who has not answered is greeted. */
+  /** The heartbeat interval for a peer that has never responded. */
   private static final Duration FIRST_PERIOD = Duration.ofMillis(50);
 
   private static final System.Logger LOG = System.getLogger(PeerNodes.class.getName());
 
-  /** What goes over the links, besides greetings. */
+  /** A component that sends its own messages over the peer links. */
   public interface LinkUser {
     void connect(String node, PeerLink urgent, PeerLink bulk);
 
     void disconnect(String node);
   }
 
-  /** Makes links. */
-  public interface Linker {
+  /** Opens links to peers. */
+  public interface LinkFactory {
     PeerLink link(Endpoint endpoint);
   }
 
-  /** The last answer of a node that came through {@code via}. */
-  private record Detour(String via, NodeHeartbeat greeting, long heardNanos) {}
+  /** The latest heartbeat of a peer that was relayed by node {@code via}. */
+  private record Relay(String via, NodeHeartbeat heartbeat, long lastResponseNanos) {}
 
-  private static final class Neighbour {
+  private static final class Peer {
     final String name;
     final Endpoint endpoint;
     final PeerLink urgent;
     final PeerLink bulk;
     volatile @Nullable NodeHeartbeat last;
 
-    /** When it was heard last, or met. */
-    volatile long heardNanos;
+    /** When the peer last responded directly, or else when it was added. */
+    volatile long lastResponseNanos;
 
-    long greetedNanos;
+    long lastSentNanos;
 
-    volatile @Nullable Detour detour;
-    int detoursTried;
+    volatile @Nullable Relay relay;
+    int relaysTried;
 
-    /** Who else has answered, as was said already. */
-    volatile String mistaken = "";
+    /** The unexpected node last logged as responding at this endpoint. */
+    volatile String wrongNode = "";
 
-    Neighbour(String name, Endpoint endpoint, Linker linker, long now) {
+    Peer(String name, Endpoint endpoint, LinkFactory linkFactory, long now) {
       this.name = name;
       this.endpoint = endpoint;
-      this.urgent = linker.link(endpoint);
-      this.bulk = linker.link(endpoint);
-      this.heardNanos = now;
-      this.greetedNanos = now - PERIOD.toNanos();
+      this.urgent = linkFactory.link(endpoint);
+      this.bulk = linkFactory.link(endpoint);
+      this.lastResponseNanos = now;
+      this.lastSentNanos = now - PERIOD.toNanos();
     }
 
-    boolean isThere(long now) {
-      return last != null && now - heardNanos < TIMEOUT.toNanos();
+    boolean isLive(long now) {
+      return last != null && now - lastResponseNanos < TIMEOUT.toNanos();
     }
 
     boolean isSuspect(long now) {
-      return now - heardNanos >= SUSPECT.toNanos();
+      return now - lastResponseNanos >= SUSPECT_AFTER.toNanos();
     }
 
-    /** Returns the detour if it works and the direct link does not. */
-    @Nullable Detour usableDetour(long now) {
-      Detour known = detour;
-      return known != null && isSuspect(now) && now - known.heardNanos() < TIMEOUT.toNanos()
+    /** Returns the relay if it works and the direct link does not, or else null. */
+    @Nullable Relay usableRelay(long now) {
+      Relay known = relay;
+      return known != null && isSuspect(now) && now - known.lastResponseNanos() < TIMEOUT.toNanos()
           ? known
           : null;
     }
@@ -116,271 +115,275 @@ public final class PeerNodes implements AutoCloseable {
 
   private final String node;
   private final ClusterClock clock;
-  private final Linker linker;
+  private final LinkFactory linkFactory;
   private final Supplier<NodeHeartbeat> self;
-  private final PeerCalls greetings;
-  private final Map<String, Neighbour> neighbours = new ConcurrentHashMap<>();
+  private final PeerCalls calls;
+  private final Map<String, Peer> peers = new ConcurrentHashMap<>();
   private final List<LinkUser> users = new CopyOnWriteArrayList<>();
   private final List<Consumer<NodeHeartbeat>> listeners = new CopyOnWriteArrayList<>();
-  private volatile boolean hurry;
+  private volatile boolean hasNews;
 
-  /** Where nodes were looked for that were not where they should be, as was said already. */
-  private final Set<String> sought = ConcurrentHashMap.newKeySet();
+  /** The alternative addresses that have already been logged. */
+  private final Set<String> loggedAddresses = ConcurrentHashMap.newKeySet();
 
   /**
-   * Makes a node without neighbours.
+   * Creates an instance with no peers.
    *
-   * @param self what this node says of itself now
+   * @param self supplies this node's current heartbeat
    */
   public PeerNodes(
       String node,
       Platform platform,
       ClusterClock clock,
-      Linker linker,
+      LinkFactory linkFactory,
       Supplier<NodeHeartbeat> self) {
     this.node = node;
     this.clock = clock;
-    this.linker = linker;
+    this.linkFactory = linkFactory;
     this.self = self;
-    this.greetings = new PeerCalls(node, CHANNEL, platform);
-    greetings.serve(Kind.GREET, (from, request) -> answer(NodeHeartbeat.decode(request)));
+    this.calls = new PeerCalls(node, CHANNEL, platform);
+    calls.serve(Kind.GREET, (from, request) -> answer(NodeHeartbeat.decode(request)));
   }
 
-  /** Returns who hears what comes on {@link #CHANNEL}. */
+  /** Returns the handler for messages on {@link #CHANNEL}. */
   public PeerHandler handler() {
-    return greetings;
+    return calls;
   }
 
-  /** Has links used from now on, those there are and those to come. */
+  /** Connects {@code user} to all current and future links. */
   public synchronized void use(LinkUser user) {
     users.add(user);
-    neighbours.values().forEach(one -> user.connect(one.name, one.urgent, one.bulk));
+    peers.values().forEach(peer -> user.connect(peer.name, peer.urgent, peer.bulk));
   }
 
-  /** Has somebody told of every greeting, on threads that must not be held up. */
-  public void onGreeting(Consumer<NodeHeartbeat> listener) {
+  /** Adds a listener for heartbeats received over direct links. It must not block. */
+  public void onHeartbeat(Consumer<NodeHeartbeat> listener) {
     listeners.add(listener);
   }
 
-  /** Knows from now on where a node is. */
-  public synchronized void meet(String other, Endpoint endpoint) {
-    Neighbour known = neighbours.get(other);
+  /** Adds a peer, or reconnects to it if its endpoint has changed. */
+  public synchronized void addPeer(String other, Endpoint endpoint) {
+    Peer known = peers.get(other);
     if (other.equals(node) || (known != null && known.endpoint.equals(endpoint))) {
       return;
     }
-    Neighbour met = new Neighbour(other, endpoint, linker, clock.nanos());
-    neighbours.put(other, met);
-    greetings.connect(other, met.urgent, met.bulk);
-    users.forEach(user -> user.connect(other, met.urgent, met.bulk));
+    Peer added = new Peer(other, endpoint, linkFactory, clock.nanos());
+    peers.put(other, added);
+    calls.connect(other, added.urgent, added.bulk);
+    users.forEach(user -> user.connect(other, added.urgent, added.bulk));
     if (known != null) {
       known.close();
     }
   }
 
   /**
-   * Looks for nodes that were not heard for a while where else they may be: each is tried at one of
-   * its places after the other.
+   * Reconnects each peer that has been silent for a while at its next candidate address.
    *
-   * @param places where each node may be: as the catalog has it, and as the configuration does
+   * @param addresses each peer's candidate addresses, from the catalog and the configuration
    */
-  void lookElsewhere(Map<String, List<Endpoint>> places) {
+  void tryOtherAddresses(Map<String, List<Endpoint>> addresses) {
     long now = clock.nanos();
-    places.forEach(
-        (name, its) -> {
-          Neighbour known = neighbours.get(name);
-          if (known != null && now - known.heardNanos >= MOVED.toNanos()) {
-            Endpoint next = its.get((its.indexOf(known.endpoint) + 1) % its.size());
+    addresses.forEach(
+        (name, candidates) -> {
+          Peer known = peers.get(name);
+          if (known != null && now - known.lastResponseNanos >= OTHER_ADDRESS_AFTER.toNanos()) {
+            Endpoint next =
+                candidates.get((candidates.indexOf(known.endpoint) + 1) % candidates.size());
             if (!next.equals(known.endpoint)) {
-              if (sought.add(name + " at " + next)) {
+              if (loggedAddresses.add(name + " at " + next)) {
                 LOG.log(
                     System.Logger.Level.INFO,
-                    "node {0} does not answer at {1}, and is looked for at {2} as well",
+                    "node {0} does not respond at {1}; also trying {2}",
                     name,
                     known.endpoint,
                     next);
               }
-              meet(name, next);
+              addPeer(name, next);
             }
           }
         });
   }
 
-  /** Has nothing to do any more with those who were not there for a while, unless expected. */
-  void forgetLost(Predicate<String> expected) {
+  /** Disconnects and forgets the peers that have long been silent, unless they are expected. */
+  void forgetSilent(Predicate<String> expected) {
     long now = clock.nanos();
-    for (Neighbour one : neighbours.values()) {
-      if (now - one.heardNanos >= LOST.toNanos() && !expected.test(one.name)) {
-        forget(one.name);
+    for (Peer peer : peers.values()) {
+      if (now - peer.lastResponseNanos >= FORGET_AFTER.toNanos() && !expected.test(peer.name)) {
+        forget(peer.name);
       }
     }
   }
 
   private synchronized void forget(String other) {
-    Neighbour known = neighbours.remove(other);
+    Peer known = peers.remove(other);
     if (known != null) {
-      greetings.disconnect(other);
+      calls.disconnect(other);
       users.forEach(user -> user.disconnect(other));
       known.close();
     }
   }
 
-  /** Returns what others last said of themselves, by name, however long ago. */
-  public Map<String, NodeHeartbeat> heard() {
-    return greetings(one -> true);
+  /** Returns the latest heartbeat of every peer, however old, by node name. */
+  public Map<String, NodeHeartbeat> lastHeartbeats() {
+    return select(peer -> true);
   }
 
-  /** Returns what those that are there say of themselves, by name. */
-  public Map<String, NodeHeartbeat> present() {
+  /** Returns the latest heartbeat of every live peer, by node name. */
+  public Map<String, NodeHeartbeat> live() {
     long now = clock.nanos();
-    return greetings(one -> one.isThere(now));
+    return select(peer -> peer.isLive(now));
   }
 
-  /** As {@link #present}, but for those whose links have broken. */
+  /** Like {@link #live}, but omits peers whose link is disconnected. */
   public Map<String, NodeHeartbeat> reachable() {
     long now = clock.nanos();
-    return greetings(one -> one.isThere(now) && one.urgent.isConnected());
+    return select(peer -> peer.isLive(now) && peer.urgent.isConnected());
   }
 
-  /** Returns, by name, why handshakes with other nodes fail. */
+  /** Returns the handshake error of each peer that has one, by node name. */
   public Map<String, String> problems() {
     Map<String, String> problems = new TreeMap<>();
-    for (Neighbour one : neighbours.values()) {
-      String problem = one.urgent.problem();
+    for (Peer peer : peers.values()) {
+      String problem = peer.urgent.problem();
       if (problem != null) {
-        problems.put(one.name, problem);
+        problems.put(peer.name, problem);
       }
     }
     return problems;
   }
 
   /**
-   * Returns the node through which {@code other} is reached, or null if no detour is needed or
-   * known.
+   * Returns the node that relays requests to {@code other}, or null if no relay is needed or known.
    */
   public @Nullable String via(String other) {
-    Neighbour one = neighbours.get(other);
-    Detour detour = one == null || one.detour == null ? null : one.usableDetour(clock.nanos());
-    return detour == null ? null : detour.via();
+    Peer peer = peers.get(other);
+    Relay relay = peer == null || peer.relay == null ? null : peer.usableRelay(clock.nanos());
+    return relay == null ? null : relay.via();
   }
 
-  /** Returns what the nodes that are reached only by a detour say of themselves, by name. */
-  public Map<String, NodeHeartbeat> detoured() {
+  /** Returns the latest heartbeat of every peer that is reachable only through a relay. */
+  public Map<String, NodeHeartbeat> relayed() {
     long now = clock.nanos();
-    Map<String, NodeHeartbeat> greetings = new TreeMap<>();
-    for (Neighbour one : neighbours.values()) {
-      Detour detour = one.usableDetour(now);
-      if (detour != null) {
-        greetings.put(one.name, detour.greeting());
+    Map<String, NodeHeartbeat> heartbeats = new TreeMap<>();
+    for (Peer peer : peers.values()) {
+      Relay relay = peer.usableRelay(now);
+      if (relay != null) {
+        heartbeats.put(peer.name, relay.heartbeat());
       }
     }
-    return greetings;
+    return heartbeats;
   }
 
-  private Map<String, NodeHeartbeat> greetings(Predicate<Neighbour> which) {
-    Map<String, NodeHeartbeat> greetings = new TreeMap<>();
-    for (Neighbour one : neighbours.values()) {
-      NodeHeartbeat last = one.last;
-      if (last != null && which.test(one)) {
-        greetings.put(one.name, last);
+  private Map<String, NodeHeartbeat> select(Predicate<Peer> filter) {
+    Map<String, NodeHeartbeat> heartbeats = new TreeMap<>();
+    for (Peer peer : peers.values()) {
+      NodeHeartbeat last = peer.last;
+      if (last != null && filter.test(peer)) {
+        heartbeats.put(peer.name, last);
       }
     }
-    return greetings;
+    return heartbeats;
   }
 
-  /** Greets everybody at the next {@link #tick}, as this node has news. */
-  public void hurry() {
-    hurry = true;
+  /** Makes the next {@link #tick} send a heartbeat to every peer, to announce a change quickly. */
+  public void announce() {
+    hasNews = true;
   }
 
-  /** Greets whose turn it is. Call it every 10 to 50 ms. */
+  /** Sends the heartbeats that are due. Should be called every 10 to 50 ms. */
   public void tick() {
-    greetings.tick();
+    calls.tick();
     long now = clock.nanos();
-    boolean all = hurry;
-    hurry = false;
-    for (Neighbour one : neighbours.values()) {
-      Duration period = one.last == null ? FIRST_PERIOD : PERIOD;
-      if (all || now - one.greetedNanos >= period.toNanos()) {
-        one.greetedNanos = now;
-        greet(one, now);
+    boolean all = hasNews;
+    hasNews = false;
+    for (Peer peer : peers.values()) {
+      Duration period = peer.last == null ? FIRST_PERIOD : PERIOD;
+      if (all || now - peer.lastSentNanos >= period.toNanos()) {
+        peer.lastSentNanos = now;
+        sendHeartbeat(peer, now);
       }
     }
   }
 
-  private void greet(Neighbour one, long now) {
-    Bytes greeting = self.get().encode();
+  private void sendHeartbeat(Peer peer, long now) {
+    Bytes heartbeat = self.get().encode();
     long deadlineNanos = now + TIMEOUT.toNanos();
     var unused =
-        greetings
-            .call(one.name, Kind.GREET, greeting, deadlineNanos)
-            .thenAccept(answer -> heard(one, NodeHeartbeat.decode(answer), now));
-    String via = one.isSuspect(now) ? nextDetour(one, now) : null;
+        calls
+            .call(peer.name, Kind.GREET, heartbeat, deadlineNanos)
+            .thenAccept(answer -> onResponse(peer, NodeHeartbeat.decode(answer), now));
+    String via = peer.isSuspect(now) ? nextRelay(peer, now) : null;
     if (via != null) {
-      var unusedDetour =
-          greetings
-              .callVia(via, one.name, Kind.GREET, greeting, deadlineNanos)
-              .thenAccept(answer -> heardVia(via, one, NodeHeartbeat.decode(answer)));
+      var unusedRelayed =
+          calls
+              .callVia(via, peer.name, Kind.GREET, heartbeat, deadlineNanos)
+              .thenAccept(answer -> onRelayedResponse(via, peer, NodeHeartbeat.decode(answer)));
     }
   }
 
-  /** Keeps a detour that works, and otherwise tries each present node in turn. */
-  private @Nullable String nextDetour(Neighbour one, long now) {
-    Detour known = one.detour;
-    if (known != null && now - known.heardNanos() < SUSPECT.toNanos()) {
+  /** Returns the current relay if it works, and otherwise each live peer in turn. */
+  private @Nullable String nextRelay(Peer peer, long now) {
+    Relay known = peer.relay;
+    if (known != null && now - known.lastResponseNanos() < SUSPECT_AFTER.toNanos()) {
       return known.via();
     }
-    List<String> others =
-        present().keySet().stream().filter(name -> !name.equals(one.name)).toList();
-    return others.isEmpty() ? null : others.get(Math.floorMod(one.detoursTried++, others.size()));
+    List<String> others = live().keySet().stream().filter(name -> !name.equals(peer.name)).toList();
+    return others.isEmpty() ? null : others.get(Math.floorMod(peer.relaysTried++, others.size()));
   }
 
-  private void heardVia(String via, Neighbour from, NodeHeartbeat greeting) {
-    if (greeting.node().equals(from.name)) {
-      from.detour = new Detour(via, greeting, clock.nanos());
+  private void onRelayedResponse(String via, Peer from, NodeHeartbeat heartbeat) {
+    if (heartbeat.node().equals(from.name)) {
+      from.relay = new Relay(via, heartbeat, clock.nanos());
     }
   }
 
-  /** Whoever greets is greeted: only what is answered from where a node is known to be counts. */
-  private CompletableFuture<Bytes> answer(NodeHeartbeat greeting) {
-    if (!present().containsKey(greeting.node())) {
-      meet(greeting.node(), greeting.endpoint());
+  /**
+   * Responds to a heartbeat and adds its sender as a peer. Only a response from a peer's known
+   * address counts as proof that the peer is live.
+   */
+  private CompletableFuture<Bytes> answer(NodeHeartbeat heartbeat) {
+    if (!live().containsKey(heartbeat.node())) {
+      addPeer(heartbeat.node(), heartbeat.endpoint());
     }
     return CompletableFuture.completedFuture(self.get().encode());
   }
 
-  private void heard(Neighbour from, NodeHeartbeat greeting, long sentNanos) {
-    if (!greeting.node().equals(from.name)) {
-      if (!greeting.node().equals(from.mistaken)) {
-        from.mistaken = greeting.node();
+  private void onResponse(Peer from, NodeHeartbeat heartbeat, long sentNanos) {
+    if (!heartbeat.node().equals(from.name)) {
+      if (!heartbeat.node().equals(from.wrongNode)) {
+        from.wrongNode = heartbeat.node();
         LOG.log(
             System.Logger.Level.WARNING,
-            "at {0} is node {1} (expected: {2})",
+            "expected node {2} at {0}, but node {1} responded; check the peer addresses",
             from.endpoint,
-            greeting.node(),
+            heartbeat.node(),
             from.name);
       }
       return;
     }
-    from.last = greeting;
-    from.heardNanos = clock.nanos();
-    from.detour = null;
-    ClusterClock.Reading time = greeting.time();
+    from.last = heartbeat;
+    from.lastResponseNanos = clock.nanos();
+    from.relay = null;
+    ClusterClock.Reading time = heartbeat.time();
     if (time != null) {
-      clock.heard(from.name, time, sentNanos);
+      clock.record(from.name, time, sentNanos);
     }
     for (Consumer<NodeHeartbeat> listener : listeners) {
       try {
-        listener.accept(greeting);
+        listener.accept(heartbeat);
       } catch (KvException e) {
-        LOG.log(System.Logger.Level.WARNING, "after a greeting of " + greeting.node(), e);
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "failed to process a heartbeat from " + heartbeat.node(),
+            e);
       }
     }
   }
 
-  /** Ends all links. */
+  /** Closes all links. */
   @Override
   public synchronized void close() {
-    greetings.close();
-    List.copyOf(neighbours.keySet()).forEach(this::forget);
+    calls.close();
+    List.copyOf(peers.keySet()).forEach(this::forget);
   }
 }

@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells what other nodes say apart by channel. Those of a cluster are drawn from its id: what a
- * node of another one says finds nobody here, even if it has the name and the endpoint of one of
- * ours. Thread-safe.
+ * Dispatches peer messages by channel. Channel numbers are derived from the cluster id, so messages
+ * from another cluster are dropped even if their sender has the name and endpoint of a member.
+ * Thread-safe.
  */
 final class ChannelRouter implements PeerHandler {
   private final Map<Long, PeerHandler> handlers = new ConcurrentHashMap<>();
 
-  /** Returns the channel on which the nodes of a cluster ask each other. */
+  /** Returns the channel for requests between the nodes of a cluster. */
   static long calls(String clusterId) {
     return channel(clusterId, 1);
   }
 
-  /** Returns the channel on which the replicas of a cluster agree. */
+  /** Returns the channel for the Raft messages of a cluster. */
   static long raft(String clusterId) {
     return channel(clusterId, 2);
   }

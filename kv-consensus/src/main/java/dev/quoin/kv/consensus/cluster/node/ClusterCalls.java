@@ -2,11 +2,11 @@ package dev.quoin.kv.consensus.cluster.node;
 
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.cluster.recovery.ReplicaExport;
-import dev.quoin.kv.consensus.cluster.routing.CatalogAccess;
+import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;
 import dev.quoin.kv.consensus.cluster.routing.QuorumView;
 import dev.quoin.kv.consensus.cluster.routing.RetryQueue;
@@ -24,23 +24,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of one cluster ask of each other: changes of the catalog, and what their replicas
- * can do. There as soon as a node knows to which cluster it belongs. Thread-safe.
+ * The clients and servers for requests between the nodes of a cluster: catalog changes, shard
+ * operations and exports. Created as soon as the node knows its cluster id. Thread-safe.
  */
 final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
-  /** How many heartbeats a request waits for a majority to be there: an election takes few. */
+  /** The timeout of {@link RetryQueue}, in heartbeats; long enough for an election. */
   private static final int TIMEOUT_HEARTBEATS = 12;
 
   private final PeerCalls calls;
-  private final RetryQueue attempts;
-  private final CatalogAccess catalog;
+  private final RetryQueue retries;
+  private final CatalogClient catalog;
   private final ShardCalls shards;
   private final Coordinators coordinators;
 
   /**
-   * Makes the calls, and serves those of others.
+   * Creates the clients and starts serving other nodes.
    *
-   * @param replication the replicas of this node, once there are any
+   * @param replication supplies this node's replicas, or null until the node is a member
    */
   ClusterCalls(
       ClusterOptions options,
@@ -49,20 +49,20 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
       String clusterId,
       CatalogView view,
       GroupLeaders leads,
-      QuorumView majorities,
+      QuorumView quorums,
       Supplier<@Nullable Replication> replication) {
     this.calls = new PeerCalls(options.node(), ChannelRouter.calls(clusterId), platform);
     Duration timeout = options.heartbeat().multipliedBy(TIMEOUT_HEARTBEATS);
-    this.attempts = new RetryQueue(platform.clock(), timeout);
+    this.retries = new RetryQueue(platform.clock(), timeout);
     this.shards = new ShardCalls(calls, platform.clock());
     this.coordinators = new Coordinators(calls, platform.clock());
     this.catalog =
-        new CatalogAccess(
+        new CatalogClient(
             calls,
             platform,
             view,
-            attempts,
-            majorities,
+            retries,
+            quorums,
             leads,
             () -> {
               Replication own = replication.get();
@@ -87,11 +87,11 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
     return calls;
   }
 
-  RetryQueue attempts() {
-    return attempts;
+  RetryQueue retries() {
+    return retries;
   }
 
-  CatalogAccess catalog() {
+  CatalogClient catalog() {
     return catalog;
   }
 
@@ -115,13 +115,13 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
 
   void tick() {
     calls.tick();
-    attempts.tick();
+    retries.tick();
   }
 
-  /** Fails what waits and what was asked, and serves nobody any more. May be called twice. */
+  /** Fails all queued and in-flight requests and stops serving. Idempotent. */
   @Override
   public void close() {
-    attempts.close();
+    retries.close();
     calls.close();
   }
 }

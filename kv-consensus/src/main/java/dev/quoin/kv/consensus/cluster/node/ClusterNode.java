@@ -20,16 +20,16 @@ import dev.quoin.kv.consensus.cluster.controller.LeadershipHandover;
 import dev.quoin.kv.consensus.cluster.hosting.EventualGroups;
 import dev.quoin.kv.consensus.cluster.hosting.PeriodicTask;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
-import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogFile;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeAddresses;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.cluster.recovery.ClusterExport;
-import dev.quoin.kv.consensus.cluster.recovery.StoreFounding;
+import dev.quoin.kv.consensus.cluster.recovery.StoreImport;
 import dev.quoin.kv.consensus.cluster.routing.EventualShard;
 import dev.quoin.kv.consensus.cluster.routing.RoutedShard;
 import dev.quoin.kv.consensus.cluster.routing.ShardMapCache;
@@ -59,18 +59,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A node's part in a cluster: {@link Membership} is how it gets into one and what it has there,
- * {@link PeerNodes} are the other nodes, and {@link CatalogView} is what it knows of the whole.
+ * A running cluster node. {@link NodeLifecycle} joins the cluster and starts the node's services,
+ * {@link PeerNodes} tracks the other nodes, and {@link CatalogView} holds the latest catalog.
  */
 public final class ClusterNode implements Cluster {
   private static final Duration TICK = Duration.ofMillis(20);
-  private static final Duration CHORES = Duration.ofMillis(50);
-  private static final Duration SPREADING = Duration.ofMillis(500);
+  private static final Duration MAINTENANCE_INTERVAL = Duration.ofMillis(50);
+  private static final Duration SPREAD_TIMEOUT = Duration.ofMillis(500);
 
-  /** Between two attempts to hand over what a node leads whose disk is full. */
-  private static final Duration HANDING_OVER = Duration.ofSeconds(2);
+  /** The interval between attempts to transfer leadership away while the disk is full. */
+  private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(2);
 
-  private static final Duration NOTABLE_LEAD = Duration.ofMinutes(1);
+  private static final Duration LEAD_WARNING = Duration.ofMinutes(1);
 
   private static final System.Logger LOG = System.getLogger(ClusterNode.class.getName());
 
@@ -84,13 +84,13 @@ public final class ClusterNode implements Cluster {
   private final Map<Long, Shard> shards = new ConcurrentHashMap<>();
   private final NodeDirectory directory;
   private final CatalogFile file;
-  private final PeerNodes neighbours;
-  private final Membership membership;
+  private final PeerNodes peerNodes;
+  private final NodeLifecycle lifecycle;
   private final ShardMapCache map;
   private final UnresolvedTransactions unresolved;
   private final NodeAddresses addresses;
-  private CompletableFuture<?> handingOver = CompletableFuture.completedFuture(null);
-  private long handedOverNanos;
+  private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
+  private long lastHandoverNanos;
   private volatile boolean leaving;
   private volatile Supplier<Bytes> report = () -> Bytes.EMPTY;
 
@@ -108,48 +108,50 @@ public final class ClusterNode implements Cluster {
           NodeDirectory.open(
               platform.files(), options.directory(), options.node(), platform.random());
       opened.add(directory::close);
-      directory.checkWhole();
+      directory.checkComplete();
       file = new CatalogFile(platform.files(), directory.catalog());
       view.learn(file.load());
-      neighbours =
+      peerNodes =
           new PeerNodes(
               options.node(),
               platform,
               clock,
               at -> parts.peers().link(at, options.wireId(), options.node()),
-              this::greeting);
-      opened.add(neighbours::close);
-      addresses = new NodeAddresses(options, neighbours);
-      ChannelRouter switchboard = new ChannelRouter();
-      switchboard.connect(PeerNodes.CHANNEL, neighbours.handler());
-      membership =
-          new Membership(
+              this::heartbeat);
+      opened.add(peerNodes::close);
+      addresses = new NodeAddresses(options, peerNodes);
+      ChannelRouter channels = new ChannelRouter();
+      channels.connect(PeerNodes.CHANNEL, peerNodes.handler());
+      lifecycle =
+          new NodeLifecycle(
               options,
               parts,
-              new Membership.Context(
+              new NodeLifecycle.Context(
                   directory,
-                  switchboard,
-                  neighbours,
+                  channels,
+                  peerNodes,
                   clock,
                   view,
                   () -> report.get(),
                   this::leadersChanged,
                   this::fail));
-      map = new ShardMapCache(view, membership.leads()::of);
+      map = new ShardMapCache(view, lifecycle.leads()::of);
       Listener listener =
           parts
               .peers()
-              .listen(ListenOptions.at(options.listen()).clusterId(options.wireId()), switchboard);
+              .listen(ListenOptions.at(options.listen()).clusterId(options.wireId()), channels);
       opened.add(listener::close);
-      // Before the listener: who asks a replica that is closed is told so, and asks another one.
-      opened.add(membership::close);
-      options.founders().forEach(neighbours::meet);
-      // What a member has is opened here and now, so that its caller is told if that fails.
-      doChores();
+      // Closed before the listener, so that a caller of a closed replica gets an error and tries
+      // another node.
+      opened.add(lifecycle::close);
+      options.founders().forEach(peerNodes::addPeer);
+      // Open an existing member's replicas synchronously, so that a failure is thrown from start().
+      maintain();
       PeriodicTask ticks = PeriodicTask.start(platform.scheduler(), this::tick, this::fail);
       opened.add(ticks::close);
-      PeriodicTask chores = PeriodicTask.start(platform.scheduler(), this::doChores, this::fail);
-      opened.add(chores::close);
+      PeriodicTask maintenance =
+          PeriodicTask.start(platform.scheduler(), this::maintain, this::fail);
+      opened.add(maintenance::close);
       complete = true;
     } finally {
       if (!complete) {
@@ -159,66 +161,66 @@ public final class ClusterNode implements Cluster {
   }
 
   /**
-   * Starts a node of a cluster: one that was there before goes on with what it has; one that is new
-   * founds the cluster together with the other founders, or is let in by them.
+   * Starts a node. An existing node resumes from its directory; a new node either founds the
+   * cluster with the other founders or joins it through them.
    *
-   * <p>Returns as soon as this node's own directory is open and it listens. Until it knows of a
-   * cluster, {@link Cluster#catalog} is empty and its shards are not there; what it waits for is
-   * logged.
+   * <p>Returns as soon as the directory is open and the node is listening. Until the node has
+   * joined a cluster, {@link Cluster#catalog} is empty, there are no shards, and the node logs what
+   * it is waiting for.
    *
-   * @throws KvException NOT_APPLIED: IN_USE if somebody else has the directory or listens there,
-   *     INVALID_ARGUMENT if the directory is of another node, WRONG_ENGINE, FORMAT_TOO_NEW,
-   *     DAMAGED, IO_ERROR
+   * @throws KvException NOT_APPLIED, with IN_USE if the directory or the peer port is in use,
+   *     INVALID_ARGUMENT if the directory belongs to another node, WRONG_ENGINE, FORMAT_TOO_NEW,
+   *     DAMAGED or IO_ERROR
    */
   public static Cluster start(ClusterOptions options, ClusterParts parts) {
     return new ClusterNode(options, parts);
   }
 
   /**
-   * Makes the directory of a node that begins a cluster with the entries of an embedded store, and
-   * of its keyspaces. The store stays as it is; nobody else has it open meanwhile. {@link #start}
-   * goes on from there; other nodes are let in as into any cluster. Blocks.
+   * Creates the directory of a single-node cluster from the keyspaces and entries of an embedded
+   * store. The store is not modified and must not be open elsewhere. Call {@link #start}
+   * afterwards; other nodes then join as usual. Blocks.
    *
-   * @param options as for {@link #start}; the directory is empty
-   * @param store the directory of the store, made by an engine of the kind in {@code parts}
+   * @param options the options for {@link #start}; the directory must be empty
+   * @param store the directory of the store, which must use the engine in {@code parts}
    * @return the names of the keyspaces
-   * @throws KvException NOT_APPLIED, as {@link #start}; an attempt that failed may be repeated
+   * @throws KvException NOT_APPLIED, as for {@link #start}; a failed attempt can be repeated
    */
   public static List<String> create(ClusterOptions options, ClusterParts parts, Path store) {
-    return StoreFounding.run(options, parts, store);
+    return StoreImport.run(options, parts, store);
   }
 
-  private NodeHeartbeat greeting() {
-    Replication own = membership.replication();
+  private NodeHeartbeat heartbeat() {
+    Replication local = lifecycle.replication();
     return new NodeHeartbeat(
         directory.identity(),
         options.reached(),
         view.state().epoch(),
-        leaving || failure.isDone() || (own != null && own.lacksRoom()),
+        leaving || failure.isDone() || (local != null && local.lacksRoom()),
         FeatureLevel.LATEST,
-        own == null ? Map.of() : own.leads(),
-        own == null ? Map.of() : own.learns(),
+        local == null ? Map.of() : local.leads(),
+        local == null ? Map.of() : local.catchingUp(),
         clock.reading());
   }
 
   private void leadersChanged() {
     map.leadersChanged();
-    neighbours.hurry();
+    peerNodes.announce();
   }
 
   private Duration tick() {
-    neighbours.tick();
-    membership.tick();
-    Replication own = membership.replication();
-    clock.update(timekeepers(), own == null ? 0 : own.hybridMillis());
-    if (own != null && view.state().featureLevel() >= FeatureLevel.TIME_JUMPS) {
-      own.protectLeases();
+    peerNodes.tick();
+    lifecycle.tick();
+    Replication local = lifecycle.replication();
+    clock.update(clockSources(), local == null ? 0 : local.hybridMillis());
+    if (local != null && view.state().featureLevel() >= FeatureLevel.TIME_JUMPS) {
+      local.protectLeases();
     }
     return TICK;
   }
 
-  /** Returns the members whose release reports its clock. */
-  private Set<String> timekeepers() {
+  /** Returns the members whose release reports its clock in heartbeats. */
+  private Set<String> clockSources() {
     CatalogState state = view.state();
     if (!state.isBootstrapped()) {
       return options.founders().keySet();
@@ -232,53 +234,54 @@ public final class ClusterNode implements Cluster {
     return names;
   }
 
-  private Set<String> callable() {
-    Set<String> names = new TreeSet<>(neighbours.reachable().keySet());
-    names.addAll(neighbours.detoured().keySet());
+  private Set<String> reachablePeers() {
+    Set<String> names = new TreeSet<>(peerNodes.reachable().keySet());
+    names.addAll(peerNodes.relayed().keySet());
     return names;
   }
 
-  /** Others lead while the disk of this node is full, unless theirs are as well. */
-  private void leaveLeading() {
-    Replication own = membership.replication();
+  /** Transfers leadership away while the disk is full, unless the other disks are full too. */
+  private void handOverIfDiskFull() {
+    Replication local = lifecycle.replication();
     long now = platform.clock().nanos();
-    boolean isDue = handingOver.isDone() && now - handedOverNanos >= HANDING_OVER.toNanos();
-    if (own != null && !leaving && isDue && own.lacksRoom()) {
-      handedOverNanos = now;
-      handingOver = LeadershipHandover.handOver(own, neighbours, platform);
+    boolean isDue = handover.isDone() && now - lastHandoverNanos >= HANDOVER_INTERVAL.toNanos();
+    if (local != null && !leaving && isDue && local.lacksRoom()) {
+      lastHandoverNanos = now;
+      handover = LeadershipHandover.handOver(local, peerNodes, platform);
     }
   }
 
-  private Duration doChores() {
-    membership.advance(leaving);
-    leaveLeading();
+  private Duration maintain() {
+    lifecycle.advance(leaving);
+    handOverIfDiskFull();
     CatalogState state = view.state();
     if (addresses.follow(state)) {
       file.save(state);
     }
-    Replication own = membership.replication();
-    ClusterCalls calls = membership.calls();
-    if (own != null && calls != null && !leaving) {
-      unresolved.tick(own.groups().all(), ids -> calls.coordinators().orphans(ids, callable()));
+    Replication local = lifecycle.replication();
+    ClusterCalls calls = lifecycle.calls();
+    if (local != null && calls != null && !leaving) {
+      unresolved.tick(
+          local.groups().all(), ids -> calls.coordinators().orphans(ids, reachablePeers()));
     }
-    // Who leads what this node has no replica of is told by greetings.
+    // The leaders of groups without a local replica come from heartbeats, so refresh the map.
     map.leadersChanged();
-    return CHORES;
+    return MAINTENANCE_INTERVAL;
   }
 
   private void fail(Throwable why) {
     KvException known = Failure.of(why);
-    KvException told =
+    KvException fatal =
         new KvException(
             known.code(),
             Outcome.IN_DOUBT,
-            "node " + options.node() + " takes part in nothing any more: " + known.getMessage(),
+            "node " + options.node() + " has stopped after a fatal error: " + known.getMessage(),
             known);
-    if (!leaving && failure.complete(told)) {
-      LOG.log(System.Logger.Level.ERROR, told.getMessage(), known);
-      Replication own = membership.replication();
-      if (own != null) {
-        own.halt(known);
+    if (!leaving && failure.complete(fatal)) {
+      LOG.log(System.Logger.Level.ERROR, fatal.getMessage(), known);
+      Replication local = lifecycle.replication();
+      if (local != null) {
+        local.halt(known);
       }
     }
   }
@@ -301,23 +304,23 @@ public final class ClusterNode implements Cluster {
   @Override
   public CompletableFuture<CatalogResult.Accepted> change(
       CatalogCommand command, long deadlineNanos) {
-    ClusterCalls calls = membership.calls();
+    ClusterCalls calls = lifecycle.calls();
     return calls == null
-        ? Failure.unavailable(noMember())
+        ? Failure.unavailable(notJoinedMessage())
         : calls.catalog().change(command, deadlineNanos);
   }
 
   @Override
   public CompletableFuture<Void> spread(long epoch, long deadlineNanos) {
-    ClusterCalls calls = membership.calls();
+    ClusterCalls calls = lifecycle.calls();
     if (calls == null) {
       return CompletableFuture.completedFuture(null);
     }
     long now = platform.clock().nanos();
-    // The change is made, so its answer must leave before the caller's deadline.
-    long until = now + Math.min(SPREADING.toNanos(), (deadlineNanos - now) / 2);
+    // The change is committed, so leave time for the response to reach the caller.
+    long until = now + Math.min(SPREAD_TIMEOUT.toNanos(), (deadlineNanos - now) / 2);
     return CompletableFuture.allOf(
-        neighbours.present().keySet().stream()
+        peerNodes.live().keySet().stream()
             .map(node -> calls.catalog().awaitKnown(node, epoch, until))
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -328,7 +331,7 @@ public final class ClusterNode implements Cluster {
     if (group == CatalogState.CATALOG_GROUP || !state.groups().containsKey(group)) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "group: %s (expected: one of a shard; epoch %s)".formatted(group, state.epoch()));
+          "group %s is not a shard in the catalog at epoch %s".formatted(group, state.epoch()));
     }
     Shard shard = shards.get(group);
     return shard == null ? route(group) : shard;
@@ -336,58 +339,63 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public Runnable coordinate(TransactionId id) {
-    ClusterCalls calls = membership.calls();
+    ClusterCalls calls = lifecycle.calls();
     if (calls == null) {
-      throw KvException.notApplied(ErrorCode.UNAVAILABLE, noMember());
+      throw KvException.notApplied(ErrorCode.UNAVAILABLE, notJoinedMessage());
     }
     return calls.coordinators().claim(id);
   }
 
   private Shard route(long group) {
-    ClusterCalls calls = membership.calls();
-    Replication own = membership.replication();
-    if (calls == null || own == null) {
-      throw KvException.notApplied(ErrorCode.UNAVAILABLE, noMember());
+    ClusterCalls calls = lifecycle.calls();
+    Replication local = lifecycle.replication();
+    if (calls == null || local == null) {
+      throw KvException.notApplied(ErrorCode.UNAVAILABLE, notJoinedMessage());
     }
-    if (membership.ring().isEventual(group)) {
-      EventualGroups local = own.eventual();
-      EventualShard.Context context =
+    if (lifecycle.ring().isEventual(group)) {
+      EventualGroups eventualGroups = local.eventual();
+      EventualShard.Context eventualContext =
           new EventualShard.Context(
-              local::get, local.ring(), calls.shards(), local.stamps(), view, clock);
+              eventualGroups::get,
+              eventualGroups.ring(),
+              calls.shards(),
+              eventualGroups.stamps(),
+              view,
+              clock);
       return shards.computeIfAbsent(
-          group, number -> new EventualShard(number, () -> otherReplicas(number), context));
+          group, number -> new EventualShard(number, () -> otherReplicas(number), eventualContext));
     }
-    RoutedShard.Context ways =
+    RoutedShard.Context raftContext =
         new RoutedShard.Context(
-            own.groups(),
-            membership.leads(),
+            local.groups(),
+            lifecycle.leads(),
             calls.shards(),
-            calls.attempts(),
-            membership.majorities(),
+            calls.retries(),
+            lifecycle.quorums(),
             platform.random(),
             platform.tracer());
     return shards.computeIfAbsent(
-        group, number -> new RoutedShard(number, () -> otherReplicas(number), ways));
+        group, number -> new RoutedShard(number, () -> otherReplicas(number), raftContext));
   }
 
   private List<String> otherReplicas(long group) {
     CatalogState.Group known = view.state().groups().get(group);
     return known == null
         ? List.of()
-        : neighbours.present().entrySet().stream()
+        : peerNodes.live().entrySet().stream()
             .filter(each -> known.replicas().contains(each.getValue().identity().id().text()))
             .map(Map.Entry::getKey)
             .toList();
   }
 
-  private String noMember() {
-    return "node " + options.node() + " is no member of a cluster yet";
+  private String notJoinedMessage() {
+    return "node " + options.node() + " has not joined a cluster yet";
   }
 
   @Override
   public Map<String, EventualPoolStatus> eventualStatus() {
-    Replication own = membership.replication();
-    return own == null ? Map.of() : own.eventual().describe(view.state(), neighbours.present());
+    Replication local = lifecycle.replication();
+    return local == null ? Map.of() : local.eventual().describe(view.state(), peerNodes.live());
   }
 
   @Override
@@ -397,15 +405,15 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public ClusterHealth health() {
-    Set<String> present = new HashSet<>();
-    Stream.concat(neighbours.present().values().stream(), neighbours.detoured().values().stream())
+    Set<String> live = new HashSet<>();
+    Stream.concat(peerNodes.live().values().stream(), peerNodes.relayed().values().stream())
         .map(NodeHeartbeat::identity)
         .filter(NodeIdentity::isMember)
-        .forEach(identity -> present.add(identity.id().text()));
+        .forEach(identity -> live.add(identity.id().text()));
     if (directory.identity().isMember()) {
-      present.add(directory.identity().id().text());
+      live.add(directory.identity().id().text());
     }
-    return ClusterHealth.of(view.state(), present, neighbours.problems().size());
+    return ClusterHealth.of(view.state(), live, peerNodes.problems().size());
   }
 
   @Override
@@ -415,19 +423,19 @@ public final class ClusterNode implements Cluster {
     if (skew != null) {
       warnings.put("clock", skew);
     }
-    if (clock.leadMillis() > NOTABLE_LEAD.toMillis()) {
+    if (clock.leadMillis() > LEAD_WARNING.toMillis()) {
       warnings.put(
           "time",
-          "the cluster's time is %s min ahead because a clock was wrong; it is catching up by itself"
+          "the cluster's time is %s min ahead because a clock was wrong; it will correct itself gradually"
               .formatted(TimeUnit.MILLISECONDS.toMinutes(clock.leadMillis())));
     }
-    for (String node : neighbours.detoured().keySet()) {
+    for (String node : peerNodes.relayed().keySet()) {
       warnings.put(
           "link_" + node,
           "node %s reaches %s only through another node; check the network between them"
               .formatted(options.node(), node));
     }
-    neighbours
+    peerNodes
         .problems()
         .forEach(
             (node, why) ->
@@ -439,14 +447,14 @@ public final class ClusterNode implements Cluster {
 
   @Override
   public List<ReplicaStatus> replicas() {
-    Replication own = membership.replication();
-    return own == null ? List.of() : own.status();
+    Replication local = lifecycle.replication();
+    return local == null ? List.of() : local.status();
   }
 
   @Override
   public int sessions() {
-    Replication own = membership.replication();
-    return own == null ? 0 : own.sessions();
+    Replication local = lifecycle.replication();
+    return local == null ? 0 : local.sessions();
   }
 
   @Override
@@ -454,35 +462,35 @@ public final class ClusterNode implements Cluster {
     return new ClusterExport(
         this,
         view,
-        neighbours,
+        peerNodes,
         clock,
-        membership.leads(),
-        membership.ring(),
-        membership::replication,
-        membership::peerCalls);
+        lifecycle.leads(),
+        lifecycle.ring(),
+        lifecycle::replication,
+        lifecycle::peerCalls);
   }
 
   @Override
   public long logBytes() {
-    Replication own = membership.replication();
-    return own == null ? 0 : own.logBytes();
+    Replication local = lifecycle.replication();
+    return local == null ? 0 : local.logBytes();
   }
 
   @Override
   public void serves(Map<String, Endpoint> endpoints) {
-    membership.registration().serves(endpoints);
+    lifecycle.registration().serves(endpoints);
   }
 
   @Override
-  public void reports(Supplier<Bytes> told) {
-    report = told;
+  public void reports(Supplier<Bytes> source) {
+    report = source;
   }
 
   @Override
   public CompletableFuture<Bytes> report(String node, long deadlineNanos) {
-    ClusterCalls calls = membership.calls();
+    ClusterCalls calls = lifecycle.calls();
     return calls == null
-        ? Failure.unavailable(noMember())
+        ? Failure.unavailable(notJoinedMessage())
         : calls.peers().call(node, Kind.REPORT, Bytes.EMPTY, deadlineNanos);
   }
 
@@ -494,11 +502,11 @@ public final class ClusterNode implements Cluster {
   @Override
   public void close() {
     leaving = true;
-    neighbours.hurry();
-    Replication own = membership.replication();
-    if (own != null && !failure.isDone()) {
-      LeadershipHandover.handOver(own, neighbours, platform).join();
-      membership.awaitIdle();
+    peerNodes.announce();
+    Replication local = lifecycle.replication();
+    if (local != null && !failure.isDone()) {
+      LeadershipHandover.handOver(local, peerNodes, platform).join();
+      lifecycle.awaitIdle();
     }
     try {
       synchronized (opened) {

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.node;
 
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.wire.MessageRouter;
 import dev.quoin.kv.spi.transport.PeerLink;
@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Lets this node's groups speak to another node once it has said that it is of the same cluster,
- * and under which incarnation it is there. Thread-safe.
+ * Routes Raft messages to a peer once its heartbeat has confirmed its cluster id and incarnation.
+ * Thread-safe.
  */
 final class RaftRoutes implements PeerNodes.LinkUser {
   private final MessageRouter router;
@@ -39,15 +39,15 @@ final class RaftRoutes implements PeerNodes.LinkUser {
     }
   }
 
-  synchronized void heard(NodeHeartbeat greeting) {
-    NodeIdentity identity = greeting.identity();
-    MessageRouter.Links way = links.get(greeting.node());
-    if (way == null || !identity.isMember() || !identity.clusterId().equals(clusterId)) {
+  synchronized void onHeartbeat(NodeHeartbeat heartbeat) {
+    NodeIdentity identity = heartbeat.identity();
+    MessageRouter.Links peerLinks = links.get(heartbeat.node());
+    if (peerLinks == null || !identity.isMember() || !identity.clusterId().equals(clusterId)) {
       return;
     }
-    NodeId before = connected.put(greeting.node(), identity.id());
+    NodeId before = connected.put(heartbeat.node(), identity.id());
     if (!identity.id().equals(before)) {
-      router.connect(identity.id(), way);
+      router.connect(identity.id(), peerLinks);
       if (before != null) {
         router.disconnect(before);
       }

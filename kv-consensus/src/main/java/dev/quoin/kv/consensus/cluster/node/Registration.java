@@ -5,10 +5,10 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Failure;
-import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
-import dev.quoin.kv.consensus.cluster.routing.CatalogAccess;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeAddresses;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what the catalog says of this node true: on which disk it is and where it listens. A node
- * that begins with an empty disk learns by it under which incarnation. {@link #tick} is for one
- * thread at a time.
+ * Keeps this node's disk id, feature level and endpoints up to date in the catalog. A node that
+ * starts with an empty disk learns its incarnation from the response. {@link #tick} must not be
+ * called concurrently.
  */
 final class Registration {
 
@@ -35,10 +35,10 @@ final class Registration {
   private volatile long pauseUntilNanos;
 
   /**
-   * Makes a registration that says nothing yet.
+   * Creates the registration; {@link #tick} sends it.
    *
-   * @param reached where other nodes reach this one
-   * @param failed is told if the cluster does not have this node: it must stop
+   * @param reached this node's advertised peer endpoint
+   * @param failed receives the error if the catalog rejects this node, which is fatal
    */
   Registration(
       NodeDirectory directory, Endpoint reached, Platform platform, Consumer<Throwable> failed) {
@@ -49,7 +49,7 @@ final class Registration {
     this.pauseUntilNanos = platform.clock().nanos();
   }
 
-  /** Says where clients reach this node, besides where nodes do. */
+  /** Sets the client endpoints to register alongside the peer endpoint. */
   void serves(Map<String, Endpoint> clients) {
     Map<String, Endpoint> all = new TreeMap<>(clients);
     all.put(
@@ -58,11 +58,11 @@ final class Registration {
     endpoints = all;
   }
 
-  /** Tells the catalog what it does not know, if nothing is on its way to it. */
-  void tick(CatalogState state, CatalogAccess catalog) {
+  /** Registers this node if its catalog entry is out of date and no request is in flight. */
+  void tick(CatalogState state, CatalogClient catalog) {
     NodeIdentity identity = directory.identity();
     long now = platform.clock().nanos();
-    if (inFlight || now - pauseUntilNanos < 0 || isKnown(state, identity)) {
+    if (inFlight || now - pauseUntilNanos < 0 || isUpToDate(state, identity)) {
       return;
     }
     inFlight = true;
@@ -81,20 +81,20 @@ final class Registration {
                     platform
                         .scheduler()
                         .execute(
-                            () -> answered(accepted == null ? 0 : accepted.number(), failure)));
+                            () -> onResponse(accepted == null ? 0 : accepted.number(), failure)));
   }
 
-  private boolean isKnown(CatalogState state, NodeIdentity identity) {
+  private boolean isUpToDate(CatalogState state, NodeIdentity identity) {
     CatalogState.Node known = state.nodes().get(identity.node());
-    boolean waits = identity.isMember() && !state.isBootstrapped();
-    return waits
+    boolean awaitsBootstrap = identity.isMember() && !state.isBootstrapped();
+    return awaitsBootstrap
         || (known != null
             && identity.incarnation() == known.incarnation()
             && known.featureLevel() == FeatureLevel.LATEST
             && known.endpoints().equals(endpoints));
   }
 
-  private void answered(long incarnation, @Nullable Throwable failure) {
+  private void onResponse(long incarnation, @Nullable Throwable failure) {
     if (failure == null) {
       NodeIdentity identity = directory.identity();
       if (!identity.isMember()) {
@@ -108,7 +108,10 @@ final class Registration {
     } else {
       KvException why = Failure.of(failure);
       if (why.code().isRetryable()) {
-        LOG.log(System.Logger.Level.DEBUG, "the catalog is told again who this node is", why);
+        LOG.log(
+            System.Logger.Level.DEBUG,
+            "registering this node in the catalog failed and will be retried",
+            why);
         pauseUntilNanos = platform.clock().nanos() + TIMEOUT.toNanos() / 10;
       } else {
         failed.accept(why);

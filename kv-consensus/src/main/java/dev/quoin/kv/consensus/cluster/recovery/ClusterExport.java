@@ -9,9 +9,9 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
@@ -28,19 +28,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as backups read it: each call goes to a replica that can answer it, here or on another
- * node. Thread-safe.
+ * The view of a cluster that backups read. Routes each call to a local or remote replica that can
+ * serve it. Thread-safe.
  */
 public final class ClusterExport implements Export {
-  /** Stands between the identity of the data and the rest, in the id of a restored cluster. */
-  static final char RESTORED = '.';
+  /** In the id of a restored cluster, separates the original store id from a random suffix. */
+  static final char RESTORED_SEPARATOR = '.';
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final Cluster cluster;
 
   private final CatalogView view;
-  private final PeerNodes neighbours;
+  private final PeerNodes peerNodes;
   private final ClusterClock clock;
   private final GroupLeaders leads;
   private final EventualRing ring;
@@ -50,7 +50,7 @@ public final class ClusterExport implements Export {
   public ClusterExport(
       Cluster cluster,
       CatalogView view,
-      PeerNodes neighbours,
+      PeerNodes peerNodes,
       ClusterClock clock,
       GroupLeaders leads,
       EventualRing ring,
@@ -59,7 +59,7 @@ public final class ClusterExport implements Export {
     this.cluster = cluster;
 
     this.view = view;
-    this.neighbours = neighbours;
+    this.peerNodes = peerNodes;
     this.clock = clock;
     this.leads = leads;
     this.ring = ring;
@@ -67,7 +67,7 @@ public final class ClusterExport implements Export {
     this.peerCalls = peerCalls;
   }
 
-  /** Returns the layout of a catalog. */
+  /** Returns the backup layout that corresponds to a catalog state. */
   static Layout layoutOf(CatalogState state, List<Layout.Lifetime> keyspaces, long millis) {
     List<CatalogState.Pool> pools =
         state.pools().values().stream()
@@ -75,7 +75,7 @@ public final class ClusterExport implements Export {
             .sorted(Comparator.comparing(pool -> pool.groups().get(0)))
             .toList();
     String id = state.clusterId();
-    int end = id.indexOf(RESTORED);
+    int end = id.indexOf(RESTORED_SEPARATOR);
     return new Layout(
         end < 0 ? id : id.substring(0, end),
         id,
@@ -96,9 +96,10 @@ public final class ClusterExport implements Export {
   public Layout layout() {
     CatalogState known = view.state();
     if (!known.isBootstrapped()) {
-      throw KvException.notApplied(ErrorCode.UNAVAILABLE, "the cluster is still being founded");
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "the cluster has not finished bootstrapping");
     }
-    // Changes nothing, but is answered only when this node knows all that was decided before it.
+    // A no-op that acts as a barrier: it completes once this node has all earlier catalog changes.
     Failure.await(
         cluster.change(new CatalogCommand.RaiseFeatureLevel(known.featureLevel()), deadline()));
     List<Layout.Lifetime> keyspaces = view.lifetimes();
@@ -107,45 +108,48 @@ public final class ClusterExport implements Export {
 
   @Override
   public Mark seal(long group, long millis) {
-    return ask(
+    return callAny(
         group, Stream.ofNullable(leads.of(group)).toList(), node -> node.seal(group, millis));
   }
 
   @Override
   public Entries scan(
       long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached) {
-    return ask(
+    return callAny(
         group, replicas(group), node -> node.scan(group, keyspace, from, sinceMillis, reached));
   }
 
   @Override
   public Changes changes(long group, long position, long reached) {
-    return ask(group, replicas(group), node -> node.changes(group, position, reached));
+    return callAny(group, replicas(group), node -> node.changes(group, position, reached));
   }
 
-  /** Returns this node first; for an eventual shard its coordinator, which has the most writes. */
+  /**
+   * Returns the reachable nodes that hold a group. The local node comes first or, for an eventual
+   * shard, the coordinator, which has the most writes.
+   */
   private List<String> replicas(long group) {
     CatalogState.Group known = view.state().groups().get(group);
     String first = ring.isEventual(group) ? leads.of(group) : cluster.node();
     return Stream.ofNullable(known)
-        .flatMap(its -> its.replicas().stream())
+        .flatMap(found -> found.replicas().stream())
         .map(id -> new NodeId(id).name())
         .filter(
             node ->
                 node.equals(cluster.node())
-                    || neighbours.present().containsKey(node)
-                    || neighbours.via(node) != null)
+                    || peerNodes.live().containsKey(node)
+                    || peerNodes.via(node) != null)
         .sorted(Comparator.comparing(node -> !node.equals(first)))
         .toList();
   }
 
-  private <T> T ask(long group, List<String> nodes, Function<Export, T> call) {
+  private <T> T callAny(long group, List<String> nodes, Function<Export, T> call) {
     KvException failure = null;
     for (String node : nodes) {
       try {
-        return call.apply(at(node));
+        return call.apply(exportOf(node));
       } catch (KvException e) {
-        // As long as one replica may answer later, the caller is to try again.
+        // Prefer a retryable error, because that replica may be able to serve the call later.
         if (failure == null || !failure.code().isRetryable()) {
           failure =
               KvException.notApplied(
@@ -158,10 +162,10 @@ public final class ClusterExport implements Export {
     throw failure != null
         ? failure
         : KvException.notApplied(
-            ErrorCode.UNAVAILABLE, "group " + group + " has no leader that can be reached");
+            ErrorCode.UNAVAILABLE, "group " + group + " has no reachable leader");
   }
 
-  private Export at(String node) {
+  private Export exportOf(String node) {
     PeerCalls calls = peerCalls.get();
     return calls == null || node.equals(cluster.node())
         ? new ReplicaExport(replication, clock)

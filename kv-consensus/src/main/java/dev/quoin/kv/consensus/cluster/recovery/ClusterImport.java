@@ -9,9 +9,9 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
-import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
-import dev.quoin.kv.consensus.cluster.membership.Founding;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogFile;
+import dev.quoin.kv.consensus.cluster.lifecycle.FoundingRecord;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
@@ -41,20 +41,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the directories of all nodes of a new cluster from an image. The cluster has an id of its
- * own and knows no addresses, so it never mixes with nodes of the old one.
+ * Creates the directories of all nodes of a new cluster from a backup image. The new cluster has a
+ * new id and no stored addresses, so it never mixes with nodes of the old one.
  */
 public final class ClusterImport {
   private final Image image;
   private final NodeStorage storage;
   private final Map<String, NodeDirectory> nodes = new TreeMap<>();
 
-  /** By the number that a group has in the image. */
+  /** Keyed by the group's number in the image. */
   private final Map<Long, Seed> seeds = new TreeMap<>();
 
-  private @Nullable Seed filling;
+  private @Nullable Seed current;
 
-  /** The first replica of a group, of which the others are copies. */
+  /** The first replica of a group; the other replicas are copied from it. */
   private record Seed(
       CatalogState.Group group, PoolMode mode, StorageEngine engine, EngineImport rows) {}
 
@@ -64,22 +64,22 @@ public final class ClusterImport {
   }
 
   /**
-   * Makes a directory for each node, named after it, in {@code parent}. Blocks. A node refuses to
-   * start on one that was not finished.
+   * Creates one directory per node under {@code parent}, named after the node. Blocks. A node
+   * refuses to start on a directory whose restore did not finish.
    */
   public static void run(Image image, List<String> names, Path parent, NodeStorage storage) {
     names.forEach(name -> Arguments.checkName("node", name));
     if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "nodes: " + names + " (expected: distinct names, at least one)");
+          "nodes: " + names + " (expected: one or more distinct names)");
     }
     try (Closers opened = new Closers()) {
-      new ClusterImport(image, storage).found(names, parent, opened);
+      new ClusterImport(image, storage).createNodes(names, parent, opened);
     }
   }
 
-  private void found(List<String> names, Path parent, Closers opened) {
+  private void createNodes(List<String> names, Path parent, Closers opened) {
     Platform platform = storage.platform();
     Map<String, Long> disks = new TreeMap<>();
     for (String name : names) {
@@ -92,18 +92,18 @@ public final class ClusterImport {
     }
     String id =
         image.layout().store()
-            + ClusterExport.RESTORED
+            + ClusterExport.RESTORED_SEPARATOR
             + "%016x".formatted(platform.random().nextLong());
-    Founding founding = new Founding(id, disks);
+    FoundingRecord founding = new FoundingRecord(id, disks);
     CatalogState state = catalog(founding);
     openSeeds(state, opened);
     image.replay(this::add);
     seeds.values().forEach(this::finish);
     nodes.values().forEach(node -> writeLog(node, state));
-    nodes.values().forEach(node -> node.save(node.identity().founds(founding)));
+    nodes.values().forEach(node -> node.save(node.identity().asFounder(founding)));
   }
 
-  private CatalogState catalog(Founding founding) {
+  private CatalogState catalog(FoundingRecord founding) {
     Layout layout = image.layout();
     List<CatalogCommand.NewNode> founders = new ArrayList<>();
     founding
@@ -131,7 +131,7 @@ public final class ClusterImport {
               .toList();
       CatalogCommand.CreatePool create =
           new CatalogCommand.CreatePool(pool.name(), storage.engine().name(), shards, pool.mode());
-      // The keyspace that a bootstrap needs is replaced below by those of the image.
+      // Bootstrap requires a keyspace; the image's keyspaces replace this placeholder below.
       CatalogCommand command =
           catalog.state().isBootstrapped()
               ? create
@@ -142,7 +142,7 @@ public final class ClusterImport {
                   create,
                   new CatalogCommand.CreateKeyspace(
                       Kv.DEFAULT_KEYSPACE, pool.name(), RouteRule.tag(), 1, 1));
-      StoreFounding.change(catalog, catalog.appliedIndex() + 1, command.encode());
+      StoreImport.change(catalog, catalog.appliedIndex() + 1, command.encode());
     }
     return catalog.state().withKeyspaces(layout.routes(), layout.lastKeyspace());
   }
@@ -156,7 +156,7 @@ public final class ClusterImport {
       List<Long> numbers = Objects.requireNonNull(state.pools().get(pool.name())).groups();
       for (int shard = 0; shard < numbers.size(); shard++) {
         CatalogState.Group group = Objects.requireNonNull(state.groups().get(numbers.get(shard)));
-        StorageEngine engine = storage.open(home(group, group.replicas().get(0)));
+        StorageEngine engine = storage.open(engineDirectory(group, group.replicas().get(0)));
         opened.add(engine::close);
         seeds.put(
             pool.groups().get(shard),
@@ -166,17 +166,17 @@ public final class ClusterImport {
     }
   }
 
-  private Path home(CatalogState.Group group, String replica) {
+  private Path engineDirectory(CatalogState.Group group, String replica) {
     return Objects.requireNonNull(nodes.get(new NodeId(replica).name())).engine(group.number());
   }
 
-  /** Rows come in long runs of one group; only that group holds any in memory. */
+  /** Adds a row. Rows arrive in long runs per group, so only one group buffers at a time. */
   private void add(Row row) {
     Seed seed = Objects.requireNonNull(seeds.get(row.group()));
-    if (filling != null && filling.group().number() != seed.group().number()) {
-      filling.rows().flush();
+    if (current != null && current.group().number() != seed.group().number()) {
+      current.rows().flush();
     }
-    filling = seed;
+    current = seed;
     seed.rows().add(row);
   }
 
@@ -193,7 +193,7 @@ public final class ClusterImport {
     seed.engine().sync();
     seed.group().replicas().stream()
         .skip(1)
-        .forEach(replica -> seed.engine().checkpoint(home(seed.group(), replica)));
+        .forEach(replica -> seed.engine().checkpoint(engineDirectory(seed.group(), replica)));
     seed.engine().close();
   }
 
@@ -201,13 +201,13 @@ public final class ClusterImport {
     NodeId self = new NodeId(id(node.identity().node()));
     try (Closers opened = new Closers()) {
       SharedLog log = node.openLog(storage.log(), storage.platform(), opened);
-      List<NodeId> keepers =
+      List<NodeId> catalogMembers =
           members(Objects.requireNonNull(state.groups().get(CatalogState.CATALOG_GROUP)));
-      if (keepers.contains(self)) {
+      if (catalogMembers.contains(self)) {
         SeededGroup.write(
             log.group(CatalogState.CATALOG_GROUP),
             self,
-            keepers,
+            catalogMembers,
             1,
             CatalogReplica.chunks(Catalog.snapshotOf(state)));
       }
@@ -216,11 +216,11 @@ public final class ClusterImport {
         if (!members.contains(self)) {
           continue;
         }
-        GroupLog its = log.group(seed.group().number());
+        GroupLog groupLog = log.group(seed.group().number());
         if (seed.mode() == PoolMode.EVENTUAL) {
-          SeededGroup.identify(its, self);
+          SeededGroup.identify(groupLog, self);
         } else {
-          SeededGroup.write(its, self, members, seed.rows().nextIndex(), List.of(Bytes.EMPTY));
+          SeededGroup.write(groupLog, self, members, seed.rows().nextIndex(), List.of(Bytes.EMPTY));
         }
       }
       log.sync();

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What opens the files of nodes that are not running.
+ * The factories with which offline tools open the files of a stopped node.
  *
- * @param settings those of the engine
+ * @param settings the storage engine's settings
  */
 public record NodeStorage(
     Platform platform,
     PhysicalLogFactory log,
     StorageEngineFactory engine,
     Map<String, String> settings) {
-  /** Opens or makes an engine, which the caller closes. */
+  /** Opens or creates an engine, which the caller must close. */
   public StorageEngine open(Path directory) {
     return engine.open(directory, platform, StorageListener.NONE, settings);
   }

@@ -5,9 +5,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.Catalog;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogFile;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
 import dev.quoin.kv.consensus.eventual.CellCodec;
 import dev.quoin.kv.consensus.group.GroupLogView;
 import dev.quoin.kv.consensus.log.GroupLog;
@@ -51,21 +51,22 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What the remaining disks of a cluster hold, after a majority was lost. Each group is taken from
- * the replica that Raft would elect, with all of its log: an entry that is not known to be
- * committed may have been acknowledged. The work is done on copies. For one thread.
+ * Recovers a backup image from the surviving disks of a cluster that has lost its majority. Each
+ * Raft group is taken from the replica that Raft would elect, including its whole log, because an
+ * entry that is not known to be committed may still have been acknowledged. Logs are applied to
+ * copies of the engines. Not thread-safe.
  */
 public final class QuorumLossRecovery implements Image, AutoCloseable {
   /**
-   * What is left of a shard.
+   * The recovery result for one shard.
    *
-   * @param left on how many of the disks it is
-   * @param replicas how many replicas it had
-   * @param latestMillis the time of its last write that is there, or 0
+   * @param left the number of its replicas that were found on the disks
+   * @param replicas the number of replicas it had
+   * @param latestMillis the time of its latest recovered write, or 0
    */
   public record Finding(
       long group, String pool, PoolMode mode, int left, int replicas, long latestMillis) {
-    /** Returns whether every acknowledged write must be on one of the disks. */
+    /** Returns whether the surviving disks are certain to hold every acknowledged write. */
     public boolean isComplete() {
       return left == replicas || (mode == PoolMode.RAFT && left + replicas / 2 >= replicas);
     }
@@ -84,10 +85,10 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   private int undecided;
 
   /**
-   * Reads the directories of nodes that are not running. Blocks.
+   * Reads the directories of stopped nodes. Blocks.
    *
-   * @param scratch an empty directory for the copies, which the caller removes
-   * @param engine finds an engine by its name
+   * @param scratch an empty directory for the copies, which the caller must remove
+   * @param engine returns the engine factory for an engine name
    */
   public QuorumLossRecovery(
       List<Path> directories,
@@ -129,7 +130,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
         || nodes.stream().map(NodeIdentity::node).distinct().count() != nodes.size()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the directories are of %s (expected: different nodes of one cluster)"
+          "the directories must belong to different nodes of the same cluster, but belong to %s"
               .formatted(
                   nodes.stream()
                       .map(node -> node.node() + " in cluster " + node.clusterId())
@@ -162,7 +163,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     return catalog.state();
   }
 
-  /** Returns the disks that have a group, the most up-to-date log first. */
+  /** Returns the disks that hold a replica of a group, with the most up-to-date log first. */
   private List<Disk> holders(long group) {
     Comparator<GroupLog> order =
         Comparator.comparingInt(QuorumLossRecovery::lastTerm)
@@ -212,7 +213,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
 
   private long applyLog(StorageEngine engine, GroupLog log) {
     KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, StoreLayout.unlogged(engine));
-    checkWhole(log, machine.appliedIndex());
+    checkComplete(log, machine.appliedIndex());
     for (long index = machine.appliedIndex() + 1; index <= log.lastIndex(); index++) {
       Bytes payload = new GroupLogView(log).read(index);
       if (payload != null) {
@@ -226,10 +227,10 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   private long mergeAll(StorageEngine engine, long group, List<Disk> holders) {
     LastWriteWinsStore store =
         LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), Duration.ZERO);
-    checkWhole(holders.get(0).log().group(group), store.position());
+    checkComplete(holders.get(0).log().group(group), store.position());
     for (Disk other : holders.subList(1, holders.size())) {
-      try (StorageEngine its = storage.open(other.directory().engine(group))) {
-        forEachCell(its, cell -> store.merge(List.of(cell)));
+      try (StorageEngine source = storage.open(other.directory().engine(group))) {
+        forEachCell(source, cell -> store.merge(List.of(cell)));
       }
     }
     for (Disk disk : holders) {
@@ -241,11 +242,11 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     return store.latest();
   }
 
-  private static void checkWhole(GroupLog log, long applied) {
+  private static void checkComplete(GroupLog log, long applied) {
     if (applied + 1 < log.firstIndex()) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "group %s: the engine ends at entry %s and the log begins at %s (expected: no gap), so files were lost"
+          "files of group %s are missing: the engine ends at entry %s, but the log starts at entry %s"
               .formatted(log.group(), applied, log.firstIndex()));
     }
   }
@@ -282,12 +283,12 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
     }
   }
 
-  /** Returns what is left of each shard. */
+  /** Returns the recovery result of each shard. */
   public List<Finding> findings() {
     return List.copyOf(findings);
   }
 
-  /** Returns how many prepared parts of transactions are dropped, as no decision was found. */
+  /** Returns the number of prepared transaction parts that were dropped for lack of a decision. */
   public int undecided() {
     return undecided;
   }

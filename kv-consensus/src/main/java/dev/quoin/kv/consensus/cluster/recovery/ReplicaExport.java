@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
+import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.replica.Replica;
@@ -17,23 +17,24 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas on this node, as {@link ClusterExport} reads them. Nothing is forwarded. */
+/** Serves the calls of {@link ClusterExport} from local replicas, without forwarding. */
 public record ReplicaExport(Supplier<@Nullable Replication> replication, ClusterClock clock)
     implements Export {
-  private static final Duration SEALING = Duration.ofSeconds(2);
-  private static final Duration CATCHING_UP = Duration.ofMillis(500);
+  private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
 
   @Override
   public Layout layout() {
-    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "a replica does not know the layout");
+    throw KvException.notApplied(
+        ErrorCode.UNSUPPORTED, "a single replica cannot report the cluster layout");
   }
 
   @Override
   public Mark seal(long group, long millis) {
     Replica replica = replica(group);
-    long deadline = clock.nanos() + SEALING.toNanos();
+    long deadline = clock.nanos() + SEAL_TIMEOUT.toNanos();
     long index = Failure.await(replica.advance(millis, clock.latestMillis(), deadline)).index();
-    // A transaction that was prepared by then may yet write here with a time that is not later.
+    // Wait for transactions prepared before the seal: they may still commit with an earlier time.
     long sealed = HybridLogicalClock.at(millis + 1);
     while (replica.read(machine -> !machine.preparedBefore(sealed).isEmpty())) {
       index = Failure.await(replica.sequential(index + 1, deadline));
@@ -63,7 +64,8 @@ public record ReplicaExport(Supplier<@Nullable Replication> replication, Cluster
   private Replica caughtUp(long group, long position) {
     Replica replica = replica(group);
     Failure.await(
-        replica.sequential(StoredChange.writeOf(position), clock.nanos() + CATCHING_UP.toNanos()));
+        replica.sequential(
+            StoredChange.writeOf(position), clock.nanos() + CATCH_UP_TIMEOUT.toNanos()));
     return replica;
   }
 
@@ -71,7 +73,8 @@ public record ReplicaExport(Supplier<@Nullable Replication> replication, Cluster
     Replication own = replication.get();
     GroupReplica found = own == null ? null : own.groups().get(group);
     if (found == null) {
-      throw KvException.notApplied(ErrorCode.UNAVAILABLE, "there is no up-to-date replica here");
+      throw KvException.notApplied(
+          ErrorCode.UNAVAILABLE, "this node has no up-to-date replica of the group");
     }
     return found.replica();
   }

@@ -9,8 +9,8 @@ import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
 import dev.quoin.kv.consensus.eventual.Stamps;
 import dev.quoin.kv.consensus.peer.EventualWrite;
 import dev.quoin.kv.consensus.peer.LocalShard;
@@ -36,28 +36,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An eventual shard. A write goes to the node that coordinates, so that the writes of a key keep
- * the order of their arrival, and to any other replica if that node does not answer.
+ * Routes the requests for an eventual shard. A write goes to the shard's coordinator, so that the
+ * writes of a key keep their arrival order, or to another replica if the coordinator does not
+ * respond.
  *
- * <p>A fast write that may be sent twice is stamped once, by the client or else here, so a copy
- * that arrives late cannot override a later write. A strong write or the removal of a range is
- * stamped by its replica. It is never sent again once it is in doubt, and is rejected if it arrives
- * after its caller has timed out.
+ * <p>A fast write may be sent twice, so it is stamped only once, by the client or else by this
+ * node; a copy that arrives late then cannot override a later write. A strong write or a range
+ * deletion is stamped by the replica. It is never resent once it is in doubt, and is rejected if it
+ * arrives after its caller has timed out.
  */
 public final class EventualShard implements Shard {
-  /** After this somebody else is asked for a read or a fast write. */
-  private static final Duration TIMEOUT = Duration.ofMillis(400);
+  /** How long a read or a fast write waits for one replica before it tries another. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(400);
 
-  /** More than the clocks of two nodes can differ. */
-  private static final Duration SKEW = Duration.ofSeconds(10);
+  /** An upper bound on the clock skew between two nodes. */
+  private static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
   /**
-   * What all shards go by.
+   * The dependencies that all eventual shards share.
    *
-   * @param here finds this node's replica of a group, or null
-   * @param ring who coordinates
-   * @param others the replicas of other nodes
-   * @param stamps the hybrid time of this node
+   * @param here returns the local replica of a group, or null
+   * @param ring chooses the coordinator
+   * @param others calls replicas on other nodes
+   * @param stamps this node's hybrid clock
    */
   public record Context(
       LongFunction<@Nullable LocalShard> here,
@@ -69,29 +70,29 @@ public final class EventualShard implements Shard {
 
   private final long group;
   private final Supplier<List<String>> replicas;
-  private final Context ways;
-  private final boolean hereOnly;
+  private final Context context;
+  private final boolean localOnly;
   private final long clientStamp;
 
   /**
-   * Makes the way to a shard.
+   * Creates the router for one shard.
    *
-   * @param replicas names the other nodes that have a replica and are there
+   * @param replicas supplies the names of the other live nodes that hold a replica
    */
-  public EventualShard(long group, Supplier<List<String>> replicas, Context ways) {
-    this(group, replicas, ways, false, RequestContext.NO_STAMP);
+  public EventualShard(long group, Supplier<List<String>> replicas, Context context) {
+    this(group, replicas, context, false, RequestContext.NO_STAMP);
   }
 
   private EventualShard(
       long group,
       Supplier<List<String>> replicas,
-      Context ways,
-      boolean hereOnly,
+      Context context,
+      boolean localOnly,
       long clientStamp) {
     this.group = group;
     this.replicas = replicas;
-    this.ways = ways;
-    this.hereOnly = hereOnly;
+    this.context = context;
+    this.localOnly = localOnly;
     this.clientStamp = clientStamp;
   }
 
@@ -107,17 +108,17 @@ public final class EventualShard implements Shard {
 
   @Override
   public @Nullable String leader() {
-    return ways.ring.primary(group);
+    return context.ring.primary(group);
   }
 
   @Override
   public Shard here() {
-    return new EventualShard(group, replicas, ways, true, clientStamp);
+    return new EventualShard(group, replicas, context, true, clientStamp);
   }
 
   @Override
   public Shard stamped(long stamp) {
-    return new EventualShard(group, replicas, ways, hereOnly, stamp);
+    return new EventualShard(group, replicas, context, localOnly, stamp);
   }
 
   @Override
@@ -133,49 +134,49 @@ public final class EventualShard implements Shard {
   private CompletableFuture<Applied> submit(
       Submission submission, boolean strong, long deadlineNanos) {
     if (submission.command() instanceof Command.RegisterSession) {
-      // Nobody remembers results here: the stamp makes a repeated write harmless.
+      // Eventual shards need no sessions: the stamp makes a repeated write harmless.
       return CompletableFuture.completedFuture(new Applied(0, new Result.Done()));
     }
     Command command =
         submission.command() instanceof Command.Traced traced
             ? traced.command()
             : submission.command();
-    // What is written here has no place in a common log.
+    // There is no replicated log, so the index is 0.
     return write(command, strong, deadlineNanos)
         .thenApply(applied -> new Applied(0, applied.result()));
   }
 
   private CompletableFuture<Applied> write(Command command, boolean strong, long deadlineNanos) {
     boolean isRepeatable = !strong && !(command instanceof DeleteRangeOperation);
-    Duration timeout = Duration.ofNanos(deadlineNanos - ways.clock.nanos());
+    Duration timeout = Duration.ofNanos(deadlineNanos - context.clock.nanos());
     if (clientStamp != RequestContext.NO_STAMP) {
-      checkClientStamp(isRepeatable ? Stamps.MAX_AGE : timeout.plus(SKEW));
+      checkClientStamp(isRepeatable ? Stamps.MAX_AGE : timeout.plus(MAX_SKEW));
     }
     boolean isStamped = isRepeatable && clientStamp != RequestContext.NO_STAMP;
     EventualWrite.Mode mode = strong ? EventualWrite.Mode.STRONG : EventualWrite.Mode.FAST;
-    long now = ways.stamps.now();
-    LocalShard own = ways.here.apply(group);
+    long now = context.stamps.now();
+    LocalShard local = context.here.apply(group);
     String primary = leader();
     // A client that stamps its writes chooses the replica itself.
-    if (own != null && (isStamped || primary == null || primary.equals(ways.ring.node()))) {
-      return own.write(
+    if (local != null && (isStamped || primary == null || primary.equals(context.ring.node()))) {
+      return local.write(
           isStamped
               ? EventualWrite.stamped(command, clientStamp)
               : new EventualWrite(command, mode, now, Long.MAX_VALUE),
           deadlineNanos);
-    } else if (hereOnly || primary == null) {
-      return nobody();
+    } else if (localOnly || primary == null) {
+      return unavailable();
     }
-    Forwarding forwarding = new Forwarding(primary, own, isRepeatable, deadlineNanos);
+    Forwarding forwarding = new Forwarding(primary, local, isRepeatable, deadlineNanos);
     if (isStamped) {
       return forwarding.send(EventualWrite.stamped(command, clientStamp));
-    } else if (isRepeatable && ways.view.state().featureLevel() >= FeatureLevel.IDENTITIES) {
+    } else if (isRepeatable && context.view.state().featureLevel() >= FeatureLevel.IDENTITIES) {
       return forwarding.stampAndSend(command, true);
     }
     Duration validity =
         isRepeatable
-            ? TIMEOUT
-            : min(timeout, Stamps.MAX_AGE).plus(SKEW).plusMillis(ways.clock.leadMillis());
+            ? ATTEMPT_TIMEOUT
+            : min(timeout, Stamps.MAX_AGE).plus(MAX_SKEW).plusMillis(context.clock.leadMillis());
     return forwarding.send(
         new EventualWrite(command, mode, now, now + HybridLogicalClock.at(validity.toMillis())));
   }
@@ -186,41 +187,47 @@ public final class EventualShard implements Shard {
 
   private void checkClientStamp(Duration maxAge) {
     long millis = HybridLogicalClock.millis(clientStamp);
-    long latest = Math.max(ways.clock.latestMillis(), HybridLogicalClock.millis(ways.stamps.now()));
-    if (ways.clock.wallMillis() - millis > maxAge.toMillis() || millis - latest > SKEW.toMillis()) {
+    long latest =
+        Math.max(context.clock.latestMillis(), HybridLogicalClock.millis(context.stamps.now()));
+    if (context.clock.wallMillis() - millis > maxAge.toMillis()
+        || millis - latest > MAX_SKEW.toMillis()) {
       throw KvException.notApplied(
           ErrorCode.SESSION_EXPIRED,
           "the write is stamped %s, but the cluster's time is %s; fetch the shard map again"
               .formatted(
-                  Instant.ofEpochMilli(millis), Instant.ofEpochMilli(ways.clock.wallMillis())));
+                  Instant.ofEpochMilli(millis), Instant.ofEpochMilli(context.clock.wallMillis())));
     }
   }
 
-  /** Tries the coordinator, and then this node's replica or, without one, those of other nodes. */
+  /**
+   * Sends a write to the coordinator, and falls back to the local replica or, if there is none, to
+   * the other replicas.
+   */
   private final class Forwarding {
     private final List<String> nodes = new ArrayList<>();
-    private final @Nullable LocalShard own;
+    private final @Nullable LocalShard local;
     private final boolean isRepeatable;
     private final long deadlineNanos;
     private volatile boolean inDoubt;
 
-    Forwarding(String primary, @Nullable LocalShard own, boolean isRepeatable, long deadlineNanos) {
-      this.own = own;
+    Forwarding(
+        String primary, @Nullable LocalShard local, boolean isRepeatable, long deadlineNanos) {
+      this.local = local;
       this.isRepeatable = isRepeatable;
       this.deadlineNanos = deadlineNanos;
       nodes.add(primary);
-      if (own == null) {
+      if (local == null) {
         replicas.get().stream().filter(node -> !node.equals(primary)).forEach(nodes::add);
       }
     }
 
     /**
-     * This node's clock may be behind a write that finished before this one began. If no copy is in
-     * doubt, the write is stamped again above it. A write that beats the second stamp is
-     * concurrent.
+     * Stamps and sends a write. This node's clock may be behind a write that finished before this
+     * one began. If the write loses and no copy is in doubt, it is stamped once more, above the
+     * winner. A write that also beats the second stamp is concurrent.
      */
     CompletableFuture<Applied> stampAndSend(Command command, boolean mayRestamp) {
-      long stamp = ways.stamps.reserve();
+      long stamp = context.stamps.reserve();
       return send(EventualWrite.stamped(command, stamp))
           .thenCompose(
               applied -> {
@@ -250,22 +257,26 @@ public final class EventualShard implements Shard {
     }
 
     private CompletableFuture<Applied> send(EventualWrite write, int attempt) {
-      if (attempt == nodes.size() && own != null) {
-        return own.write(write, deadlineNanos);
+      if (attempt == nodes.size() && local != null) {
+        return local.write(write, deadlineNanos);
       }
-      return ways.others
+      return context
+          .others
           .write(
-              nodes.get(attempt), group, write, isRepeatable ? soon(deadlineNanos) : deadlineNanos)
+              nodes.get(attempt),
+              group,
+              write,
+              isRepeatable ? attemptDeadline(deadlineNanos) : deadlineNanos)
           .thenApply(
               applied -> {
-                ways.stamps.observe(applied.index());
+                context.stamps.observe(applied.index());
                 return applied;
               })
           .exceptionallyCompose(
               failure -> {
                 KvException why = Failure.of(failure);
                 boolean isCertain = why.outcome() == Outcome.NOT_APPLIED;
-                boolean isLast = attempt + 1 == nodes.size() && own == null;
+                boolean isLast = attempt + 1 == nodes.size() && local == null;
                 if (isLast
                     || !(why.code().isRetryable() || why.code() == ErrorCode.NO_SPACE)
                     || !(isCertain || isRepeatable)) {
@@ -279,7 +290,8 @@ public final class EventualShard implements Shard {
     }
 
     /**
-     * Before feature level 6, the next copy must be stamped above any stamp of the previous one.
+     * Returns the copy for the next replica. Unless the sender stamped the write, which needs
+     * feature level 6, its stamp must exceed any stamp that the previous copy can get.
      */
     private static EventualWrite next(EventualWrite write) {
       return write.mode() == EventualWrite.Mode.STAMPED
@@ -288,31 +300,32 @@ public final class EventualShard implements Shard {
     }
   }
 
-  private long soon(long deadlineNanos) {
-    long soon = ways.clock.nanos() + TIMEOUT.toNanos();
-    return deadlineNanos - soon < 0 ? deadlineNanos : soon;
+  private long attemptDeadline(long deadlineNanos) {
+    long attemptDeadline = context.clock.nanos() + ATTEMPT_TIMEOUT.toNanos();
+    return deadlineNanos - attemptDeadline < 0 ? deadlineNanos : attemptDeadline;
   }
 
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-    LocalShard own = ways.here.apply(group);
+    LocalShard local = context.here.apply(group);
     String primary = leader();
-    if (own != null
+    if (local != null
         && primary != null
-        && ways.ring.isBehindHere(group)
-        && !primary.equals(ways.ring.node())) {
-      // What is here may lack entries that have been there for long.
-      return ways.others
-          .read(primary, group, query, consistency, seen, soon(deadlineNanos))
-          .exceptionallyCompose(failure -> own.read(query, consistency, seen, deadlineNanos));
-    } else if (own != null) {
-      return own.read(query, consistency, seen, deadlineNanos);
+        && context.ring.isLocalBehind(group)
+        && !primary.equals(context.ring.node())) {
+      // The local replica is catching up and may be missing even old entries.
+      return context
+          .others
+          .read(primary, group, query, consistency, seen, attemptDeadline(deadlineNanos))
+          .exceptionallyCompose(failure -> local.read(query, consistency, seen, deadlineNanos));
+    } else if (local != null) {
+      return local.read(query, consistency, seen, deadlineNanos);
     }
     List<String> present = replicas.get();
     return present.isEmpty()
-        ? nobody()
-        : ways.others.read(present.get(0), group, query, consistency, seen, deadlineNanos);
+        ? unavailable()
+        : context.others.read(present.get(0), group, query, consistency, seen, deadlineNanos);
   }
 
   @Override
@@ -321,11 +334,14 @@ public final class EventualShard implements Shard {
     return CompletableFuture.failedFuture(
         KvException.notApplied(
             ErrorCode.UNSUPPORTED,
-            "a watch in a pool of mode eventual (expected: of mode raft), as its changes have no"
-                + " order"));
+            "watches are not supported in an eventual pool, whose changes are unordered; use a raft"
+                + " pool"));
   }
 
-  private <T> CompletableFuture<T> nobody() {
-    return Failure.unavailable("group " + group + " is coordinated by another node, or by nobody");
+  private <T> CompletableFuture<T> unavailable() {
+    return Failure.unavailable(
+        localOnly
+            ? "this node is not the coordinator of group " + group
+            : "group " + group + " has no reachable replica");
   }
 }

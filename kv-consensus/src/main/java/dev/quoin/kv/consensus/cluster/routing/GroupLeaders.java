@@ -1,25 +1,25 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads which group, as far as this node knows: from its own membership where it has one, else
- * from what the others say of themselves. Thread-safe.
+ * Finds the leader of a group, from the local replica if there is one and otherwise from the
+ * heartbeats of other nodes. Thread-safe.
  */
 public final class GroupLeaders {
-  private final PeerNodes neighbours;
+  private final PeerNodes peerNodes;
   private final LongFunction<@Nullable GroupMember> members;
   private final EventualRing ring;
 
   public GroupLeaders(
-      PeerNodes neighbours, LongFunction<@Nullable GroupMember> members, EventualRing ring) {
-    this.neighbours = neighbours;
+      PeerNodes peerNodes, LongFunction<@Nullable GroupMember> members, EventualRing ring) {
+    this.peerNodes = peerNodes;
     this.members = members;
     this.ring = ring;
   }
@@ -29,38 +29,37 @@ public final class GroupLeaders {
     if (ring.isEventual(group)) {
       return ring.primary(group);
     }
-    GroupMember own = members.apply(group);
-    NodeId leader = own == null ? null : own.leader();
+    GroupMember local = members.apply(group);
+    NodeId leader = local == null ? null : local.leader();
     if (leader != null) {
       return leader.name();
     }
     String found = null;
-    // A member that does not hear its leader knows better than what that said of itself before.
-    int latest = own == null ? 0 : own.term() + 1;
-    for (NodeHeartbeat greeting : neighbours.present().values()) {
-      int term = greeting.leads().getOrDefault(group, -1);
+    // A local replica without a leader overrides heartbeats from its own or an earlier term.
+    int latest = local == null ? 0 : local.term() + 1;
+    for (NodeHeartbeat heartbeat : peerNodes.live().values()) {
+      int term = heartbeat.leads().getOrDefault(group, -1);
       if (term >= latest) {
         latest = term;
-        found = greeting.node();
+        found = heartbeat.node();
       }
     }
-    // Behind a broken link a member cannot hear its leader, so its silence proves nothing.
-    int least = found == null && own != null ? own.term() : latest;
-    for (NodeHeartbeat greeting : neighbours.detoured().values()) {
-      int term = greeting.leads().getOrDefault(group, -1);
-      if (term >= least) {
-        least = term;
-        found = greeting.node();
+    // Raft messages are not relayed, so a relayed peer may still lead the local replica's term.
+    int minTerm = found == null && local != null ? local.term() : latest;
+    for (NodeHeartbeat heartbeat : peerNodes.relayed().values()) {
+      int term = heartbeat.leads().getOrDefault(group, -1);
+      if (term >= minTerm) {
+        minTerm = term;
+        found = heartbeat.node();
       }
     }
     return found;
   }
 
   /**
-   * Returns whether a node is reached only through a third one, so that its log entries do not
-   * arrive.
+   * Returns whether a node is reachable only through a relay, which does not carry Raft messages.
    */
-  boolean isDetoured(@Nullable String node) {
-    return node != null && neighbours.via(node) != null;
+  boolean isRelayed(@Nullable String node) {
+    return node != null && peerNodes.via(node) != null;
   }
 }

@@ -8,20 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * This node's own session in a group, in which it sends on the writes of callers that have none:
- * when a leader dies before it has answered, the next one can be asked again, and the write happens
- * once. Thread-safe.
+ * This node's session in one group, used to forward the writes of callers that have no session. If
+ * the leader fails before it responds, the write can be resent to the next leader and is still
+ * applied only once. Thread-safe.
  *
- * <p>Only a help: while it is not open, or too much is under way, writes are sent as they came.
+ * <p>The session is best effort: while it is not open or its window is full, writes are forwarded
+ * without it.
  */
 final class NodeSession {
-  /** How many results a session may leave unacknowledged. */
+  /** The maximum number of unacknowledged results in a session. */
   private static final int WINDOW = 1024;
 
   private final RandomSource random;
   private final Function<Submission, CompletableFuture<?>> register;
 
-  /** The session, or {@link Submission#NO_SESSION} while there is none. */
+  /** The session id, or {@link Submission#NO_SESSION} if no session is open. */
   private long number = Submission.NO_SESSION;
 
   private boolean opening;
@@ -30,17 +31,20 @@ final class NodeSession {
   private long acknowledged;
 
   /**
-   * Makes a session that is opened when it is first needed.
+   * Creates a session that is opened on first use.
    *
-   * @param register has it registered by the group
+   * @param register submits the session's registration to the group
    */
   NodeSession(RandomSource random, Function<Submission, CompletableFuture<?>> register) {
     this.random = random;
     this.register = register;
   }
 
-  /** Returns a write as it is to be sent on; {@link #end} is to be called with it. */
-  Submission place(Submission write) {
+  /**
+   * Returns the write with the next sequence number, or unchanged if the session is unavailable.
+   * The caller must pass a sequenced write to {@link #end}.
+   */
+  Submission assignSequence(Submission write) {
     synchronized (this) {
       if (number != Submission.NO_SESSION) {
         return last - acknowledged < WINDOW
@@ -56,12 +60,13 @@ final class NodeSession {
     return write;
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // What is done then does not fail.
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback cannot fail.
   private void open() {
-    long drawn = random.nextLong() | 1;
+    long sessionId = random.nextLong() | 1;
     register
-        .apply(Submission.of(new Command.RegisterSession(drawn)))
-        .whenComplete((done, failure) -> opened(failure == null ? drawn : Submission.NO_SESSION));
+        .apply(Submission.of(new Command.RegisterSession(sessionId)))
+        .whenComplete(
+            (done, failure) -> opened(failure == null ? sessionId : Submission.NO_SESSION));
   }
 
   private synchronized void opened(long session) {
@@ -72,23 +77,23 @@ final class NodeSession {
     acknowledged = 0;
   }
 
-  /** Takes note that nobody asks for a write any more. */
+  /** Records that a write will not be retried, so that its result can be acknowledged. */
   synchronized void end(Submission sent) {
     if (sent.session() != number || number == Submission.NO_SESSION) {
       return;
     }
-    ended.set(place(sent.sequence()));
-    while (acknowledged < last && ended.get(place(acknowledged + 1))) {
+    ended.set(slot(sent.sequence()));
+    while (acknowledged < last && ended.get(slot(acknowledged + 1))) {
       acknowledged++;
-      ended.clear(place(acknowledged));
+      ended.clear(slot(acknowledged));
     }
   }
 
-  private static int place(long sequence) {
+  private static int slot(long sequence) {
     return (int) (sequence % WINDOW);
   }
 
-  /** Takes note that the group knows of this session no longer. */
+  /** Records that the group has expired the session in which a write was sent. */
   synchronized void expired(Submission sent) {
     if (sent.session() == number) {
       number = Submission.NO_SESSION;

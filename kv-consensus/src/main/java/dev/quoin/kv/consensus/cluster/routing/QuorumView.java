@@ -3,50 +3,50 @@ package dev.quoin.kv.consensus.cluster.routing;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether so many of a group's replicas are there that it can decide anything, as far as this node
- * hears of them. Thread-safe.
+ * Determines from heartbeats whether a majority of a group's replicas is reachable. Thread-safe.
  */
 public final class QuorumView {
   private final CatalogView view;
-  private final PeerNodes neighbours;
+  private final PeerNodes peerNodes;
   private final String self;
 
-  public QuorumView(CatalogView view, PeerNodes neighbours, String self) {
+  public QuorumView(CatalogView view, PeerNodes peerNodes, String self) {
     this.view = view;
-    this.neighbours = neighbours;
+    this.peerNodes = peerNodes;
     this.self = self;
   }
 
-  /** Returns what whoever waits for a group without a majority is told; null if it has one. */
-  @Nullable KvException missing(long group) {
+  /**
+   * Returns the error for requests to a group with no reachable majority, or null if it has one.
+   */
+  @Nullable KvException noQuorumError(long group) {
     CatalogState.Group known = view.state().groups().get(group);
     if (known == null) {
       return null;
     }
-    Collection<String> present = neighbours.present().keySet();
+    Collection<String> live = peerNodes.live().keySet();
     List<String> all = known.replicas().stream().map(id -> new NodeId(id).name()).toList();
-    List<String> there =
+    List<String> reachable =
         all.stream()
-            .filter(
-                name -> name.equals(self) || present.contains(name) || neighbours.via(name) != null)
+            .filter(name -> name.equals(self) || live.contains(name) || peerNodes.via(name) != null)
             .toList();
-    if (there.size() > all.size() / 2) {
+    if (reachable.size() > all.size() / 2) {
       return null;
     }
     return KvException.notApplied(
         ErrorCode.UNAVAILABLE,
-        "no majority for group %s: of its replicas on %s only %s can be reached; see `kv status`"
+        "no majority for group %s: its replicas are on %s, of which %s can be reached; see `kv status`"
             .formatted(
                 group,
                 String.join(", ", all),
-                there.isEmpty() ? "none" : String.join(", ", there)));
+                reachable.isEmpty() ? "none" : "only " + String.join(", ", reachable)));
   }
 }

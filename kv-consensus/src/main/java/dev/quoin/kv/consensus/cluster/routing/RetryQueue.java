@@ -15,27 +15,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries again what has found nobody to do it: while a group elects a leader, its requests wait
- * here. Thread-safe; nothing blocks.
+ * Retries requests that failed transiently, for example while their group elects a leader.
+ * Thread-safe and non-blocking.
  */
 public final class RetryQueue implements AutoCloseable {
-  /** How much of a caller's time is left for the answer to reach him: an eighth, or this. */
+  /**
+   * Retries stop early so that the error reaches the caller in time: by an eighth of the caller's
+   * timeout, but at most by this margin.
+   */
   private static final long MAX_MARGIN_NANOS = 200_000_000;
 
   /**
-   * What is tried.
+   * A request to retry.
    *
-   * @param attempt does it once
-   * @param isRepeatable whether it may be done again although it may have happened: a read, or a
-   *     write that has a place in a session
-   * @param obstacle tells why waiting is in vain at the moment, or null if it may help
+   * @param attempt makes one attempt
+   * @param isRepeatable whether the request may be retried while it is in doubt, as a read or a
+   *     write in a session may
+   * @param obstacle returns the reason why waiting is currently pointless, or null if it may help
    */
   record Task<T>(
       Supplier<CompletableFuture<T>> attempt,
       boolean isRepeatable,
       Supplier<@Nullable KvException> obstacle) {}
 
-  private record Forwarded(BooleanSupplier isLeaderReplaced, CompletableFuture<?> answer) {}
+  private record Forwarded(BooleanSupplier isLeaderReplaced, CompletableFuture<?> future) {}
 
   private final Clock clock;
   private final long timeoutNanos;
@@ -44,10 +47,11 @@ public final class RetryQueue implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Makes a place where nobody waits yet.
+   * Creates an empty queue.
    *
-   * @param timeout how long is waited for one answer of another node to what may be asked again,
-   *     and a quarter of it although there is an obstacle: the caller may reach other nodes
+   * @param timeout how long one attempt of a repeatable request waits for another node; an obstacle
+   *     fails a request after a quarter of this time, since the caller may be able to use other
+   *     nodes
    */
   public RetryQueue(Clock clock, Duration timeout) {
     this.clock = clock;
@@ -55,46 +59,49 @@ public final class RetryQueue implements AutoCloseable {
   }
 
   /**
-   * Does a task, again and again while nobody is there to do it and there is time.
+   * Runs a task, and retries it until the deadline while the group is unavailable or a transaction
+   * holds its keys.
    *
-   * @param deadlineNanos when its caller's time is up
-   * @return what it has come to; a failure is a KvException
+   * @return the task's result; fails with a {@link KvException}
    */
   <T> CompletableFuture<T> run(Task<T> task, long deadlineNanos) {
     Attempt<T> attempt = new Attempt<>(task, clock.nanos(), deadlineNanos);
-    attempt.go();
-    return attempt.answer;
+    attempt.start();
+    return attempt.future;
   }
 
-  /** Returns the deadline of what may take so long from now on. */
-  long until(Duration time) {
+  /** Returns the deadline that lies {@code time} from now. */
+  long deadlineAfter(Duration time) {
     return clock.nanos() + time.toNanos();
   }
 
-  /** Returns until when another node is waited for, if it can be asked again. */
-  long timeout(long deadlineNanos) {
+  /** Returns the deadline for one attempt of a repeatable request to another node. */
+  long attemptDeadline(long deadlineNanos) {
     long end = clock.nanos() + timeoutNanos;
     return end - deadlineNanos < 0 ? end : deadlineNanos;
   }
 
-  /** Returns a leader's answer, which fails IN_DOUBT once another node leads: it may never come. */
+  /**
+   * Returns a copy of a call to a leader that fails IN_DOUBT as soon as the leader is replaced,
+   * because the old leader may never respond.
+   */
   <T> CompletableFuture<T> abandonIf(BooleanSupplier isLeaderReplaced, CompletableFuture<T> call) {
-    CompletableFuture<T> answer = call.copy();
-    forwarded.add(new Forwarded(isLeaderReplaced, answer));
-    return answer;
+    CompletableFuture<T> future = call.copy();
+    forwarded.add(new Forwarded(isLeaderReplaced, future));
+    return future;
   }
 
-  /** Lets those who wait try again. Call it every 10 to 50 ms. */
+  /** Retries the queued requests. Should be called every 10 to 50 ms. */
   public void tick() {
-    forwarded.removeIf(call -> call.answer().isDone());
+    forwarded.removeIf(call -> call.future().isDone());
     for (Forwarded call : forwarded) {
       if (call.isLeaderReplaced().getAsBoolean()) {
-        call.answer()
+        call.future()
             .completeExceptionally(
                 new KvException(
                     ErrorCode.UNAVAILABLE,
                     Outcome.IN_DOUBT,
-                    "the leader changed before it answered"));
+                    "the leader changed before it responded"));
       }
     }
     if (waiting.isEmpty()) {
@@ -104,10 +111,10 @@ public final class RetryQueue implements AutoCloseable {
     for (Attempt<?> next = waiting.poll(); next != null; next = waiting.poll()) {
       now.add(next);
     }
-    now.forEach(Attempt::go);
+    now.forEach(Attempt::start);
   }
 
-  /** Lets nobody wait any more. */
+  /** Gives the queued requests a last attempt and stops retrying. */
   @Override
   public void close() {
     closed = true;
@@ -118,9 +125,9 @@ public final class RetryQueue implements AutoCloseable {
     final Task<T> task;
     final long beganNanos;
     final long endNanos;
-    final CompletableFuture<T> answer = new CompletableFuture<>();
+    final CompletableFuture<T> future = new CompletableFuture<>();
 
-    /** What one attempt may have done, though none has said so. */
+    /** Whether any attempt so far may have taken effect. */
     volatile boolean inDoubt;
 
     Attempt(Task<T> task, long now, long deadlineNanos) {
@@ -129,43 +136,45 @@ public final class RetryQueue implements AutoCloseable {
       this.endNanos = deadlineNanos - Math.min((deadlineNanos - now) / 8, MAX_MARGIN_NANOS);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // It ends in the answer.
-    void go() {
-      if (answer.isDone()) {
+    @SuppressWarnings(
+        "FutureReturnValueIgnored") // Failures are reported through the attempt's own future.
+    void start() {
+      if (future.isDone()) {
         return;
       }
       CompletableFuture<T> result;
       try {
         result = task.attempt().get();
       } catch (KvException e) {
-        ended(null, e);
+        onComplete(null, e);
         return;
       }
-      result.whenComplete(this::ended);
+      result.whenComplete(this::onComplete);
     }
 
-    private void ended(@Nullable T result, @Nullable Throwable failure) {
+    private void onComplete(@Nullable T result, @Nullable Throwable failure) {
       if (failure == null) {
-        answer.complete(result);
+        future.complete(result);
         return;
       }
       KvException why = Failure.of(failure);
       inDoubt |= why.outcome() != Outcome.NOT_APPLIED;
       long now = clock.nanos();
-      // A transaction under way ends soon, whoever is there.
-      boolean isHeld = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
-      boolean nobody =
+      // A conflict with a prepared transaction clears soon, so retry it without checking for an
+      // obstacle.
+      boolean isLocked = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
+      boolean isUnavailable =
           why.code() == ErrorCode.UNAVAILABLE || why.code() == ErrorCode.DEADLINE_EXCEEDED;
-      if (!(nobody || isHeld) || closed || (inDoubt && !task.isRepeatable())) {
+      if (!(isUnavailable || isLocked) || closed || (inDoubt && !task.isRepeatable())) {
         fail(why);
         return;
       }
-      boolean isOver = now - endNanos >= 0;
-      boolean isPatient = !isOver && now - beganNanos < timeoutNanos / 4;
-      KvException obstacle = isPatient || isHeld ? null : task.obstacle().get();
+      boolean isExpired = now - endNanos >= 0;
+      boolean isEarly = !isExpired && now - beganNanos < timeoutNanos / 4;
+      KvException obstacle = isEarly || isLocked ? null : task.obstacle().get();
       if (obstacle != null) {
         fail(obstacle);
-      } else if (isOver) {
+      } else if (isExpired) {
         fail(why);
       } else {
         waiting.add(this);
@@ -173,7 +182,7 @@ public final class RetryQueue implements AutoCloseable {
     }
 
     private void fail(KvException why) {
-      answer.completeExceptionally(
+      future.completeExceptionally(
           inDoubt && why.outcome() == Outcome.NOT_APPLIED
               ? KvException.inDoubt(why.code(), String.valueOf(why.getMessage()), why)
               : why);

@@ -26,69 +26,71 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that is reached by this node's replica where that can do it, and over the node that leads
- * it otherwise. While nobody does, its requests wait for a while.
+ * Routes the requests for a Raft shard to the local replica if that can serve them, and otherwise
+ * to the leader. While the shard has no leader, requests are queued and retried.
  */
 public final class RoutedShard implements Shard {
   /**
-   * What all shards go by.
+   * The dependencies that all Raft shards share.
    *
-   * @param groups the replicas that are here
-   * @param leads who leads
-   * @param others the replicas of other nodes
-   * @param attempts where requests wait for a leader
-   * @param majorities whether it is in vain to wait for one
-   * @param random draws the numbers of sessions
-   * @param tracer records what is sent on
+   * @param groups the local replicas
+   * @param leads finds the leader of a group
+   * @param others calls replicas on other nodes
+   * @param retries queues requests while there is no leader
+   * @param quorums detects groups that cannot elect a leader
+   * @param random generates session ids
+   * @param tracer traces forwarded commands
    */
   public record Context(
       HostedGroups groups,
       GroupLeaders leads,
       ShardCalls others,
-      RetryQueue attempts,
-      QuorumView majorities,
+      RetryQueue retries,
+      QuorumView quorums,
       RandomSource random,
       Tracer tracer) {}
 
-  /** How long the group may take to register this node's own session. */
-  private static final Duration REGISTERING = Duration.ofSeconds(5);
+  /** The timeout for registering this node's session with the group. */
+  private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Nobody can tell another node that he waits no more. */
+  /** The maximum wait of a remote poll for changes; short, because it cannot be cancelled. */
   private static final int REMOTE_WAIT_MILLIS = 500;
 
-  /** Before others stop to keep previous values, they are asked again. */
-  private static final Duration PREVIOUS = Duration.ofSeconds(20);
+  /**
+   * How often the request to keep previous values is renewed, before it expires on the replicas.
+   */
+  private static final Duration KEEP_PREVIOUS_INTERVAL = Duration.ofSeconds(20);
 
-  private static final Duration SOON = Duration.ofSeconds(1);
+  private static final Duration KEEP_PREVIOUS_TIMEOUT = Duration.ofSeconds(1);
 
   private final long group;
   private final Supplier<List<String>> replicas;
-  private final Context ways;
-  private final boolean hereOnly;
+  private final Context context;
+  private final boolean localOnly;
   private final NodeSession session;
 
-  /** Until when the other replicas keep previous values, as far as this node has asked them to. */
+  /** When this node's last request to keep previous values is assumed to expire. */
   private volatile long previousUntilNanos;
 
   /**
-   * Makes the way to a shard.
+   * Creates the router for one shard.
    *
-   * @param replicas names the other nodes that have a replica and are there
+   * @param replicas supplies the names of the other live nodes that hold a replica
    */
-  public RoutedShard(long group, Supplier<List<String>> replicas, Context ways) {
+  public RoutedShard(long group, Supplier<List<String>> replicas, Context context) {
     this.group = group;
     this.replicas = replicas;
-    this.ways = ways;
-    this.hereOnly = false;
-    this.session = new NodeSession(ways.random, this::register);
+    this.context = context;
+    this.localOnly = false;
+    this.session = new NodeSession(context.random, this::register);
   }
 
-  /** Makes the same way, which ends here. */
+  /** Creates the non-forwarding view that {@link #here} returns. */
   private RoutedShard(RoutedShard other) {
     this.group = other.group;
     this.replicas = other.replicas;
-    this.ways = other.ways;
-    this.hereOnly = true;
+    this.context = other.context;
+    this.localOnly = true;
     this.session = other.session;
   }
 
@@ -99,7 +101,7 @@ public final class RoutedShard implements Shard {
 
   @Override
   public @Nullable String leader() {
-    return ways.leads.of(group);
+    return context.leads.of(group);
   }
 
   @Override
@@ -108,68 +110,72 @@ public final class RoutedShard implements Shard {
   }
 
   private boolean leadsHere() {
-    GroupReplica own = ways.groups.get(group);
-    return own != null && own.member().leads();
+    GroupReplica local = context.groups.get(group);
+    return local != null && local.member().leads();
   }
 
   @Override
   public CompletableFuture<Applied> submit(Submission submission, long deadlineNanos) {
-    if (hereOnly) {
-      return leadsHere() ? submitOnce(submission, false, deadlineNanos) : nobody();
+    if (localOnly) {
+      return leadsHere() ? submitOnce(submission, false, deadlineNanos) : unavailable();
     }
     if (isRepeatable(submission) || leadsHere()) {
-      return insist(submission, deadlineNanos);
+      return submitWithRetries(submission, deadlineNanos);
     }
-    return relay(submission, deadlineNanos);
+    return forwardInSession(submission, deadlineNanos);
   }
 
-  /** Sends on a write without a session in this node's own, so that it can be asked again. */
-  private CompletableFuture<Applied> relay(Submission submission, long deadlineNanos) {
-    Submission placed = session.place(submission);
-    if (placed.session() == Submission.NO_SESSION) {
-      return insist(submission, deadlineNanos);
+  /** Forwards a write that has no session in this node's session, so that it can be retried. */
+  private CompletableFuture<Applied> forwardInSession(Submission submission, long deadlineNanos) {
+    Submission sequenced = session.assignSequence(submission);
+    if (sequenced.session() == Submission.NO_SESSION) {
+      return submitWithRetries(submission, deadlineNanos);
     }
     AtomicInteger attempts = new AtomicInteger();
-    return insist(placed, deadlineNanos, attempts)
-        .whenComplete((applied, failure) -> session.end(placed))
+    return submitWithRetries(sequenced, deadlineNanos, attempts)
+        .whenComplete((applied, failure) -> session.end(sequenced))
         .thenCompose(
             applied -> {
               if (!(applied.result() instanceof Result.Refused refused)
                   || refused.code() != ErrorCode.SESSION_EXPIRED) {
                 return CompletableFuture.completedFuture(applied);
               }
-              session.expired(placed);
-              // What became of an earlier attempt is known to nobody then.
+              session.expired(sequenced);
+              // With the session expired, the outcome of an earlier attempt is unknown: do not
+              // resend.
               return attempts.get() > 1
                   ? CompletableFuture.completedFuture(applied)
-                  : insist(submission, deadlineNanos);
+                  : submitWithRetries(submission, deadlineNanos);
             });
   }
 
   private CompletableFuture<?> register(Submission registration) {
-    return insist(registration, ways.attempts.until(REGISTERING));
+    return submitWithRetries(registration, context.retries.deadlineAfter(REGISTER_TIMEOUT));
   }
 
-  private CompletableFuture<Applied> insist(Submission submission, long deadlineNanos) {
-    return insist(submission, deadlineNanos, new AtomicInteger());
+  private CompletableFuture<Applied> submitWithRetries(Submission submission, long deadlineNanos) {
+    return submitWithRetries(submission, deadlineNanos, new AtomicInteger());
   }
 
-  /** Has a command carried out once a node leads; one with a place in a session is asked again. */
-  private CompletableFuture<Applied> insist(
+  /** Submits a command, waiting for a leader. Only a repeatable command is retried in doubt. */
+  private CompletableFuture<Applied> submitWithRetries(
       Submission submission, long deadlineNanos, AtomicInteger attempts) {
     boolean isRepeatable = isRepeatable(submission);
-    return ways.attempts.run(
+    return context.retries.run(
         new RetryQueue.Task<>(
             () -> {
               attempts.incrementAndGet();
               return submitOnce(submission, isRepeatable, deadlineNanos);
             },
             isRepeatable,
-            () -> ways.majorities.missing(group)),
+            () -> context.quorums.noQuorumError(group)),
         deadlineNanos);
   }
 
-  /** A prepare needs a session: after its resolve, a late copy would apply its writes again. */
+  /**
+   * Returns whether a command can safely be sent twice. A prepare needs a session for that, because
+   * a late copy that arrives after the resolve would apply its writes again.
+   */
   private static boolean isRepeatable(Submission submission) {
     Command command = submission.command();
     return submission.session() != Submission.NO_SESSION
@@ -181,26 +187,26 @@ public final class RoutedShard implements Shard {
 
   private CompletableFuture<Applied> submitOnce(
       Submission submission, boolean isRepeatable, long deadlineNanos) {
-    GroupReplica own = ways.groups.get(group);
-    if (own != null && own.member().leads()) {
-      return own.submit(submission, deadlineNanos);
+    GroupReplica local = context.groups.get(group);
+    if (local != null && local.member().leads()) {
+      return local.submit(submission, deadlineNanos);
     }
     String leader = leader();
     if (leader == null) {
-      return nobody();
+      return unavailable();
     }
     if (!isRepeatable) {
       return forward(leader, submission, deadlineNanos);
     }
-    boolean wasDetoured = ways.leads.isDetoured(leader);
-    return ways.attempts.abandonIf(
-        () -> isReplaced(leader) || (!wasDetoured && ways.leads.isDetoured(leader)),
-        forward(leader, submission, ways.attempts.timeout(deadlineNanos)));
+    boolean wasRelayed = context.leads.isRelayed(leader);
+    return context.retries.abandonIf(
+        () -> isReplaced(leader) || (!wasRelayed && context.leads.isRelayed(leader)),
+        forward(leader, submission, context.retries.attemptDeadline(deadlineNanos)));
   }
 
-  /** Returns whether a replica here is cut off from a leader that is still reached by a detour. */
-  private boolean isCutOff(GroupReplica own) {
-    return !own.member().leads() && ways.leads.isDetoured(leader());
+  /** Returns whether the local replica gets no entries because its leader is behind a relay. */
+  private boolean isCutOff(GroupReplica local) {
+    return !local.member().leads() && context.leads.isRelayed(leader());
   }
 
   private boolean isReplaced(String leader) {
@@ -211,28 +217,28 @@ public final class RoutedShard implements Shard {
   private CompletableFuture<Applied> forward(String leader, Submission submission, long end) {
     return submission.command() instanceof Command.Traced traced
         ? TracedCommands.record(
-            ways.tracer.begin(Span.Kind.CLIENT, "forward", traced.trace()),
+            context.tracer.begin(Span.Kind.CLIENT, "forward", traced.trace()),
             submission,
             traced,
-            part -> ways.others.submit(leader, group, part, end))
-        : ways.others.submit(leader, group, submission, end);
+            part -> context.others.submit(leader, group, part, end))
+        : context.others.submit(leader, group, submission, end);
   }
 
   @Override
   public CompletableFuture<ReadResult> read(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-    if (hereOnly && consistency == Consistency.LINEARIZABLE) {
-      return leadsHere() ? readOnce(query, consistency, seen, deadlineNanos) : nobody();
+    if (localOnly && consistency == Consistency.LINEARIZABLE) {
+      return leadsHere() ? readOnce(query, consistency, seen, deadlineNanos) : unavailable();
     }
-    if (consistency == Consistency.SEQUENTIAL && ways.groups.get(group) != null) {
-      // Where it is too far behind its caller asks another node, which no waiting here is worth.
+    if (consistency == Consistency.SEQUENTIAL && context.groups.get(group) != null) {
+      // Do not retry: if the local replica lags too far, the caller tries another node.
       return readOnce(query, consistency, seen, deadlineNanos);
     }
-    return ways.attempts.run(
+    return context.retries.run(
         new RetryQueue.Task<>(
             () -> readOnce(query, consistency, seen, deadlineNanos),
             true,
-            () -> ways.majorities.missing(group)),
+            () -> context.quorums.noQuorumError(group)),
         deadlineNanos);
   }
 
@@ -240,50 +246,53 @@ public final class RoutedShard implements Shard {
   public CompletableFuture<Response.Changes.Part> changes(
       Query.ReadChanges query, long deadlineNanos) {
     boolean begins = query.from() == Query.ReadChanges.NOW;
-    if (query.previous() && (begins || ways.attempts.until(PREVIOUS) - previousUntilNanos > 0)) {
-      // Whoever watches may go on at any of them.
+    if (query.previous()
+        && (begins
+            || context.retries.deadlineAfter(KEEP_PREVIOUS_INTERVAL) - previousUntilNanos > 0)) {
+      // Every replica must keep previous values, because a watch may resume on any of them.
       CompletableFuture<?> kept = keepPrevious(query, deadlineNanos);
       return begins
-          ? kept.thenCompose(done -> find(query, deadlineNanos))
-          : find(query, deadlineNanos);
+          ? kept.thenCompose(done -> poll(query, deadlineNanos))
+          : poll(query, deadlineNanos);
     }
-    return find(query, deadlineNanos);
+    return poll(query, deadlineNanos);
   }
 
   private CompletableFuture<?> keepPrevious(Query.ReadChanges query, long deadlineNanos) {
-    previousUntilNanos = ways.attempts.until(PREVIOUS.multipliedBy(2));
-    long soon = Math.min(deadlineNanos, ways.attempts.until(SOON));
-    GroupReplica own = ways.groups.get(group);
-    if (own != null) {
-      var unused = own.replica().changes(query.begin());
+    previousUntilNanos = context.retries.deadlineAfter(KEEP_PREVIOUS_INTERVAL.multipliedBy(2));
+    long end = Math.min(deadlineNanos, context.retries.deadlineAfter(KEEP_PREVIOUS_TIMEOUT));
+    GroupReplica local = context.groups.get(group);
+    if (local != null) {
+      var unused = local.replica().changes(query.begin());
     }
     return CompletableFuture.allOf(
         replicas.get().stream()
             .map(
-                node -> ways.others.read(node, group, query.begin(), Consistency.EVENTUAL, 0, soon))
+                node ->
+                    context.others.read(node, group, query.begin(), Consistency.EVENTUAL, 0, end))
             .map(asked -> asked.handle((done, failure) -> null))
             .toArray(CompletableFuture[]::new));
   }
 
-  private CompletableFuture<Response.Changes.Part> find(
+  private CompletableFuture<Response.Changes.Part> poll(
       Query.ReadChanges query, long deadlineNanos) {
-    GroupReplica own = ways.groups.get(group);
+    GroupReplica local = context.groups.get(group);
     String leader = query.from() == Query.ReadChanges.NOW && !leadsHere() ? leader() : null;
     if (leader != null) {
-      // Replicas may be behind, and would tell what was acknowledged before the watch began.
-      return ask(leader, query, ways.attempts.timeout(deadlineNanos))
-          .exceptionallyCompose(failure -> findHere(own, query, deadlineNanos));
+      // Start at the leader: a lagging follower would report writes from before the watch began.
+      return pollRemote(leader, query, context.retries.attemptDeadline(deadlineNanos))
+          .exceptionallyCompose(failure -> pollLocalFirst(local, query, deadlineNanos));
     }
-    return findHere(own, query, deadlineNanos);
+    return pollLocalFirst(local, query, deadlineNanos);
   }
 
-  private CompletableFuture<Response.Changes.Part> findHere(
-      @Nullable GroupReplica own, Query.ReadChanges query, long deadlineNanos) {
-    // One that has lost the others would have nothing to tell, for as long as that lasts.
+  private CompletableFuture<Response.Changes.Part> pollLocalFirst(
+      @Nullable GroupReplica local, Query.ReadChanges query, long deadlineNanos) {
+    // A replica that is cut off from its leader would report no changes, so skip it.
     CompletableFuture<Response.Changes.Part> here =
-        own == null || own.member().leader() == null || isCutOff(own)
-            ? nobody()
-            : own.replica().changes(query);
+        local == null || local.member().leader() == null || isCutOff(local)
+            ? unavailable()
+            : local.replica().changes(query);
     if (!here.isCompletedExceptionally()) {
       return here;
     }
@@ -291,7 +300,7 @@ public final class RoutedShard implements Shard {
     return changes(query.waiting(wait), replicas.get(), deadlineNanos, here);
   }
 
-  /** Asks one node after the other: who has been there for longer knows more. */
+  /** Polls each node in turn, because one may have a longer change history than another. */
   private CompletableFuture<Response.Changes.Part> changes(
       Query.ReadChanges query,
       List<String> nodes,
@@ -300,14 +309,15 @@ public final class RoutedShard implements Shard {
     if (nodes.isEmpty()) {
       return last;
     }
-    CompletableFuture<Response.Changes.Part> next = ask(nodes.get(0), query, deadlineNanos);
+    CompletableFuture<Response.Changes.Part> next = pollRemote(nodes.get(0), query, deadlineNanos);
     return next.exceptionallyCompose(
         failure -> changes(query, nodes.subList(1, nodes.size()), deadlineNanos, next));
   }
 
-  private CompletableFuture<Response.Changes.Part> ask(
+  private CompletableFuture<Response.Changes.Part> pollRemote(
       String node, Query.ReadChanges query, long deadlineNanos) {
-    return ways.others
+    return context
+        .others
         .read(node, group, query, Consistency.EVENTUAL, 0, deadlineNanos)
         .thenApply(reading -> ((Response.Changes) reading.response()).parts().get(0));
   }
@@ -319,20 +329,23 @@ public final class RoutedShard implements Shard {
 
   private CompletableFuture<ReadResult> readOnce(
       Query query, Consistency consistency, long seen, long deadlineNanos) {
-    GroupReplica own = ways.groups.get(group);
-    boolean waitsInVain =
-        own != null && (isCutOff(own) || (own.lacksRoom() && !own.member().leads()));
-    if (own != null && !(waitsInVain && consistency == Consistency.LINEARIZABLE)) {
-      return own.read(query, consistency, seen, deadlineNanos);
+    GroupReplica local = context.groups.get(group);
+    boolean cannotCatchUp =
+        local != null && (isCutOff(local) || (local.lacksRoom() && !local.member().leads()));
+    if (local != null && !(cannotCatchUp && consistency == Consistency.LINEARIZABLE)) {
+      return local.read(query, consistency, seen, deadlineNanos);
     }
     String node = consistency == Consistency.LINEARIZABLE ? leader() : anyReplica();
     return node == null
-        ? nobody()
-        : ways.others.read(
-            node, group, query, consistency, seen, ways.attempts.timeout(deadlineNanos));
+        ? unavailable()
+        : context.others.read(
+            node, group, query, consistency, seen, context.retries.attemptDeadline(deadlineNanos));
   }
 
-  private <T> CompletableFuture<T> nobody() {
-    return Failure.unavailable("nobody is known to lead group " + group);
+  private <T> CompletableFuture<T> unavailable() {
+    return Failure.unavailable(
+        localOnly
+            ? "this node is not the leader of group " + group
+            : "group " + group + " has no known leader");
   }
 }

@@ -1,30 +1,30 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog's map with the leaders that this node knows of, made anew only when one of them may
- * have changed. Thread-safe.
+ * Caches the shard map, and rebuilds it only when the catalog or a leader may have changed.
+ * Thread-safe.
  */
 public final class ShardMapCache {
-  private record Made(CatalogState state, long version, ShardMap map) {}
+  private record Cached(CatalogState state, long version, ShardMap map) {}
 
   private final CatalogView view;
   private final LongFunction<@Nullable String> leaders;
   private final AtomicLong version = new AtomicLong();
-  private volatile @Nullable Made made;
+  private volatile @Nullable Cached cached;
 
   public ShardMapCache(CatalogView view, LongFunction<@Nullable String> leaders) {
     this.view = view;
     this.leaders = leaders;
   }
 
-  /** Says that another node may lead something. */
+  /** Invalidates the cached map. */
   public void leadersChanged() {
     version.incrementAndGet();
   }
@@ -32,10 +32,10 @@ public final class ShardMapCache {
   public ShardMap get() {
     CatalogState state = view.state();
     long now = version.get();
-    Made last = made;
+    Cached last = cached;
     if (last == null || last.state.epoch() != state.epoch() || last.version != now) {
-      last = new Made(state, now, state.shardMap(leaders));
-      made = last;
+      last = new Cached(state, now, state.shardMap(leaders));
+      cached = last;
     }
     return last.map;
   }

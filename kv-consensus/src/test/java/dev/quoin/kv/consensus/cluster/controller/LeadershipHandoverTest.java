@@ -3,8 +3,8 @@ package dev.quoin.kv.consensus.cluster.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.cluster.controller.LeadershipHandover.LogPositions;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;
@@ -21,7 +21,7 @@ class LeadershipHandoverTest {
     for (long group = 1; group <= leads; group++) {
       led.put(group, 1);
     }
-    NodeIdentity identity = NodeIdentity.fresh(node, 7).joins("c").incarnation(incarnation);
+    NodeIdentity identity = NodeIdentity.fresh(node, 7).asJoiner("c").incarnation(incarnation);
     Endpoint endpoint = new Endpoint("localhost", 1);
     present.put(node, new NodeHeartbeat(identity, endpoint, 1, leaving, 2, led, Map.of(), null));
   }
@@ -30,11 +30,13 @@ class LeadershipHandoverTest {
   void whoeverKeepsUpAndLeadsLeastIsTheHeir() {
     says("b", 1, false, 5);
     says("c", 1, false, 2);
-    assertThat(LeadershipHandover.heir(new LogPositions(Map.of(B, 100L, C, 100L), 100), present))
+    assertThat(
+            LeadershipHandover.successor(new LogPositions(Map.of(B, 100L, C, 100L), 100), present))
         .isEqualTo(C);
-    assertThat(LeadershipHandover.heir(new LogPositions(Map.of(B, 104L, C, 99L), 100), present))
+    assertThat(
+            LeadershipHandover.successor(new LogPositions(Map.of(B, 104L, C, 99L), 100), present))
         .isEqualTo(B);
-    assertThat(LeadershipHandover.heir(new LogPositions(Map.of(B, 99L, C, 0L), 100), present))
+    assertThat(LeadershipHandover.successor(new LogPositions(Map.of(B, 99L, C, 0L), 100), present))
         .isNull();
   }
 
@@ -42,8 +44,10 @@ class LeadershipHandoverTest {
   void whoeverIsNotThereToStayIsNone() {
     says("b", 1, true, 0);
     says("c", 2, false, 0);
-    assertThat(LeadershipHandover.heir(new LogPositions(Map.of(B, 100L, C, 100L), 100), present))
+    assertThat(
+            LeadershipHandover.successor(new LogPositions(Map.of(B, 100L, C, 100L), 100), present))
         .isNull();
-    assertThat(LeadershipHandover.heir(new LogPositions(Map.of(B, 100L), 100), Map.of())).isNull();
+    assertThat(LeadershipHandover.successor(new LogPositions(Map.of(B, 100L), 100), Map.of()))
+        .isNull();
   }
 }

@@ -46,7 +46,7 @@ class MoveStepTest {
 
   @Test
   void aMoveToANodeThatIsLostIsUndone() {
-    assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.GiveUp());
+    assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.Abandon());
     members.add(NEW);
     assertThat(next(Stage.ADDING, LOST, B)).isEqualTo(new MoveStep.RemoveMember(NEW));
   }

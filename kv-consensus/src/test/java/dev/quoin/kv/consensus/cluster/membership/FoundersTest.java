@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,8 @@ class FoundersTest {
   private static final NodeIdentity ONE = NodeIdentity.fresh("n1", 1);
   private static final NodeIdentity TWO = NodeIdentity.fresh("n2", 2);
   private static final NodeIdentity THREE = NodeIdentity.fresh("n3", 3);
-  private static final Founding AGREED = new Founding("c", Map.of("n1", 1L, "n2", 2L, "n3", 3L));
+  private static final FoundingRecord AGREED =
+      new FoundingRecord("c", Map.of("n1", 1L, "n2", 2L, "n3", 3L));
 
   private static Founders.Step next(NodeIdentity self, NodeIdentity... others) {
     Map<String, NodeIdentity> heard = new HashMap<>();
@@ -23,55 +24,58 @@ class FoundersTest {
 
   private static void waits(Founders.Step step, String what) {
     assertThat(step.identity()).isNull();
-    assertThat(step.waitsFor()).isEqualTo(what);
+    assertThat(step.waitingFor()).isEqualTo(what);
   }
 
   @Test
   void theFirstFoundsOnceAllHaveSaidThatTheyAreNew() {
     waits(next(ONE), "the founders [n2, n3]");
     waits(next(ONE, TWO), "the founders [n3]");
-    waits(next(TWO, ONE, THREE), "n1, which founds the cluster");
+    waits(next(TWO, ONE, THREE), "n1 to found the cluster");
     NodeIdentity founder = next(ONE, TWO, THREE).identity();
-    assertThat(founder).isEqualTo(ONE.founds(new Founding("0000000000000abc", AGREED.disks())));
+    assertThat(founder)
+        .isEqualTo(ONE.asFounder(new FoundingRecord("0000000000000abc", AGREED.disks())));
     assertThat(founder.isMember()).isTrue();
     assertThat(founder.id().text()).isEqualTo("n1#1");
   }
 
   @Test
   void theOthersTakeItFromWhoeverHasIt() {
-    assertThat(next(TWO, ONE.founds(AGREED)).identity()).isEqualTo(TWO.founds(AGREED));
-    assertThat(next(THREE, TWO.founds(AGREED), ONE).identity()).isEqualTo(THREE.founds(AGREED));
-    assertThat(next(ONE, TWO.founds(AGREED)).identity()).isEqualTo(ONE.founds(AGREED));
+    assertThat(next(TWO, ONE.asFounder(AGREED)).identity()).isEqualTo(TWO.asFounder(AGREED));
+    assertThat(next(THREE, TWO.asFounder(AGREED), ONE).identity())
+        .isEqualTo(THREE.asFounder(AGREED));
+    assertThat(next(ONE, TWO.asFounder(AGREED)).identity()).isEqualTo(ONE.asFounder(AGREED));
   }
 
   @Test
   void whoLostHisDiskJoinsAsAnybodyDoes() {
     NodeIdentity again = NodeIdentity.fresh("n1", 9);
-    NodeIdentity joining = next(again, TWO.founds(AGREED), THREE).identity();
-    assertThat(joining).isEqualTo(again.joins("c"));
+    NodeIdentity joining = next(again, TWO.asFounder(AGREED), THREE).identity();
+    assertThat(joining).isEqualTo(again.asJoiner("c"));
     assertThat(joining.isMember()).isFalse();
     NodeIdentity stranger = NodeIdentity.fresh("n4", 4);
-    assertThat(next(stranger, TWO.founds(AGREED)).identity()).isEqualTo(stranger.joins("c"));
-    assertThat(next(TWO, NodeIdentity.fresh("n5", 5).joins("c")).identity())
-        .isEqualTo(TWO.joins("c"));
+    assertThat(next(stranger, TWO.asFounder(AGREED)).identity()).isEqualTo(stranger.asJoiner("c"));
+    assertThat(next(TWO, NodeIdentity.fresh("n5", 5).asJoiner("c")).identity())
+        .isEqualTo(TWO.asJoiner("c"));
   }
 
   @Test
   void nobodyChoosesBetweenTwoClusters() {
     waits(
-        next(ONE, TWO.founds(AGREED), THREE.joins("d")),
-        "nodes of one cluster; those found are of [c, d]");
+        next(ONE, TWO.asFounder(AGREED), THREE.asJoiner("d")),
+        "its peers to be in a single cluster; found clusters [c, d]");
   }
 
   @Test
   void aStrangerWaitsForTheFounders() {
-    waits(next(NodeIdentity.fresh("n4", 4), ONE, TWO, THREE), "n1, which founds the cluster");
+    waits(next(NodeIdentity.fresh("n4", 4), ONE, TWO, THREE), "n1 to found the cluster");
   }
 
   @Test
   void oneNodeIsEnough() {
     NodeIdentity alone = Founders.next(ONE, Set.of("n1"), Map.of(), () -> 1).identity();
     assertThat(alone).isNotNull();
-    assertThat(alone.founding()).isEqualTo(new Founding("0000000000000001", Map.of("n1", 1L)));
+    assertThat(alone.founding())
+        .isEqualTo(new FoundingRecord("0000000000000001", Map.of("n1", 1L)));
   }
 }

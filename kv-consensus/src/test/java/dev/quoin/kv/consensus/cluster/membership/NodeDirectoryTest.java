@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,13 +37,14 @@ class NodeDirectoryTest {
     try (NodeDirectory first = open("n1", 7)) {
       assertThat(first.identity()).isEqualTo(NodeIdentity.fresh("n1", 7));
       refused(ErrorCode.IN_USE, "in use");
-      first.save(first.identity().founds(new Founding("c", Map.of("n1", 7L, "n2", -2L))));
+      first.save(first.identity().asFounder(new FoundingRecord("c", Map.of("n1", 7L, "n2", -2L))));
     }
     try (NodeDirectory again = open("n1", 8)) {
       assertThat(again.identity())
           .isEqualTo(
-              NodeIdentity.fresh("n1", 7).founds(new Founding("c", Map.of("n1", 7L, "n2", -2L))));
-      again.save(NodeIdentity.fresh("n1", 7).joins("d").incarnation(3));
+              NodeIdentity.fresh("n1", 7)
+                  .asFounder(new FoundingRecord("c", Map.of("n1", 7L, "n2", -2L))));
+      again.save(NodeIdentity.fresh("n1", 7).asJoiner("d").incarnation(3));
     }
     try (NodeDirectory again = open("n1", 8)) {
       assertThat(again.identity().id().text()).isEqualTo("n1#3");
@@ -54,7 +55,7 @@ class NodeDirectoryTest {
   @Test
   void aDirectoryOfSomebodyElseIsRefused() {
     open("n2", 7).close();
-    refused(ErrorCode.INVALID_ARGUMENT, "is of node n2 (expected: n1)");
+    refused(ErrorCode.INVALID_ARGUMENT, "belongs to node n2, not to node n1");
   }
 
   @Test

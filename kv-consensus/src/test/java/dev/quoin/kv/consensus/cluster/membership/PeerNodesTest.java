@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,7 @@ class PeerNodesTest {
   private final class Node {
     final String name;
     final PeerTransport peers = network.peer();
-    final PeerNodes neighbours;
+    final PeerNodes peerNodes;
     final List<String> links = new ArrayList<>();
     final Endpoint endpoint;
     final Listener listener;
@@ -33,15 +33,15 @@ class PeerNodesTest {
     Node(String name, int port) {
       this.name = name;
       this.endpoint = new Endpoint("localhost", port);
-      this.neighbours =
+      this.peerNodes =
           new PeerNodes(
               name,
               time.platform(),
               new ClusterClock(name, time, Duration.ofSeconds(1)),
               at -> peers.link(at, "", name),
-              this::greeting);
-      this.listener = peers.listen(ListenOptions.at(endpoint), neighbours.handler());
-      neighbours.use(
+              this::heartbeat);
+      this.listener = peers.listen(ListenOptions.at(endpoint), peerNodes.handler());
+      peerNodes.use(
           new PeerNodes.LinkUser() {
             @Override
             public void connect(String node, PeerLink urgent, PeerLink bulk) {
@@ -56,8 +56,8 @@ class PeerNodesTest {
       nodes.add(this);
     }
 
-    private NodeHeartbeat greeting() {
-      NodeIdentity self = NodeIdentity.fresh(name, endpoint.port()).joins("c").incarnation(1);
+    private NodeHeartbeat heartbeat() {
+      NodeIdentity self = NodeIdentity.fresh(name, endpoint.port()).asJoiner("c").incarnation(1);
       return new NodeHeartbeat(
           self,
           endpoint,
@@ -77,7 +77,7 @@ class PeerNodesTest {
 
   private void pass(Duration span) {
     for (long left = span.toMillis(); left > 0; left -= 20) {
-      nodes.forEach(node -> node.neighbours.tick());
+      nodes.forEach(node -> node.peerNodes.tick());
       time.advance(Duration.ofMillis(20));
     }
   }
@@ -86,18 +86,18 @@ class PeerNodesTest {
   void nodesKnowEachOtherOnceOneHasGreeted() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
-    a.neighbours.meet("b", b.endpoint);
+    a.peerNodes.addPeer("b", b.endpoint);
     pass(Duration.ofMillis(200));
-    assertThat(a.neighbours.present()).containsOnlyKeys("b");
-    assertThat(b.neighbours.present()).containsOnlyKeys("a");
-    assertThat(b.neighbours.present().get("a")).isEqualTo(a.greeting());
+    assertThat(a.peerNodes.live()).containsOnlyKeys("b");
+    assertThat(b.peerNodes.live()).containsOnlyKeys("a");
+    assertThat(b.peerNodes.live().get("a")).isEqualTo(a.heartbeat());
     b.epoch = 7;
-    b.neighbours.hurry();
+    b.peerNodes.announce();
     pass(Duration.ofMillis(300));
-    assertThat(a.neighbours.present().get("b").epoch()).isEqualTo(7);
+    assertThat(a.peerNodes.live().get("b").epoch()).isEqualTo(7);
     b.end();
     pass(Duration.ofMillis(1_100));
-    assertThat(a.neighbours.present()).isEmpty();
+    assertThat(a.peerNodes.live()).isEmpty();
     assertThat(a.links).containsExactly("+b");
   }
 
@@ -105,38 +105,38 @@ class PeerNodesTest {
   void whoMovesIsFoundAgainAndWhoTakesANameThatIsInUseIsNot() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
-    a.neighbours.meet("b", b.endpoint);
+    a.peerNodes.addPeer("b", b.endpoint);
     pass(Duration.ofMillis(200));
     Node other = new Node("b", 3);
-    other.neighbours.meet("a", a.endpoint);
+    other.peerNodes.addPeer("a", a.endpoint);
     pass(Duration.ofMillis(500));
-    assertThat(a.neighbours.present().get("b").endpoint()).isEqualTo(b.endpoint);
+    assertThat(a.peerNodes.live().get("b").endpoint()).isEqualTo(b.endpoint);
     b.end();
     pass(Duration.ofMillis(1_500));
-    assertThat(a.neighbours.present().get("b").endpoint()).isEqualTo(other.endpoint);
+    assertThat(a.peerNodes.live().get("b").endpoint()).isEqualTo(other.endpoint);
   }
 
   @Test
   void whoeverAnswersWhereAnotherOneIsExpectedIsNotTakenForHim() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
-    a.neighbours.meet("c", b.endpoint);
+    a.peerNodes.addPeer("c", b.endpoint);
     pass(Duration.ofMillis(300));
-    assertThat(a.neighbours.present()).doesNotContainKey("c");
+    assertThat(a.peerNodes.live()).doesNotContainKey("c");
   }
 
   @Test
   void aStrangerIsForgottenWhenHeIsGone() {
     Node a = new Node("a", 1);
     Node b = new Node("b", 2);
-    b.neighbours.meet("a", a.endpoint);
+    b.peerNodes.addPeer("a", a.endpoint);
     pass(Duration.ofMillis(200));
     b.end();
     pass(Duration.ofSeconds(6));
-    a.neighbours.forgetLost(node -> node.equals("b"));
+    a.peerNodes.forgetSilent(node -> node.equals("b"));
     assertThat(a.links).containsExactly("+b");
-    a.neighbours.forgetLost(node -> false);
+    a.peerNodes.forgetSilent(node -> false);
     assertThat(a.links).containsExactly("+b", "-b");
-    a.neighbours.close();
+    a.peerNodes.close();
   }
 }

@@ -12,10 +12,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the members of a group what a replica has that is none any more, and of which they may not
- * have heard: it may have taken writes while it was cut off. For one thread at a time.
+ * Sends the writes of a replica that has left its group to a current member. The replica may have
+ * accepted writes during a partition that no member has yet. Not thread-safe.
  */
-public final class HandOver {
+public final class ReplicaHandoff {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -24,33 +24,35 @@ public final class HandOver {
   private final EventualReplica replica;
   private final long since;
   private final Clock clock;
-  private final Executor reading;
+  private final Executor diskExecutor;
   private CompletableFuture<Boolean> inFlight = CompletableFuture.completedFuture(false);
 
   /**
-   * Makes what has yet to begin.
+   * Creates a handoff, which {@link #isDone} starts.
    *
-   * @param told up to which hybrid time others have heard of everything
-   * @param reading runs what may block on the disk
+   * @param sharedUntil the hybrid time up to which some peer already has all of the replica's
+   *     writes
+   * @param diskExecutor runs tasks that may block on the disk
    */
-  public HandOver(
+  public ReplicaHandoff(
       EventualCalls calls,
       PeerDirectory others,
       EventualReplica replica,
-      long told,
+      long sharedUntil,
       Clock clock,
-      Executor reading) {
+      Executor diskExecutor) {
     this.calls = calls;
     this.others = others;
     this.replica = replica;
-    // A write may arrive long after its sender has stamped it.
-    this.since = Math.max(0, told - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
+    // A write may arrive long after its sender stamped it, so start earlier by the maximum age.
+    this.since = Math.max(0, sharedUntil - HybridLogicalClock.at(Stamps.MAX_AGE.toMillis()));
     this.clock = clock;
-    this.reading = reading;
+    this.diskExecutor = diskExecutor;
   }
 
   /**
-   * Returns whether a member has everything; begins, or begins anew, if none has and one is there.
+   * Returns whether a member has received all writes. Otherwise starts or retries the transfer if a
+   * member is live.
    */
   public boolean isDone(CatalogState state) {
     if (!replica.retire() || !inFlight.isDone()) {
@@ -60,14 +62,14 @@ public final class HandOver {
       return true;
     }
     Members members = Members.of(state, replica.group());
-    // This node may be joining again, but only with a new replica.
-    String heir =
+    // Skip this node: it may be rejoining the group, but with a new replica.
+    String target =
         members.after().stream()
-            .filter(id -> !id.equals(others.self()) && others.isThere(id))
+            .filter(id -> !id.equals(others.self()) && others.isLive(id))
             .findFirst()
             .orElse(null);
-    if (heir != null) {
-      inFlight = send(Members.name(heir), state.epoch(), ContentPages.BEGIN);
+    if (target != null) {
+      inFlight = send(Members.name(target), state.epoch(), ContentPages.BEGIN);
     }
     return false;
   }
@@ -77,7 +79,7 @@ public final class HandOver {
       return CompletableFuture.completedFuture(true);
     }
     return CompletableFuture.supplyAsync(
-            () -> replica.store().pages().since(since, from, PAGE_BYTES), reading)
+            () -> replica.store().pages().since(since, from, PAGE_BYTES), diskExecutor)
         .thenCompose(
             page -> store(node, epoch, page).thenCompose(done -> send(node, epoch, page.next())));
   }

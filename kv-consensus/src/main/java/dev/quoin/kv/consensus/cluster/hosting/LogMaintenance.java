@@ -8,18 +8,21 @@ import dev.quoin.kv.consensus.raft.codec.NodeId;
 import java.time.Duration;
 import java.util.List;
 
-/** Keeps the shared log of a node to its size. For one thread at a time. */
-record LogUpkeep(
+/** Keeps a node's shared log near its target size. Not thread-safe. */
+record LogMaintenance(
     SharedLog log, long targetBytes, DiskRoom room, HostedGroups groups, PeerDirectory nodes) {
   private static final Duration IDLE = Duration.ofMillis(500);
 
-  /** To how many times its target the log may grow for the sake of an absent member. */
+  /**
+   * The multiple of its target size up to which the log may grow to keep entries for an absent
+   * member.
+   */
   private static final int GROWTH_FOR_ABSENT = 4;
 
-  /** Does a step, and returns when the next one is due. Blocks. */
+  /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
     room.look();
-    groups.all().forEach(replica -> cut(replica.member()));
+    groups.all().forEach(replica -> truncate(replica.member()));
     if (room.mayCarry()) {
       return log.carryForward() ? Duration.ZERO : IDLE;
     }
@@ -27,11 +30,14 @@ record LogUpkeep(
     return IDLE;
   }
 
-  /** A follower keeps entries for an absent member too, as it may lead when that returns. */
-  private void cut(GroupMember member) {
+  /**
+   * Truncates a group's log. Followers also keep entries for an absent member, because they may be
+   * the leader when it returns.
+   */
+  private void truncate(GroupMember member) {
     long surplus = log.surplus(member.group().id());
     List<NodeId> absent =
-        member.members().stream().filter(id -> !nodes.isThere(id.node().text())).toList();
+        member.members().stream().filter(id -> !nodes.isLive(id.node().text())).toList();
     if (surplus > 0 && (absent.isEmpty() || log.bytes() > GROWTH_FOR_ABSENT * targetBytes)) {
       member.group().cutUpTo(surplus, absent);
     }

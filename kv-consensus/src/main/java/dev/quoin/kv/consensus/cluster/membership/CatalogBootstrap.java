@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
@@ -17,17 +17,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The first entry of the catalog, which whoever leads it first proposes. */
-public final class Bootstrapping {
-  private Bootstrapping() {}
+/** Builds the first command of the catalog, which the catalog's first leader proposes. */
+public final class CatalogBootstrap {
+  private CatalogBootstrap() {}
 
   /**
-   * Returns the command that makes the cluster which was agreed on.
+   * Returns the encoded command that creates the cluster described by {@code founding}.
    *
-   * @param others what the other founders last said of themselves, as far as they are there
+   * @param others the latest heartbeats of the other founders; a founder without one is assumed to
+   *     support only the first feature level
    */
   public static Bytes command(
-      Founding founding, ClusterOptions options, String engine, Map<String, NodeHeartbeat> others) {
+      FoundingRecord founding,
+      ClusterOptions options,
+      String engine,
+      Map<String, NodeHeartbeat> others) {
     List<NewNode> nodes = new ArrayList<>();
     List<String> ids = new ArrayList<>();
     founding
@@ -37,11 +41,11 @@ public final class Bootstrapping {
               Endpoint at = options.founders().get(name);
               Map<String, Endpoint> endpoints =
                   at == null ? Map.of() : Map.of(NodeAddresses.PEER, at);
-              NodeHeartbeat greeting = others.get(name);
+              NodeHeartbeat heartbeat = others.get(name);
               int level =
                   name.equals(options.node())
                       ? FeatureLevel.LATEST
-                      : greeting == null ? FeatureLevel.FIRST : greeting.featureLevel();
+                      : heartbeat == null ? FeatureLevel.FIRST : heartbeat.featureLevel();
               nodes.add(new NewNode(name, disk, level, endpoints));
               ids.add(name + "#1");
             });

@@ -11,11 +11,10 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
-import dev.quoin.kv.consensus.cluster.membership.Bootstrapping;
-import dev.quoin.kv.consensus.cluster.membership.Founding;
-import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
-import dev.quoin.kv.consensus.cluster.node.ClusterNode;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogBootstrap;
+import dev.quoin.kv.consensus.cluster.lifecycle.FoundingRecord;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.log.SharedLogListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
@@ -33,33 +32,35 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes the directory of a cluster's first node out of an embedded store. The store's entries are
- * the first replica of a pool of their own, {@value #POOL}, which has one shard: there any batch is
- * atomic, as it was before. New keyspaces go to the first pool.
+ * Creates the directory of a cluster's first node from an embedded store. The store's entries
+ * become the first replica of a separate single-shard pool, {@value #POOL}, so that every batch
+ * stays atomic. New keyspaces go to the default pool.
  *
- * <p>Nothing counts before the node's identity is written, last and in one step.
+ * <p>The node's identity is written last and atomically; it commits the import.
  */
-public final class StoreFounding {
+public final class StoreImport {
   private static final String POOL = "store";
 
   private final ClusterOptions options;
   private final ClusterParts parts;
   private final NodeDirectory directory;
 
-  private StoreFounding(ClusterOptions options, ClusterParts parts, NodeDirectory directory) {
+  private StoreImport(ClusterOptions options, ClusterParts parts, NodeDirectory directory) {
     this.options = options;
     this.parts = parts;
     this.directory = directory;
   }
 
-  /** Does it; see {@link ClusterNode#create}. */
+  /**
+   * Imports a store and returns the names of its keyspaces. Implements {@code ClusterNode.create}.
+   */
   public static List<String> run(ClusterOptions options, ClusterParts parts, Path store) {
     if (EngineDirectory.engineAt(parts.platform().files(), store) == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           parts.platform().files().exists(store)
-              ? "directory " + store + " is no store (expected: one)"
-              : "directory " + store + " does not exist (expected: a store); check the path");
+              ? "directory " + store + " does not contain a store"
+              : "directory " + store + " does not exist; check the path of the store");
     }
     try (NodeDirectory directory =
         NodeDirectory.open(
@@ -70,11 +71,11 @@ public final class StoreFounding {
       if (!directory.identity().clusterId().isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            ("directory %s is of a node of cluster %s (expected: an empty one); start that node, or"
-                    + " choose another directory")
+            ("directory %s already belongs to a node of cluster %s; start that node, or choose an"
+                    + " empty directory")
                 .formatted(options.directory(), directory.identity().clusterId()));
       }
-      return new StoreFounding(options, parts, directory).run(store);
+      return new StoreImport(options, parts, directory).run(store);
     }
   }
 
@@ -82,10 +83,11 @@ public final class StoreFounding {
     directory.begin(store);
     NodeIdentity self = directory.identity();
     String clusterId = "%016x".formatted(parts.platform().random().nextLong());
-    Founding founding = new Founding(clusterId, Map.of(self.node(), self.disk()));
+    FoundingRecord founding = new FoundingRecord(clusterId, Map.of(self.node(), self.disk()));
     NodeId id = new NodeId(founding.catalog().get(0));
     Catalog catalog = new Catalog();
-    change(catalog, 1, Bootstrapping.command(founding, options, parts.engine().name(), Map.of()));
+    change(
+        catalog, 1, CatalogBootstrap.command(founding, options, parts.engine().name(), Map.of()));
     CreatePool pool = new CreatePool(POOL, parts.engine().name(), List.of(List.of(id.text())));
     change(catalog, 2, pool.encode());
     long group = catalog.state().lastGroup();
@@ -105,11 +107,13 @@ public final class StoreFounding {
     } finally {
       physical.close();
     }
-    directory.save(self.founds(founding));
+    directory.save(self.asFounder(founding));
     return seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
   }
 
-  /** Carries out a command on a catalog that is in no group yet; a refusal is thrown. */
+  /**
+   * Applies a command directly to a catalog that is not replicated yet; throws if it is refused.
+   */
   static void change(Catalog catalog, long index, Bytes command) {
     CatalogResult result = CatalogResult.decode(catalog.apply(index, command));
     if (result instanceof CatalogResult.Refused refused) {
@@ -131,7 +135,7 @@ public final class StoreFounding {
     return parts.engine().open(at, parts.platform(), parts.storage(), parts.engineSettings());
   }
 
-  /** Every cluster has a default keyspace; the others keep their numbers. */
+  /** Adds the store's keyspaces under their numbers, and a default keyspace if it has none. */
   private CatalogState withKeyspaces(CatalogState state, ReplicaSeed seed) {
     Map<String, KeyspaceRoute> keyspaces = new TreeMap<>();
     for (KeyspaceRoute known : seed.keyspaces()) {

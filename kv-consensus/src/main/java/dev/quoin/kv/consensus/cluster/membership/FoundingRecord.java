@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.membership;
+package dev.quoin.kv.consensus.cluster.lifecycle;
 
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.spi.codec.BinaryReader;
@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the founders of a cluster have agreed on. Immutable.
+ * The id and initial nodes of a cluster, as agreed by its founders. Immutable.
  *
- * @param clusterId the cluster, drawn by the first of them
- * @param disks the founders by name, and the number that each drew for its disk: who comes with
- *     another one is none of them, as he may have voted and has forgotten it
+ * @param clusterId the random id that the first founder chose
+ * @param disks the random disk id of each founder, by node name; a node with another disk id is not
+ *     a founder, because it may have lost votes that it cast
  */
-public record Founding(String clusterId, Map<String, Long> disks) {
+public record FoundingRecord(String clusterId, Map<String, Long> disks) {
   private static final int MAX_TEXT_BYTES = 255;
 
-  public Founding {
+  public FoundingRecord {
     disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
   }
 
@@ -26,7 +26,7 @@ public record Founding(String clusterId, Map<String, Long> disks) {
     return disks.getOrDefault(node, 0L) == disk;
   }
 
-  /** Returns the ids of those that hold the catalog at first. */
+  /** Returns the ids of the nodes that hold the initial catalog replicas. */
   public List<String> catalog() {
     return disks.keySet().stream().limit(Placement.COPIES).map(name -> name + "#1").toList();
   }
@@ -36,12 +36,12 @@ public record Founding(String clusterId, Map<String, Long> disks) {
     disks.forEach((node, disk) -> out.text(node).number(disk));
   }
 
-  static Founding decode(BinaryReader in) {
+  static FoundingRecord decode(BinaryReader in) {
     String clusterId = in.text("cluster", MAX_TEXT_BYTES);
     Map<String, Long> disks = new TreeMap<>();
     for (int left = in.number("founders", 1, in.remaining()); left > 0; left--) {
       disks.put(in.text("founder", MAX_TEXT_BYTES), in.number());
     }
-    return new Founding(clusterId, disks);
+    return new FoundingRecord(clusterId, disks);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** While n4 takes the place of n1, a majority is one of those before and of those after. */
-class VotesTest {
+class QuorumCollectorTest {
   private static final Members MEMBERS =
       new Members(List.of("n1#1", "n2#1", "n3#1"), List.of("n2#1", "n3#1", "n4#1"));
 
@@ -24,7 +24,7 @@ class VotesTest {
   @BeforeEach
   void ask() {
     MEMBERS.all().forEach(id -> asked.put(id, new CompletableFuture<>()));
-    votes = Votes.of(7, MEMBERS, asked);
+    votes = QuorumCollector.of(7, MEMBERS, asked);
   }
 
   private void answer(String id) {
@@ -59,9 +59,9 @@ class VotesTest {
             why -> {
               assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE);
               assertThat(why.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-              assertThat(why).hasMessageContaining("group 7", "only [n2] have answered");
+              assertThat(why).hasMessageContaining("group 7", "only [n2] responded");
             });
-    assertThat(Votes.of(7, MEMBERS, Map.of())).isCompletedExceptionally();
+    assertThat(QuorumCollector.of(7, MEMBERS, Map.of())).isCompletedExceptionally();
   }
 
   private static Throwable cause(Throwable failure) {

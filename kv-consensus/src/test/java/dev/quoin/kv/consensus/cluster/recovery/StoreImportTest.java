@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoreFoundingTest {
+class StoreImportTest {
   private static final int ENTRIES = 300;
 
   @TempDir Path directory;
@@ -101,7 +101,7 @@ class StoreFoundingTest {
       checkCluster(world);
       world.stop("n1");
       assertThatThrownBy(() -> ClusterNode.create(world.options("n1"), world.parts(), store))
-          .hasMessageContaining("is of a node of cluster");
+          .hasMessageContaining("already belongs to a node of cluster");
     }
     try (EmbeddedKv kv = EmbeddedKv.open(engine())) {
       assertThat(kv.keyspace("users").scan(Scan.all()).entries()).isEqualTo(users);
@@ -120,7 +120,7 @@ class StoreFoundingTest {
       Cluster node = world.start("n1");
       world.awaitLeaders();
       assertThatThrownBy(() -> world.change("n1", new DropKeyspace("default")))
-          .hasMessageContaining("every cluster has this");
+          .hasMessageContaining("every cluster must have it");
       world.change("n1", new DropKeyspace("users"));
       assertThat(node.catalog().keyspaces()).containsOnlyKeys("default");
     }
@@ -162,7 +162,7 @@ class StoreFoundingTest {
           } else if (Files.exists(world.directory("n1").resolve("source"))) {
             refusals++;
             assertThatThrownBy(() -> ClusterNode.start(world.options("n1"), world.parts()))
-                .hasMessageContaining("lacks the entries of store " + store);
+                .hasMessageContaining("has an incomplete copy of store " + store);
           }
         }
       }

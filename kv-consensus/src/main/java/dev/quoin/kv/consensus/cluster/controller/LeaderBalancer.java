@@ -4,8 +4,8 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
@@ -25,17 +25,17 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has the nodes lead evenly: whoever leads the catalog asks those that lead too much to hand a
- * group over, one after another, and only while everybody has been there for a while and nothing
- * moves. As he alone decides, and a leader stays unless another node is better off by it, nothing
- * goes to and fro. For one thread at a time.
+ * Spreads leadership evenly over the nodes. The catalog's leader asks overloaded nodes to transfer
+ * one group at a time, and only after all nodes have been live for a while with no move in
+ * progress. Leadership cannot oscillate, because a single node decides and every transfer makes
+ * progress toward an even load. Not thread-safe.
  */
-final class LeaderBalance {
+final class LeaderBalancer {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Clock clock;
-  private final Duration calm;
-  private final PeerNodes neighbours;
+  private final Duration stablePeriod;
+  private final PeerNodes peerNodes;
   private final PeerCalls calls;
   private final Replication replication;
   private final NodeId self;
@@ -44,20 +44,20 @@ final class LeaderBalance {
   private long changedNanos;
 
   /**
-   * Makes it, and serves the wishes of others from now on.
+   * Creates the balancer and starts serving transfer requests from other nodes.
    *
-   * @param calm how long nothing may have changed before it does something
+   * @param stablePeriod how long the cluster must be stable before a transfer
    */
-  LeaderBalance(
+  LeaderBalancer(
       Clock clock,
-      Duration calm,
-      PeerNodes neighbours,
+      Duration stablePeriod,
+      PeerNodes peerNodes,
       PeerCalls calls,
       Replication replication,
       NodeId self) {
     this.clock = clock;
-    this.calm = calm;
-    this.neighbours = neighbours;
+    this.stablePeriod = stablePeriod;
+    this.peerNodes = peerNodes;
     this.calls = calls;
     this.replication = replication;
     this.self = self;
@@ -78,22 +78,22 @@ final class LeaderBalance {
       inFlight = CompletableFuture.completedFuture(null);
       changedNanos = clock.nanos();
     }
-    Map<String, NodeHeartbeat> present = neighbours.present();
-    Map<Long, String> leaders = leaders(present);
-    Set<String> able = able(present);
+    Map<String, NodeHeartbeat> live = peerNodes.live();
+    Map<Long, String> leaders = leaders(live);
+    Set<String> eligible = eligible(live);
     boolean settled =
         leaders.equals(lastSeen)
             && state.moves().isEmpty()
-            && able.containsAll(state.usable())
+            && eligible.containsAll(state.usable())
             && haveLeaders(state, leaders);
     if (!settled) {
       lastSeen = leaders;
       changedNanos = clock.nanos();
-    } else if (clock.nanos() - changedNanos >= calm.toNanos()) {
-      Handover next = Leaders.next(state.placed(), leaders, able);
+    } else if (clock.nanos() - changedNanos >= stablePeriod.toNanos()) {
+      Handover next = Leaders.next(state.placed(), leaders, eligible);
       String leader = next == null ? null : leaders.get(next.group());
       if (next != null && leader != null) {
-        inFlight = ask(new NodeId(leader), next);
+        inFlight = requestTransfer(new NodeId(leader), next);
       }
     }
   }
@@ -105,43 +105,43 @@ final class LeaderBalance {
         .allMatch(pool -> leaders.keySet().containsAll(pool.groups()));
   }
 
-  private Map<Long, String> leaders(Map<String, NodeHeartbeat> present) {
+  private Map<Long, String> leaders(Map<String, NodeHeartbeat> live) {
     Map<Long, Integer> terms = new HashMap<>(replication.leads());
     Map<Long, String> leaders = new TreeMap<>();
     terms.keySet().forEach(group -> leaders.put(group, self.text()));
-    for (NodeHeartbeat greeting : present.values()) {
-      greeting
+    for (NodeHeartbeat heartbeat : live.values()) {
+      heartbeat
           .leads()
           .forEach(
               (group, term) -> {
                 if (term > terms.getOrDefault(group, -1)) {
                   terms.put(group, term);
-                  leaders.put(group, greeting.identity().id().text());
+                  leaders.put(group, heartbeat.identity().id().text());
                 }
               });
     }
     return leaders;
   }
 
-  private Set<String> able(Map<String, NodeHeartbeat> present) {
-    Set<String> able = new TreeSet<>(Set.of(self.text()));
-    for (NodeHeartbeat greeting : present.values()) {
-      if (!greeting.leaving() && greeting.identity().isMember()) {
-        able.add(greeting.identity().id().text());
+  private Set<String> eligible(Map<String, NodeHeartbeat> live) {
+    Set<String> eligible = new TreeSet<>(Set.of(self.text()));
+    for (NodeHeartbeat heartbeat : live.values()) {
+      if (!heartbeat.leaving() && heartbeat.identity().isMember()) {
+        eligible.add(heartbeat.identity().id().text());
       }
     }
-    return able;
+    return eligible;
   }
 
-  private CompletableFuture<?> ask(NodeId leader, Handover wish) {
-    Bytes request = new BinaryWriter().number(wish.group()).text(wish.node()).finish();
+  private CompletableFuture<?> requestTransfer(NodeId leader, Handover transfer) {
+    Bytes request = new BinaryWriter().number(transfer.group()).text(transfer.node()).finish();
     return leader.equals(self)
         ? serve(request)
         : calls.call(leader.name(), Kind.HAND_OVER, request, clock.nanos() + TIMEOUT.toNanos());
   }
 
   private CompletableFuture<Bytes> serve(Bytes request) {
-    BinaryReader in = new BinaryReader(request, "wish for a leader");
+    BinaryReader in = new BinaryReader(request, "leadership transfer request");
     long group = in.number();
     String node = in.text("node", NodeId.MAX_BYTES);
     in.end();
@@ -153,13 +153,23 @@ final class LeaderBalance {
         }
       }
     }
-    return Failure.unavailable("group " + group + " cannot be handed to " + node + " from here");
+    return Failure.unavailable(
+        "cannot transfer leadership of group "
+            + group
+            + " to "
+            + node
+            + ": this node is not the leader, or the target is not a voter");
   }
 
-  /** The group takes no entries until its next leader has all there are: one that lags may wait. */
-  private static CompletableFuture<Bytes> handOver(GroupMember member, NodeId heir) {
-    return member.matchIndex(heir) < member.commitIndex()
-        ? Failure.unavailable(heir + " lags behind in group " + member.group().id())
-        : member.handOver(heir).thenApply(done -> Bytes.EMPTY);
+  /** Transfers leadership unless the successor lags: writes would stall until it caught up. */
+  private static CompletableFuture<Bytes> handOver(GroupMember member, NodeId successor) {
+    return member.matchIndex(successor) < member.commitIndex()
+        ? Failure.unavailable(
+            "cannot transfer leadership of group "
+                + member.group().id()
+                + " to "
+                + successor
+                + ", whose log is behind")
+        : member.handOver(successor).thenApply(done -> Bytes.EMPTY);
   }
 }

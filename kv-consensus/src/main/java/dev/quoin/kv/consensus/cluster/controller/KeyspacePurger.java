@@ -19,27 +19,27 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes what dropped keyspaces have left: whoever leads a group does it for that group, through
- * its log and in small steps, so that nobody has to wait behind it. For one thread at a time.
+ * Deletes the entries of dropped keyspaces. Each group's leader deletes them through the log in
+ * small batches, so that client writes are not delayed. Not thread-safe.
  */
-final class DroppedKeyspaces {
-  private static final int STEP_ENTRIES = 1_000;
+final class KeyspacePurger {
+  private static final int BATCH_ENTRIES = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final Clock clock;
   private final HostedGroups groups;
 
-  /** By group, the dropped keyspaces in which nothing was found since this node leads it. */
+  /** For each group, the dropped keyspaces found empty since this node became its leader. */
   private final Map<Long, Set<Integer>> empty = new HashMap<>();
 
   private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
-  DroppedKeyspaces(Clock clock, HostedGroups groups) {
+  KeyspacePurger(Clock clock, HostedGroups groups) {
     this.clock = clock;
     this.groups = groups;
   }
 
-  /** Does the next step, unless one is under way. */
+  /** Starts the next batch unless one is in flight. */
   void tick(CatalogState state) {
     if (!inFlight.isDone()) {
       return;
@@ -53,14 +53,14 @@ final class DroppedKeyspaces {
       Set<Integer> done = empty.computeIfAbsent(group, number -> new HashSet<>());
       for (int keyspace = 1; keyspace <= state.lastKeyspace(); keyspace++) {
         if (!done.contains(keyspace) && state.isDropped(keyspace)) {
-          inFlight = clean(replica, keyspace, state, done).exceptionally(failure -> false);
+          inFlight = purgeBatch(replica, keyspace, state, done).exceptionally(failure -> false);
           return;
         }
       }
     }
   }
 
-  private CompletableFuture<Boolean> clean(
+  private CompletableFuture<Boolean> purgeBatch(
       GroupReplica replica, int keyspace, CatalogState state, Set<Integer> done) {
     long deadline = clock.nanos() + TIMEOUT.toNanos();
     Query first = new Query.ReadPage(keyspace, Scan.all().limit(1).keysOnly());
@@ -71,7 +71,7 @@ final class DroppedKeyspaces {
               if (((Response.Page) reading.response()).entries().isEmpty()) {
                 return CompletableFuture.completedFuture(done.add(keyspace));
               }
-              Command.Purge purge = new Command.Purge(keyspace, STEP_ENTRIES);
+              Command.Purge purge = new Command.Purge(keyspace, BATCH_ENTRIES);
               Command delete =
                   state.featureLevel() >= FeatureLevel.POINT_IN_TIME ? purge : purge.removal();
               return replica.submit(Submission.of(delete), deadline).thenApply(applied -> true);

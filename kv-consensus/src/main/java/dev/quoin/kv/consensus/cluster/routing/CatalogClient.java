@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
-import dev.quoin.kv.consensus.cluster.membership.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -20,84 +20,87 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog as this node uses it, wherever its replicas are: changes go to the one that leads it,
- * and what is decided is fetched from whoever knows more. Thread-safe.
+ * This node's client of the catalog. Sends changes to the catalog's leader, and fetches committed
+ * states from nodes that have a newer one. Thread-safe.
  */
-public final class CatalogAccess {
+public final class CatalogClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration PAUSE = Duration.ofMillis(10);
-  private static final String NO_LEADER = "nobody is known to lead the catalog";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final String NO_LEADER =
+      "the catalog has no leader; check that a majority of the nodes is running";
 
   private final PeerCalls calls;
   private final Platform platform;
   private final CatalogView view;
-  private final RetryQueue attempts;
-  private final QuorumView majorities;
+  private final RetryQueue retries;
+  private final QuorumView quorums;
   private final GroupLeaders leads;
   private final Supplier<@Nullable CatalogReplica> replica;
 
   /**
-   * Makes the access, and serves other nodes from now on.
+   * Creates the client and starts serving the catalog requests of other nodes.
    *
-   * @param replica this node's replica, if it has one
+   * @param replica supplies this node's catalog replica, or null if it has none
    */
-  public CatalogAccess(
+  public CatalogClient(
       PeerCalls calls,
       Platform platform,
       CatalogView view,
-      RetryQueue attempts,
-      QuorumView majorities,
+      RetryQueue retries,
+      QuorumView quorums,
       GroupLeaders leads,
       Supplier<@Nullable CatalogReplica> replica) {
     this.calls = calls;
     this.platform = platform;
     this.view = view;
-    this.attempts = attempts;
-    this.majorities = majorities;
+    this.retries = retries;
+    this.quorums = quorums;
     this.leads = leads;
     this.replica = replica;
     calls.serve(
         Kind.CATALOG_READ,
         (from, request) -> CompletableFuture.completedFuture(view.state().encode()));
     calls.serve(
-        Kind.CATALOG_CHANGE, (from, request) -> here(request).thenApply(CatalogResult::encode));
+        Kind.CATALOG_CHANGE,
+        (from, request) -> proposeLocally(request).thenApply(CatalogResult::encode));
   }
 
-  private CompletableFuture<CatalogResult> here(Bytes command) {
-    CatalogReplica own = replica.get();
-    return own == null || !own.member().leads()
-        ? Failure.unavailable("this node does not lead the catalog")
-        : own.propose(command);
+  private CompletableFuture<CatalogResult> proposeLocally(Bytes command) {
+    CatalogReplica local = replica.get();
+    return local == null || !local.member().leads()
+        ? Failure.unavailable("this node is not the leader of the catalog")
+        : local.propose(command);
   }
 
   /**
-   * Has a change decided, as {@link Cluster#change}. One whose leader went before it answered is in
-   * doubt; a keyspace is then made again, and taken for this one if it is just as it was to be.
+   * Commits a change, as {@link Cluster#change} does. If the leader fails before it responds, the
+   * change is in doubt. Only the creation of a keyspace is retried in that case, and it succeeds if
+   * it finds a new keyspace that matches the command exactly.
    */
   public CompletableFuture<CatalogResult.Accepted> change(
       CatalogCommand command, long deadlineNanos) {
     Bytes encoded = command.encode();
     Supplier<CompletableFuture<CatalogResult>> attempt =
         command instanceof CatalogCommand.CreateKeyspace create
-            ? creation(create, encoded, deadlineNanos)
+            ? creationAttempt(create, encoded, deadlineNanos)
             : () -> attempt(encoded, deadlineNanos);
-    return attempts
+    return retries
         .run(
             new RetryQueue.Task<>(
                 attempt,
                 command instanceof CatalogCommand.CreateKeyspace,
-                () -> majorities.missing(CatalogState.CATALOG_GROUP)),
+                () -> quorums.noQuorumError(CatalogState.CATALOG_GROUP)),
             deadlineNanos)
-        .thenCompose(result -> known(result, deadlineNanos));
+        .thenCompose(result -> awaitLearned(result, deadlineNanos));
   }
 
-  /** Returns attempts of which a later one finds out whether an earlier one has made it. */
-  private Supplier<CompletableFuture<CatalogResult>> creation(
+  /** Returns a retryable attempt that detects whether an earlier attempt created the keyspace. */
+  private Supplier<CompletableFuture<CatalogResult>> creationAttempt(
       CatalogCommand.CreateKeyspace create, Bytes encoded, long deadlineNanos) {
     int lastBefore = view.state().lastKeyspace();
     AtomicBoolean inDoubt = new AtomicBoolean();
     return () ->
-        attempt(encoded, attempts.timeout(deadlineNanos))
+        attempt(encoded, retries.attemptDeadline(deadlineNanos))
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null && Failure.of(failure).outcome() != Outcome.NOT_APPLIED) {
@@ -107,12 +110,12 @@ public final class CatalogAccess {
             .thenCompose(
                 result ->
                     inDoubt.get() && result instanceof CatalogResult.Refused
-                        ? newest(deadlineNanos)
-                            .thenApply(state -> madeBefore(create, lastBefore, state, result))
+                        ? leaderState(deadlineNanos)
+                            .thenApply(state -> earlierCreation(create, lastBefore, state, result))
                         : CompletableFuture.completedFuture(result));
   }
 
-  private static CatalogResult madeBefore(
+  private static CatalogResult earlierCreation(
       CatalogCommand.CreateKeyspace create,
       int lastBefore,
       CatalogState state,
@@ -125,22 +128,22 @@ public final class CatalogAccess {
         : refusal;
   }
 
-  /** Returns the state that whoever leads the catalog knows. */
-  private CompletableFuture<CatalogState> newest(long deadlineNanos) {
-    CatalogReplica own = replica.get();
-    if (own != null && own.member().leads()) {
+  /** Returns the state of the catalog's leader. */
+  private CompletableFuture<CatalogState> leaderState(long deadlineNanos) {
+    CatalogReplica local = replica.get();
+    if (local != null && local.member().leads()) {
       return CompletableFuture.completedFuture(view.state());
     }
     String leader = leads.of(CatalogState.CATALOG_GROUP);
     return leader == null
         ? Failure.unavailable(NO_LEADER)
-        : read(leader, attempts.timeout(deadlineNanos));
+        : read(leader, retries.attemptDeadline(deadlineNanos));
   }
 
   private CompletableFuture<CatalogResult> attempt(Bytes command, long deadlineNanos) {
-    CatalogReplica own = replica.get();
-    if (own != null && own.member().leads()) {
-      return own.propose(command);
+    CatalogReplica local = replica.get();
+    if (local != null && local.member().leads()) {
+      return local.propose(command);
     }
     String leader = leads.of(CatalogState.CATALOG_GROUP);
     return leader == null
@@ -150,8 +153,11 @@ public final class CatalogAccess {
             .thenApply(CatalogResult::decode);
   }
 
-  /** Waits until this node knows what was decided; it holds even if that takes too long. */
-  private CompletableFuture<CatalogResult.Accepted> known(
+  /**
+   * Waits until this node has learned an accepted change. Succeeds at the deadline too, because the
+   * change is already committed.
+   */
+  private CompletableFuture<CatalogResult.Accepted> awaitLearned(
       CatalogResult result, long deadlineNanos) {
     if (result instanceof CatalogResult.Refused refused) {
       return CompletableFuture.failedFuture(refused.toException());
@@ -169,22 +175,27 @@ public final class CatalogAccess {
     return reached.thenApply(done -> accepted);
   }
 
-  /** Completes when a node knows an epoch, or does not answer, or the time is up. Never fails. */
+  /**
+   * Polls a node until it has reached a catalog epoch, fails to respond, or the deadline passes.
+   * The future never fails.
+   */
   public CompletableFuture<Void> awaitKnown(String node, long epoch, long deadlineNanos) {
     return read(node, deadlineNanos)
         .handle((state, failure) -> state != null && state.epoch() < epoch)
         .thenCompose(
             isBehind -> {
-              if (!isBehind || deadlineNanos - platform.clock().nanos() <= PAUSE.toNanos()) {
+              if (!isBehind
+                  || deadlineNanos - platform.clock().nanos() <= POLL_INTERVAL.toNanos()) {
                 return CompletableFuture.completedFuture(null);
               }
               CompletableFuture<Void> paused = new CompletableFuture<>();
-              var unused = platform.scheduler().schedule(() -> paused.complete(null), PAUSE);
+              var unused =
+                  platform.scheduler().schedule(() -> paused.complete(null), POLL_INTERVAL);
               return paused.thenCompose(over -> awaitKnown(node, epoch, deadlineNanos));
             });
   }
 
-  /** Learns what a node knows. */
+  /** Updates the local view, in the background, with another node's catalog state. */
   public void fetch(String node) {
     var unused = read(node, platform.clock().nanos() + TIMEOUT.toNanos());
   }

@@ -1,0 +1,206 @@
+package dev.quoin.kv.consensus.cluster.controller;
+
+import dev.quoin.kv.consensus.catalog.CatalogCommand;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.AbandonMove;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.FinishStep;
+import dev.quoin.kv.consensus.catalog.CatalogCommand.StartMove;
+import dev.quoin.kv.consensus.catalog.CatalogState;
+import dev.quoin.kv.consensus.catalog.CatalogState.ActiveMove;
+import dev.quoin.kv.consensus.catalog.CatalogState.Group;
+import dev.quoin.kv.consensus.cluster.hosting.Replication;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
+import dev.quoin.kv.consensus.group.GroupMember;
+import dev.quoin.kv.consensus.placement.Move;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.runtime.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves replicas to match the desired placement. The catalog's leader starts a move, and the leader
+ * of the affected group executes its steps. A group without a majority cannot move, but does not
+ * block the moves of other groups. Not thread-safe.
+ */
+final class MoveExecutor {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long the target node may be unreachable before the move is abandoned. */
+  private static final Duration LOST_AFTER = Duration.ofSeconds(30);
+
+  /**
+   * The maximum lag, in entries, at which a learner is promoted; the leader's log covers that gap.
+   */
+  private static final long MAX_LAG_ENTRIES = 2_000;
+
+  /** Limits the copying that competes with clients. Groups without a majority do not count. */
+  private static final int MAX_RUNNING = 2;
+
+  private static final System.Logger LOG = System.getLogger(MoveExecutor.class.getName());
+
+  private final Clock clock;
+  private final PeerNodes peerNodes;
+  private final CatalogClient catalog;
+  private final Replication replication;
+  private final String self;
+  private final Map<Long, Progress> byMoveNumber = new HashMap<>();
+  private CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
+
+  /** This node's in-memory state for one move. */
+  private final class Progress {
+    final EventualMoveTracker eventual = new EventualMoveTracker(replication.eventual(), clock);
+    CompletableFuture<?> step = CompletableFuture.completedFuture(null);
+
+    /** When the target node was last live. */
+    long lastLiveNanos = clock.nanos();
+  }
+
+  MoveExecutor(
+      Clock clock,
+      PeerNodes peerNodes,
+      CatalogClient catalog,
+      Replication replication,
+      String self) {
+    this.clock = clock;
+    this.peerNodes = peerNodes;
+    this.catalog = catalog;
+    this.replication = replication;
+    this.self = self;
+  }
+
+  /** Executes the steps that this node is responsible for. */
+  void tick(CatalogState state) {
+    byMoveNumber
+        .keySet()
+        .retainAll(state.moves().values().stream().map(ActiveMove::number).toList());
+    for (ActiveMove active : state.moves().values()) {
+      Progress progress = byMoveNumber.computeIfAbsent(active.number(), number -> new Progress());
+      if (progress.step.isDone()) {
+        step(active, progress, state);
+      }
+    }
+    GroupMember own = replication.member(CatalogState.CATALOG_GROUP);
+    if (own == null || !own.leads() || !starting.isDone()) {
+      return;
+    }
+    long running =
+        state.moves().keySet().stream().filter(group -> hasMajority(state, group)).count();
+    if (running < MAX_RUNNING) {
+      state
+          .nextMove(
+              move ->
+                  (move.add() == null || isLive(move.add())) && hasMajority(state, move.group()))
+          .ifPresent(this::begin);
+    }
+  }
+
+  private void step(ActiveMove active, Progress progress, CatalogState state) {
+    if (replication.eventual().isEventual(active.move().group())) {
+      CatalogCommand step = progress.eventual.next(active, state);
+      if (step != null) {
+        progress.step = submit(step);
+      }
+      return;
+    }
+    GroupMember member = replication.member(active.move().group());
+    Group group = state.groups().get(active.move().group());
+    if (member != null && member.leads() && !member.isChanging() && group != null) {
+      var unused = member.refresh();
+      stepRaftMove(active, progress, group, member);
+    }
+  }
+
+  private boolean hasMajority(CatalogState state, long group) {
+    Group known = state.groups().get(group);
+    return known != null
+        && known.replicas().stream().filter(this::isLive).count() > known.replicas().size() / 2;
+  }
+
+  private boolean isLive(String node) {
+    return node.equals(self)
+        || peerNodes.live().values().stream()
+            .anyMatch(heartbeat -> heartbeat.identity().id().text().equals(node));
+  }
+
+  private void begin(Move move) {
+    LOG.log(
+        System.Logger.Level.INFO,
+        "moving a replica of group {0}: adding {1}, removing {2}",
+        Long.toString(move.group()),
+        move.add(),
+        move.remove());
+    starting = submit(new StartMove(move));
+  }
+
+  private void stepRaftMove(ActiveMove active, Progress progress, Group group, GroupMember member) {
+    Move move = active.move();
+    NodeId added = move.add() == null ? null : new NodeId(move.add()).joined(active.number());
+    NodeId removed = move.remove() == null ? null : group.member(move.remove());
+    MoveStep step =
+        MoveStep.next(
+            active.stage(),
+            added,
+            removed,
+            newReplica(move, progress, member),
+            member.self(),
+            member.members(),
+            member.voters());
+    if (step instanceof MoveStep.AddLearner addLearner) {
+      progress.step = ignoreFailure(member.addLearner(addLearner.node()));
+    } else if (step instanceof MoveStep.Promote promote) {
+      progress.step = ignoreFailure(member.add(promote.node()));
+    } else if (step instanceof MoveStep.RemoveMember removal) {
+      progress.step = ignoreFailure(member.remove(removal.node()));
+    } else if (step instanceof MoveStep.StepDown) {
+      progress.step = ignoreFailure(member.refresh().thenCompose(done -> handOver(member)));
+    } else if (step instanceof MoveStep.Report report) {
+      progress.step = submit(new FinishStep(move.group(), report.stage()));
+    } else if (step instanceof MoveStep.Abandon) {
+      progress.step = submit(new AbandonMove(move.group()));
+    }
+  }
+
+  private CompletableFuture<?> handOver(GroupMember member) {
+    NodeId successor =
+        LeadershipHandover.successor(LeadershipHandover.LogPositions.of(member), peerNodes.live());
+    return successor == null ? CompletableFuture.completedFuture(null) : member.handOver(successor);
+  }
+
+  private MoveStep.NewReplica newReplica(Move move, Progress progress, GroupMember member) {
+    for (NodeHeartbeat heartbeat : peerNodes.live().values()) {
+      if (heartbeat.identity().id().text().equals(move.add())) {
+        progress.lastLiveNanos = clock.nanos();
+        @Nullable Long applied = heartbeat.catchingUp().get(move.group());
+        boolean ready = applied != null && applied + MAX_LAG_ENTRIES >= member.commitIndex();
+        return new MoveStep.NewReplica(ready, false);
+      }
+    }
+    return new MoveStep.NewReplica(
+        false, clock.nanos() - progress.lastLiveNanos >= LOST_AFTER.toNanos());
+  }
+
+  private CompletableFuture<?> submit(CatalogCommand command) {
+    return ignoreFailure(catalog.change(command, clock.nanos() + TIMEOUT.toNanos()));
+  }
+
+  /**
+   * Logs and ignores a step's failure. The next tick derives the step from the current state, so it
+   * either retries the step or finds it done.
+   */
+  private static CompletableFuture<?> ignoreFailure(CompletableFuture<?> change) {
+    return change.handle(
+        (done, failure) -> {
+          if (failure != null) {
+            LOG.log(
+                System.Logger.Level.DEBUG,
+                "a step of a replica move failed and will be retried",
+                failure);
+          }
+          return done;
+        });
+  }
+}

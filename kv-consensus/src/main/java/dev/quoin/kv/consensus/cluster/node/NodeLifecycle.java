@@ -1,0 +1,306 @@
+package dev.quoin.kv.consensus.cluster.node;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.consensus.cluster.ClusterOptions;
+import dev.quoin.kv.consensus.cluster.ClusterParts;
+import dev.quoin.kv.consensus.cluster.controller.ClusterController;
+import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
+import dev.quoin.kv.consensus.cluster.hosting.PeriodicTask;
+import dev.quoin.kv.consensus.cluster.hosting.Replication;
+import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
+import dev.quoin.kv.consensus.cluster.lifecycle.Founders;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;
+import dev.quoin.kv.consensus.cluster.routing.QuorumView;
+import dev.quoin.kv.consensus.group.GroupMember;
+import dev.quoin.kv.consensus.peer.Kind;
+import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a node through joining a cluster, and owns the services that each stage starts.
+ *
+ * <pre>
+ *   no cluster ──Founders──▶ has a cluster id ──Registration──▶ member
+ *                            (ClusterCalls)                     (Replication)
+ * </pre>
+ *
+ * <p>Each stage is saved to disk before it takes effect, so a restarted node resumes without
+ * contacting other nodes. {@link #advance} must not be called concurrently; the other methods are
+ * thread-safe.
+ */
+final class NodeLifecycle implements AutoCloseable {
+  private static final Duration LOG_DELAY = Duration.ofSeconds(2);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
+  private static final System.Logger LOG = System.getLogger(NodeLifecycle.class.getName());
+
+  /**
+   * The components that exist before the node joins a cluster.
+   *
+   * @param directory stores the node's identity
+   * @param channels dispatches incoming peer messages
+   * @param peerNodes the other nodes
+   * @param clock the cluster's agreed time
+   * @param view the latest known catalog
+   * @param report produces this node's status report for other nodes
+   * @param leadersChanged runs when a group's leader changes; must not block
+   * @param failed receives errors that are fatal to the node
+   */
+  record Context(
+      NodeDirectory directory,
+      ChannelRouter channels,
+      PeerNodes peerNodes,
+      ClusterClock clock,
+      CatalogView view,
+      Supplier<Bytes> report,
+      Runnable leadersChanged,
+      Consumer<Throwable> failed) {}
+
+  private final ClusterOptions options;
+  private final ClusterParts parts;
+  private final Context context;
+  private final GroupLeaders leads;
+  private final QuorumView quorums;
+  private final Registration registration;
+  private volatile @Nullable ClusterCalls calls;
+  private volatile @Nullable Replication replication;
+  private @Nullable ClusterController controller;
+  private final EventualRing ring;
+  private String lastWaitReason = "";
+  private long nextLogNanos;
+
+  NodeLifecycle(ClusterOptions options, ClusterParts parts, Context context) {
+    this.options = options;
+    this.parts = parts;
+    this.context = context;
+    this.ring = new EventualRing(context.view(), context.peerNodes(), context.directory());
+    this.leads = new GroupLeaders(context.peerNodes(), this::member, ring);
+    this.quorums = new QuorumView(context.view(), context.peerNodes(), options.node());
+    this.registration =
+        new Registration(
+            context.directory(), options.reached(), parts.platform(), context.failed());
+  }
+
+  /**
+   * Moves to the next stage if possible and runs the periodic work of the current one. Blocks while
+   * it opens the node's log.
+   *
+   * @param leaving whether the node is shutting down, and so starts no controller work
+   */
+  void advance(boolean leaving) {
+    if (context.directory().identity().clusterId().isEmpty() && !findCluster()) {
+      return;
+    }
+    NodeIdentity identity = context.directory().identity();
+    ClusterCalls current = calls;
+    if (current == null) {
+      current = startCalls(identity.clusterId());
+    }
+    if (identity.isMember()) {
+      Replication local = replication;
+      if (local == null) {
+        local = open(identity, current);
+      }
+      local.follow(context.view().state());
+      if (controller != null && !leaving) {
+        controller.tick(context.view().state());
+      }
+    }
+    registration.tick(context.view().state(), current.catalog());
+  }
+
+  private boolean findCluster() {
+    Map<String, NodeIdentity> others = new TreeMap<>();
+    context.peerNodes().live().forEach((name, received) -> others.put(name, received.identity()));
+    NodeIdentity self = context.directory().identity();
+    Founders.Step step =
+        Founders.next(self, options.founders().keySet(), others, parts.platform().random());
+    NodeIdentity next = step.identity();
+    if (next != null) {
+      context.directory().save(next);
+      context.peerNodes().announce();
+      LOG.log(
+          System.Logger.Level.INFO,
+          "node {0} {1} cluster {2}",
+          self.node(),
+          next.founding() == null ? "is joining" : "is founding",
+          next.clusterId());
+    } else {
+      logWaiting(step.waitingFor());
+    }
+    return next != null;
+  }
+
+  /** Logs what the node is waiting for, after an initial delay and then periodically. */
+  private void logWaiting(String what) {
+    long now = parts.platform().clock().nanos();
+    if (!what.equals(lastWaitReason)) {
+      lastWaitReason = what;
+      nextLogNanos = now + LOG_DELAY.toNanos();
+    } else if (now - nextLogNanos >= 0) {
+      LOG.log(System.Logger.Level.INFO, "node {0} waits for {1}", options.node(), what);
+      nextLogNanos = now + 10 * LOG_DELAY.toNanos();
+    }
+  }
+
+  private ClusterCalls startCalls(String clusterId) {
+    ClusterCalls created =
+        new ClusterCalls(
+            options,
+            parts.platform(),
+            context.clock(),
+            clusterId,
+            context.view(),
+            leads,
+            quorums,
+            this::replication);
+    created.peers().detours(context.peerNodes()::via);
+    created
+        .peers()
+        .serve(
+            Kind.REPORT,
+            (from, request) ->
+                CompletableFuture.supplyAsync(
+                    context.report(), parts.platform().scheduler()::execute));
+    context.channels().connect(ChannelRouter.calls(clusterId), created.peers());
+    context.peerNodes().use(created);
+    context
+        .peerNodes()
+        .onHeartbeat(
+            heartbeat -> {
+              if (heartbeat.identity().clusterId().equals(clusterId)
+                  && heartbeat.epoch() > context.view().state().epoch()) {
+                created.catalog().fetch(heartbeat.node());
+              }
+            });
+    calls = created;
+    return created;
+  }
+
+  private Replication open(NodeIdentity identity, ClusterCalls current) {
+    MessageRouter router =
+        new MessageRouter(identity.id(), ChannelRouter.raft(identity.clusterId()));
+    Replication opened =
+        Replication.open(
+            options,
+            parts,
+            context.directory(),
+            new Replication.Context(
+                context.view(),
+                router,
+                current.shards(),
+                current.peers(),
+                ring,
+                context.leadersChanged(),
+                context.failed()));
+    replication = opened;
+    RaftRoutes routes = new RaftRoutes(router, identity.clusterId());
+    context.channels().connect(router.channel(), router);
+    context.peerNodes().use(routes);
+    context.peerNodes().onHeartbeat(routes::onHeartbeat);
+    controller =
+        new ClusterController(
+            options,
+            parts,
+            context.directory(),
+            context.peerNodes(),
+            current.catalog(),
+            current.peers(),
+            opened);
+    return opened;
+  }
+
+  private @Nullable GroupMember member(long group) {
+    Replication local = replication;
+    return local == null ? null : local.member(group);
+  }
+
+  EventualRing ring() {
+    return ring;
+  }
+
+  GroupLeaders leads() {
+    return leads;
+  }
+
+  QuorumView quorums() {
+    return quorums;
+  }
+
+  Registration registration() {
+    return registration;
+  }
+
+  /** Returns the peer request services, or null until the node has a cluster id. */
+  @Nullable ClusterCalls calls() {
+    return calls;
+  }
+
+  @Nullable PeerCalls peerCalls() {
+    ClusterCalls current = calls;
+    return current == null ? null : current.peers();
+  }
+
+  /** Returns the node's replicas, or null until the node is a member. */
+  @Nullable Replication replication() {
+    return replication;
+  }
+
+  void tick() {
+    ClusterCalls current = calls;
+    if (current != null) {
+      current.tick();
+    }
+    Replication local = replication;
+    if (local != null) {
+      local.groups().tick();
+    }
+  }
+
+  /** Blocks until no request from another node is in flight, or a timeout expires. */
+  void awaitIdle() {
+    ClusterCalls current = calls;
+    long end = parts.platform().clock().nanos() + IDLE_TIMEOUT.toNanos();
+    CompletableFuture<Void> idle = new CompletableFuture<>();
+    if (current != null) {
+      PeriodicTask watch =
+          PeriodicTask.start(
+              parts.platform().scheduler(),
+              () -> {
+                if (current.peers().serving() == 0 || parts.platform().clock().nanos() - end >= 0) {
+                  idle.complete(null);
+                }
+                return Duration.ofMillis(5);
+              },
+              idle::completeExceptionally);
+      idle.join();
+      watch.close();
+    }
+  }
+
+  /** Stops the replicas and the peer request services. Blocks. Idempotent. */
+  @Override
+  public void close() {
+    ClusterCalls current = calls;
+    Replication local = replication;
+    try {
+      if (local != null) {
+        local.close();
+      }
+    } finally {
+      if (current != null) {
+        current.close();
+      }
+    }
+  }
+}

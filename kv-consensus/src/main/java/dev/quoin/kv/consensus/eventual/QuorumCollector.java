@@ -1,0 +1,79 @@
+package dev.quoin.kv.consensus.eventual;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Collects responses from a group's replicas until they form a quorum. Thread-safe. */
+final class QuorumCollector<T> {
+  private final long group;
+  private final Members members;
+  private final Map<String, T> responses = new HashMap<>();
+  private final CompletableFuture<Map<String, T>> majority = new CompletableFuture<>();
+  private int outstanding;
+  private @Nullable Throwable failure;
+
+  private QuorumCollector(long group, Members members, int outstanding) {
+    this.group = group;
+    this.members = members;
+    this.outstanding = outstanding;
+  }
+
+  /**
+   * Returns the responses of the first quorum, by node id. The future fails with UNAVAILABLE and
+   * NOT_APPLIED if all calls finish without a quorum.
+   */
+  static <T> CompletableFuture<Map<String, T>> of(
+      long group, Members members, Map<String, CompletableFuture<T>> calls) {
+    QuorumCollector<T> collector = new QuorumCollector<>(group, members, calls.size());
+    if (calls.isEmpty()) {
+      collector.fail();
+    }
+    calls.forEach(
+        (id, call) -> {
+          var unused =
+              call.whenComplete((response, why) -> collector.onResponse(id, response, why));
+        });
+    return collector.majority;
+  }
+
+  private void onResponse(String id, T response, @Nullable Throwable why) {
+    Map<String, T> quorum = null;
+    boolean isLast;
+    synchronized (this) {
+      outstanding--;
+      if (why == null) {
+        responses.put(id, response);
+      } else {
+        failure = why;
+      }
+      if (members.isMajority(responses.keySet())) {
+        quorum = new TreeMap<>(responses);
+      }
+      isLast = outstanding == 0;
+    }
+    if (quorum != null) {
+      majority.complete(quorum);
+    } else if (isLast) {
+      fail();
+    }
+  }
+
+  private void fail() {
+    majority.completeExceptionally(
+        new KvException(
+            ErrorCode.UNAVAILABLE,
+            Outcome.NOT_APPLIED,
+            "no majority for group %s: its replicas are on %s, but only %s responded; see `kv status`"
+                .formatted(
+                    group,
+                    members.all().stream().map(Members::name).toList(),
+                    responses.keySet().stream().map(Members::name).toList()),
+            failure));
+  }
+}
