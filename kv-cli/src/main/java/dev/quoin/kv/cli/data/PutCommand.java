@@ -48,8 +48,8 @@ public final class PutCommand extends StoreCommand {
       names = "--ack",
       paramLabel = "MODE",
       description = {
-        "When to acknowledge the write in an eventual pool: fast (after one replica has it; the",
-        "default) or strong (after a majority has it)."
+        "When to acknowledge the write in an eventual pool: fast (after one replica has it; the"
+            + " default) or strong (after a majority has it)."
       })
   @Nullable Acknowledgement acknowledgement;
 

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run an atomic transaction written in JSON.",
       "Example:",
-      "{\"if\":[{\"key\":\"a\",\"absent\":true}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"1\"}}],"
-          + "\"else\":[{\"get\":{\"key\":\"a\"}}]}.",
+      "{\"if\":[{\"key\":\"a\",\"absent\":true}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"1\"}}],",
+      " \"else\":[{\"get\":{\"key\":\"a\"}}]}",
       "Prints the result as JSON. Exits with 1 if an \"if\" condition is not met."
     },
     sortOptions = false)
