@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code kv help [COMMAND]}. */
 @Command(name = "help", description = "Show help for a command, or list all commands.")
 final class HelpCommand extends TerminalCommand implements Callable<Integer> {
   @Parameters(

@@ -12,7 +12,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kv version}. */
 @Command(
     name = "version",
     description = "Print the version of kv and, with --endpoints, the version of a node.",

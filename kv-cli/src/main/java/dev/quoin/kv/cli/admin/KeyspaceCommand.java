@@ -34,7 +34,6 @@ import picocli.CommandLine.Parameters;
       KeyspaceCommand.Drop.class
     })
 public final class KeyspaceCommand {
-  /** {@code kv keyspace create NAME}. */
   @Command(
       name = "create",
       description = {
@@ -75,7 +74,6 @@ public final class KeyspaceCommand {
     }
   }
 
-  /** {@code kv keyspace list}. */
   @Command(name = "list", description = "List keyspaces.", sortOptions = false)
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
@@ -116,7 +114,6 @@ public final class KeyspaceCommand {
     }
   }
 
-  /** {@code kv keyspace drop NAME}. */
   @Command(
       name = "drop",
       description = "Drop a keyspace and delete all its entries.",

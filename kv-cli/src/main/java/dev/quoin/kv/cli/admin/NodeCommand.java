@@ -47,7 +47,6 @@ public final class NodeCommand {
     }
   }
 
-  /** {@code kv node add NAME}. */
   @Command(
       name = "add",
       description =
@@ -59,7 +58,6 @@ public final class NodeCommand {
     }
   }
 
-  /** {@code kv node drain NAME}. */
   @Command(name = "drain", description = "Move all replicas off a node.", sortOptions = false)
   static final class Drain extends Change {
     @Option(
@@ -77,7 +75,6 @@ public final class NodeCommand {
     }
   }
 
-  /** {@code kv node remove NAME}. */
   @Command(
       name = "remove",
       description = "Remove a drained node from the cluster. The node must not hold any replicas.",

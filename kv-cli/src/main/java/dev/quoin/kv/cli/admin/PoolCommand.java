@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {PoolCommand.Create.class, PoolCommand.ListAll.class})
 public final class PoolCommand {
-  /** {@code kv pool create NAME}. */
   @Command(name = "create", description = "Create a pool.", sortOptions = false)
   static final class Create extends NodeAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the pool.")
@@ -71,7 +70,6 @@ public final class PoolCommand {
     }
   }
 
-  /** {@code kv pool list}. */
   @Command(name = "list", description = "List pools.", sortOptions = false)
   static final class ListAll extends NodeAdminCommand {
     ListAll(Terminal terminal) {

@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv upgrade check}. */
 @Command(
     name = "check",
     description = {

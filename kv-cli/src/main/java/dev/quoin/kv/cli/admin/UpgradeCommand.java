@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {UpgradeCheckCommand.class, UpgradeCommand.Finish.class})
 public final class UpgradeCommand {
-  /** {@code kv upgrade finish}. */
   @Command(
       name = "finish",
       description = {

@@ -49,7 +49,6 @@ public final class BackupCommand {
         warning -> terminal.err().println("kv: " + warning));
   }
 
-  /** {@code kv backup create}. */
   @Command(
       name = "create",
       description = {
@@ -160,7 +159,6 @@ public final class BackupCommand {
     }
   }
 
-  /** {@code kv backup list}. */
   @Command(
       name = "list",
       description = {
@@ -216,7 +214,6 @@ public final class BackupCommand {
     }
   }
 
-  /** {@code kv backup verify}. */
   @Command(
       name = "verify",
       description = {
@@ -257,7 +254,6 @@ public final class BackupCommand {
     }
   }
 
-  /** {@code kv backup prune}. */
   @Command(
       name = "prune",
       description = {

@@ -10,7 +10,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv append KEY VALUE}. */
 @Command(
     name = "append",
     description = "Append to a value and print its new length in bytes.",

@@ -10,7 +10,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kv count}. */
 @Command(name = "count", description = "Count keys by scanning them.", sortOptions = false)
 public final class CountCommand extends StoreCommand {
   @Mixin RangeOptions keys = new RangeOptions();

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv del KEY}. */
 @Command(name = "del", description = "Delete a key.", sortOptions = false)
 public final class DelCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to delete.")

@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv get KEY}. */
 @Command(name = "get", description = "Print the value of a key.", sortOptions = false)
 public final class GetCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to read.")

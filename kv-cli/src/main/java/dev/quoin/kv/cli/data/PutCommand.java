@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv put KEY [VALUE]}. */
 @Command(name = "put", description = "Set the value of a key.", sortOptions = false)
 public final class PutCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kv scan}. */
 @Command(name = "scan", description = "Print entries in key order.", sortOptions = false)
 public final class ScanCommand extends StoreCommand {
   @Mixin RangeOptions keys = new RangeOptions();

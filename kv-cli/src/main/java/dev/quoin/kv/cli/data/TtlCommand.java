@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv ttl KEY [TIME]}. */
 @Command(
     name = "ttl",
     description = {

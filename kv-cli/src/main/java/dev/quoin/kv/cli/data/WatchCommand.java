@@ -20,7 +20,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/** {@code kv watch}. */
 @Command(
     name = "watch",
     description = "Stream changes to keys until interrupted.",

@@ -69,7 +69,6 @@ public final class CertsCommand {
     }
   }
 
-  /** {@code kv certs create}. */
   @Command(
       name = "create",
       description = {
@@ -96,7 +95,6 @@ public final class CertsCommand {
     }
   }
 
-  /** {@code kv certs client NAME}. */
   @Command(
       name = "client",
       description = {

@@ -27,7 +27,6 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {RoleCommand.Create.class, RoleCommand.ListAll.class, RoleCommand.Remove.class})
 public final class RoleCommand {
-  /** {@code kv role create NAME GRANT…}. */
   @Command(
       name = "create",
       description = "Create a role, or replace the grants of an existing role.",
@@ -56,7 +55,6 @@ public final class RoleCommand {
     }
   }
 
-  /** {@code kv role list}. */
   @Command(name = "list", description = "List roles and their grants.", sortOptions = false)
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
@@ -75,7 +73,6 @@ public final class RoleCommand {
     }
   }
 
-  /** {@code kv role remove NAME}. */
   @Command(
       name = "remove",
       description = "Remove a role. Its users lose the permissions that no other role grants them.",

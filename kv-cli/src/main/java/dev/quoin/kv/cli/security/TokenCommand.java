@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
 public final class TokenCommand {
   private TokenCommand() {}
 
-  /** {@code kv token key}. */
   @Command(
       name = "key",
       description =
@@ -61,7 +60,6 @@ public final class TokenCommand {
     }
   }
 
-  /** {@code kv token create NAME}. */
   @Command(
       name = "create",
       description = {

@@ -42,7 +42,6 @@ public final class UserCommand {
     }
   }
 
-  /** {@code kv user create NAME}. */
   @Command(
       name = "create",
       description = {
@@ -75,7 +74,6 @@ public final class UserCommand {
     }
   }
 
-  /** {@code kv user list}. */
   @Command(name = "list", description = "List users and their roles.", sortOptions = false)
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
@@ -92,7 +90,6 @@ public final class UserCommand {
     }
   }
 
-  /** {@code kv user roles NAME ROLE…}. */
   @Command(name = "roles", description = "Replace the roles of a user.", sortOptions = false)
   static final class Roles extends SingleUserCommand {
     @Parameters(
@@ -112,7 +109,6 @@ public final class UserCommand {
     }
   }
 
-  /** {@code kv user password NAME}. */
   @Command(
       name = "password",
       description = {
@@ -133,7 +129,6 @@ public final class UserCommand {
     }
   }
 
-  /** {@code kv user remove NAME}. */
   @Command(name = "remove", description = "Remove a user.", sortOptions = false)
   static final class Remove extends SingleUserCommand {
     Remove(Terminal terminal) {

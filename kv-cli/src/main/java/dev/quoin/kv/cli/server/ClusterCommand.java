@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = ClusterCommand.Create.class)
 public final class ClusterCommand {
-  /** {@code kv cluster create --from DIR --config FILE}. */
   @Command(
       name = "create",
       description = {

@@ -266,7 +266,8 @@ final class ClusterBackupTest {
       IntStream.range(0, 20).forEach(i -> transfer(nodes.client, random));
       accounts = content(nodes.client.keyspace(Kv.DEFAULT_KEYSPACE));
     }
-    assertThat(kv.run("recover", "--from", old, "--data", fresh).err()).contains("holds no member");
+    assertThat(kv.run("recover", "--from", old, "--data", fresh).err())
+        .contains("does not hold the data of a cluster member");
     Answer declined =
         kv.typing("no\n").run("recover", "--from", old.resolve("n1"), "--data", fresh);
     assertThat(declined.code()).isOne();
