@@ -23,7 +23,7 @@ record Block(Path document, int line, String language, String text) {
   private static final Path ROOT = Path.of("..");
 
   static List<Path> documents() {
-    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(
               Stream.of(Path.of("README.md")),
               docs.filter(file -> file.toString().endsWith(".md")).map(ROOT::relativize).sorted())

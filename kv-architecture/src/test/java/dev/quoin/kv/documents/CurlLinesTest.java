@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lines of {@code docs/http.md} that call {@code curl}, one after the other. */
+/** The lines of {@code docs/reference/http.md} that call {@code curl}, one after the other. */
 final class CurlLinesTest {
-  private static final Path DOCUMENT = Path.of("docs/http.md");
+  private static final Path DOCUMENT = Path.of("docs/reference/http.md");
 
   /** What is typed, and the status that it is said to have. */
   private static final Pattern LINE =

@@ -100,7 +100,7 @@ final class JavaBlocksTest {
     }
   }
 
-  /** Makes the certificates of docs/security.md, and a node that wants them. */
+  /** Makes the certificates of docs/guides/security.md, and a node that wants them. */
   private Node secureNode() {
     String certs = directory.resolve("certs").toString();
     assertThat(Commands.all().execute("certs", "create", "--dir", certs)).isZero();
@@ -152,15 +152,15 @@ final class JavaBlocksTest {
             .collect(Collectors.joining("\n"));
     String statements = TYPE.matcher(IMPORT.matcher(code).replaceAll("")).replaceAll("");
     return """
-        %s
-        @SuppressWarnings("all")
-        public final class Block {
-        %s
-          public static void run(java.nio.file.Path directory) throws Exception {
-        %s
-          }
-        }
-        """
+    %s
+    @SuppressWarnings("all")
+    public final class Block {
+    %s
+      public static void run(java.nio.file.Path directory) throws Exception {
+    %s
+      }
+    }
+    """
         .formatted(imports, types, statements);
   }
 

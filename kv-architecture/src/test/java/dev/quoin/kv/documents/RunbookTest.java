@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("campaign")
 final class RunbookTest {
-  private static final Path RUNBOOK = Path.of("docs/operations.md");
+  private static final Path RUNBOOK = Path.of("docs/guides/operations.md");
   private static final List<String> PATHS =
       List.of("/backups/shop", "old/n1", "recovered", "restored", "certs/ca.pem");
   private static final String ASKS_NODES =

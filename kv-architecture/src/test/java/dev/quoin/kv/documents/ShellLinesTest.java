@@ -34,7 +34,7 @@ final class ShellLinesTest {
   private static final CommandLine ALL = Commands.all();
 
   /** A table of all verbs, in which words in capitals stand for what people have. */
-  private static final Path SYNOPSIS = Path.of("docs/command.md");
+  private static final Path SYNOPSIS = Path.of("docs/reference/command.md");
 
   /** A call of {@code kv} up to the end of the shell's command, of a code span or of the line. */
   private static final Pattern CALL =

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code reference.conf} and {@code docs/configuration.md} say the same. */
+/** {@code reference.conf} and {@code docs/reference/configuration.md} say the same. */
 class ConfigurationPageTest {
   private static final Pattern ROW =
       Pattern.compile("\\| `(quoin\\.[^`]+)` \\| `([^`]*)` \\| (.+) \\|");
@@ -27,10 +27,10 @@ class ConfigurationPageTest {
 
   private static Path page() {
     Path here = Path.of("").toAbsolutePath();
-    while (!Files.exists(here.resolve("docs/configuration.md"))) {
+    while (!Files.exists(here.resolve("docs/reference/configuration.md"))) {
       here = here.getParent();
     }
-    return here.resolve("docs/configuration.md");
+    return here.resolve("docs/reference/configuration.md");
   }
 
   private static Map<String, String> documented() throws IOException {

@@ -83,6 +83,6 @@ final class StatusTableTest {
   }
 
   private static List<String> documentation() throws Exception {
-    return Files.readAllLines(Path.of("..", "docs", "grpc.md"));
+    return Files.readAllLines(Path.of("..", "docs", "reference", "grpc.md"));
   }
 }
