@@ -80,10 +80,7 @@ final class CatalogFields {
     return RouteRule.parse(text(in, "route"));
   }
 
-  /**
-   * Reads an element count. The remaining input bounds it, since each element takes at least a
-   * byte.
-   */
+  /** Reads an element count, which cannot exceed the number of remaining bytes. */
   static int count(BinaryReader in, String name) {
     return in.number(name, 0, in.remaining());
   }

@@ -238,9 +238,7 @@ public record CatalogState(
     return CatalogStateCodec.decode(input).state();
   }
 
-  /**
-   * Returns a copy in the next epoch, with the keyspaces and the highest keyspace number replaced.
-   */
+  /** Returns a copy in the next epoch, with other keyspaces and highest keyspace number. */
   public CatalogState withKeyspaces(Map<String, KeyspaceRoute> others, int last) {
     return new CatalogState(
         clusterId, epoch + 1, featureLevel, nodes, pools, groups, others, lastGroup, last, moves);

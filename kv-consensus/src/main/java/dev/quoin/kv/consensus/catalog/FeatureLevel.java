@@ -24,9 +24,7 @@ public final class FeatureLevel {
    */
   public static final int POINT_IN_TIME = 5;
 
-  /**
-   * Adds eventual writes stamped by their sender, concurrent moves, and leases with an identity.
-   */
+  /** Adds sender-stamped eventual writes, concurrent moves, and leases with an identity. */
   public static final int IDENTITIES = 6;
 
   /** Adds leases that survive a forward jump of the cluster's time. */

@@ -131,10 +131,7 @@ public interface Cluster extends AutoCloseable {
    */
   CompletableFuture<KvException> failure();
 
-  /**
-   * Runs a task after {@link #close}, or immediately if the node is already closed. Does nothing by
-   * default.
-   */
+  /** Runs a task after {@link #close}, or now if already closed. Does nothing by default. */
   default void whenClosed(Runnable task) {}
 
   /**

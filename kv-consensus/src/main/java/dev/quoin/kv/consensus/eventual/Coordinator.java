@@ -277,10 +277,7 @@ public final class Coordinator {
         .thenApply(newest -> new ReadResult(0, toResponse(query, newest)));
   }
 
-  /**
-   * Reads the local replica. A get on a memory-mapped engine runs inline, which is cheaper than a
-   * thread hand-off.
-   */
+  /** Reads the local replica; a get on a memory-mapped engine is cheap, so it runs inline. */
   private CompletableFuture<ReadResult> readLocal(
       EventualReplica own, Query query, long deadlineNanos) {
     if (!own.canReadInline() || !(query instanceof Query.Get)) {

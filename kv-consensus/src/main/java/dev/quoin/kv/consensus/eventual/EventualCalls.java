@@ -101,10 +101,7 @@ public final class EventualCalls {
             });
   }
 
-  /**
-   * Pushes writes, keyed by group, to another node. The response does not confirm that they were
-   * stored.
-   */
+  /** Pushes writes, keyed by group, to another node without waiting for them to be stored. */
   CompletableFuture<Bytes> push(String node, Map<Long, List<Cell>> writes, long deadlineNanos) {
     BinaryWriter request = new BinaryWriter().octet(FORMAT).number(writes.size());
     request.reserve(writes.values().stream().mapToInt(CellCodec::maxBytes).sum());

@@ -265,9 +265,7 @@ public final class EventualReplica implements AutoCloseable {
             });
   }
 
-  /**
-   * Merges the durable writes into the engine, which makes them visible. Runs on an apply thread.
-   */
+  /** Makes the durable writes visible by merging them into the engine, on an apply thread. */
   private void merge() {
     if (closing) {
       return;
@@ -366,9 +364,7 @@ public final class EventualReplica implements AutoCloseable {
     isSyncing = false;
   }
 
-  /**
-   * Records that all replicas have every tombstone before a hybrid time, so those may be purged.
-   */
+  /** Allows purging the tombstones before a hybrid time, because all replicas have them. */
   void allowPurgeBefore(long hybridTime) {
     purgeBefore = hybridTime;
   }

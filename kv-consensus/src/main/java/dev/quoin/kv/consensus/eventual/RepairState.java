@@ -5,10 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The anti-entropy state of one local replica. Non-volatile fields are accessed by one thread at a
- * time.
- */
+/** The anti-entropy state of one local replica. Non-volatile fields are not thread-safe. */
 final class RepairState {
   /** The replica's state with respect to one peer. */
   static final class PeerState {

@@ -50,10 +50,7 @@ public final class ReplicaHandoff {
     this.diskExecutor = diskExecutor;
   }
 
-  /**
-   * Returns whether a member has received all writes. Otherwise starts or retries the transfer if a
-   * member is live.
-   */
+  /** Starts or retries the transfer if needed; returns true once a member has all writes. */
   public boolean isDone(CatalogState state) {
     if (!replica.retire() || !inFlight.isDone()) {
       return false;

@@ -76,10 +76,7 @@ public final class Leaders {
     return shortest == null ? null : shortest.end;
   }
 
-  /**
-   * Finds the shortest chain by breadth-first search. Edges run from a group's leader to its other
-   * replicas.
-   */
+  /** Finds the shortest chain by breadth-first search from leaders to their followers. */
   private @Nullable Chain chain(String start) {
     Set<String> seen = new HashSet<>(Set.of(start));
     Set<String> reached = Set.of(start);

@@ -145,10 +145,7 @@ public final class Placement {
     count(slot, fullest, -1);
   }
 
-  /**
-   * Adds a replica on the first preferred node that is below its share, or else on the least loaded
-   * one.
-   */
+  /** Adds a replica on the first preferred node below its share, or else the least loaded. */
   private void add(Slot slot) {
     Loads pool = loads(slot);
     int share = (pool.groups * wanted + usable.size() - 1) / usable.size();

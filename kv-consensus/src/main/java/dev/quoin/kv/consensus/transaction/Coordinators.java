@@ -47,10 +47,7 @@ public final class Coordinators {
         encode(decode(request).stream().filter(own::contains).toList()));
   }
 
-  /**
-   * Returns the transactions in {@code ids} that neither this node nor any of {@code nodes}
-   * coordinates.
-   */
+  /** Returns the transactions that neither this node nor any of {@code nodes} coordinates. */
   public CompletableFuture<List<TransactionId>> orphans(
       List<TransactionId> ids, Collection<String> nodes) {
     List<TransactionId> foreign = without(ids, own);

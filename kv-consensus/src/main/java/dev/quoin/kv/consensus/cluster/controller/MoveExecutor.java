@@ -32,9 +32,7 @@ final class MoveExecutor {
   /** How long the target node may be unreachable before the move is abandoned. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
-  /**
-   * The maximum lag, in entries, at which a learner is promoted; the leader's log covers that gap.
-   */
+  /** The maximum lag, in log entries, at which a learner is promoted. */
   private static final long MAX_LAG_ENTRIES = 2_000;
 
   /** Limits the copying that competes with clients. Groups without a majority do not count. */

@@ -164,10 +164,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
         false);
   }
 
-  /**
-   * Stops the Raft member and blocks until it has terminated; the Raft loop must still be running.
-   * Idempotent.
-   */
+  /** Stops the Raft member, which needs a running Raft loop. Blocks. Idempotent. */
   @Override
   public void close() {
     parts.router().leave(member.group());

@@ -102,10 +102,7 @@ public final class EventualGroups {
     replicas.put(spec.number(), replica);
   }
 
-  /**
-   * Advances the handoff of a replica that is to be removed, and returns whether a member has all
-   * of its writes.
-   */
+  /** Advances the handoff of an obsolete replica; returns true once a member has its writes. */
   boolean isHandedOff(long group, CatalogState state) {
     EventualReplica replica = replicas.get(group);
     return replica == null

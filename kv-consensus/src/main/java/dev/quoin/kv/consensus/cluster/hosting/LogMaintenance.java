@@ -13,10 +13,7 @@ record LogMaintenance(
     SharedLog log, long targetBytes, DiskRoom room, HostedGroups groups, PeerDirectory nodes) {
   private static final Duration IDLE = Duration.ofMillis(500);
 
-  /**
-   * The multiple of its target size up to which the log may grow to keep entries for an absent
-   * member.
-   */
+  /** The log may grow to this multiple of its target size while a member is absent. */
   private static final int GROWTH_FOR_ABSENT = 4;
 
   /** Runs one step and returns the delay until the next. Blocks. */

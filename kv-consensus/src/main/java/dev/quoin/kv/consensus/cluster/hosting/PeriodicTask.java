@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Runs a task repeatedly on a scheduler, never concurrently, until the task throws or is closed.
- */
+/** Runs a task repeatedly, never concurrently, until the task throws or is closed. */
 public final class PeriodicTask implements AutoCloseable {
   private final Scheduler scheduler;
   private final Supplier<Duration> task;

@@ -45,18 +45,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The replication runtime of a cluster member: its shared log, Raft loop and replicas. Thread-safe.
- */
+/** The shared log, Raft loop and replicas of a cluster member. Thread-safe. */
 public final class Replication implements AutoCloseable {
 
   /** The number of threads that apply entries; at least two, so one slow group cannot stall all. */
   private static final int APPLYING_THREADS =
       Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
 
-  /**
-   * The memory budget for the cached entries of all groups; small, because every GC copies them.
-   */
+  /** The memory budget for all cached log entries; small, because every GC copies them. */
   private static final long PAYLOAD_BYTES =
       Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 64);
 
@@ -373,10 +369,7 @@ public final class Replication implements AutoCloseable {
     return all;
   }
 
-  /**
-   * Returns the largest session count of any replica; a client has a session in each group that it
-   * writes to.
-   */
+  /** Returns the largest number of client sessions that any local replica tracks. */
   public int sessions() {
     return groups.all().stream().mapToInt(replica -> replica.machine().sessions()).max().orElse(0);
   }

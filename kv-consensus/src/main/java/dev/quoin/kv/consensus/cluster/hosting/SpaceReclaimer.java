@@ -18,9 +18,7 @@ final class SpaceReclaimer {
   /** The pause after a compaction, as a multiple of its duration. */
   private static final int PAUSE_FACTOR = 2;
 
-  /**
-   * The statistic reported by engines that reuse free space in their files instead of releasing it.
-   */
+  /** The engine statistic for free space that the engine keeps in its files for reuse. */
   private static final String REUSABLE = "reusable_bytes";
 
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Keeps the addresses of peers up to date from the catalog and the configuration. Not thread-safe.
- */
+/** Updates the addresses of peers from the catalog and the configuration. Not thread-safe. */
 public final class NodeAddresses {
   /** The key of the peer endpoint among a node's endpoints in the catalog. */
   public static final String PEER = "peer";

@@ -252,9 +252,7 @@ public final class PeerNodes implements AutoCloseable {
     return problems;
   }
 
-  /**
-   * Returns the node that relays requests to {@code other}, or null if no relay is needed or known.
-   */
+  /** Returns the relay to {@code other}, or null if none is needed or known. */
   public @Nullable String via(String other) {
     Peer peer = peers.get(other);
     Relay relay = peer == null || peer.relay == null ? null : peer.usableRelay(clock.nanos());

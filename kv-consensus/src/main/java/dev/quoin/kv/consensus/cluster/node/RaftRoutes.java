@@ -10,8 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Routes Raft messages to a peer once its heartbeat has confirmed its cluster id and incarnation.
- * Thread-safe.
+ * Routes Raft messages to peers whose heartbeat gave their cluster and incarnation. Thread-safe.
  */
 final class RaftRoutes implements PeerNodes.LinkUser {
   private final MessageRouter router;

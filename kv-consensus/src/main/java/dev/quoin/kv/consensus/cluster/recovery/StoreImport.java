@@ -51,9 +51,7 @@ public final class StoreImport {
     this.directory = directory;
   }
 
-  /**
-   * Imports a store and returns the names of its keyspaces. Implements {@code ClusterNode.create}.
-   */
+  /** Imports a store and returns the names of its keyspaces. */
   public static List<String> run(ClusterOptions options, ClusterParts parts, Path store) {
     if (EngineDirectory.engineAt(parts.platform().files(), store) == null) {
       throw KvException.notApplied(
@@ -111,9 +109,7 @@ public final class StoreImport {
     return seed.keyspaces().stream().map(KeyspaceRoute::name).sorted().toList();
   }
 
-  /**
-   * Applies a command directly to a catalog that is not replicated yet; throws if it is refused.
-   */
+  /** Applies a command to a catalog that is not replicated yet; throws if it is refused. */
   static void change(Catalog catalog, long index, Bytes command) {
     CatalogResult result = CatalogResult.decode(catalog.apply(index, command));
     if (result instanceof CatalogResult.Refused refused) {

@@ -56,9 +56,7 @@ public final class GroupLeaders {
     return found;
   }
 
-  /**
-   * Returns whether a node is reachable only through a relay, which does not carry Raft messages.
-   */
+  /** Returns whether a node is reached only through a relay, which carries no Raft messages. */
   boolean isRelayed(@Nullable String node) {
     return node != null && peerNodes.via(node) != null;
   }

@@ -10,9 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Determines from heartbeats whether a majority of a group's replicas is reachable. Thread-safe.
- */
+/** Determines from heartbeats whether a group has a reachable majority. Thread-safe. */
 public final class QuorumView {
   private final CatalogView view;
   private final PeerNodes peerNodes;
@@ -24,9 +22,7 @@ public final class QuorumView {
     this.self = self;
   }
 
-  /**
-   * Returns the error for requests to a group with no reachable majority, or null if it has one.
-   */
+  /** Returns the error to report if a group has no reachable majority, or else null. */
   @Nullable KvException noQuorumError(long group) {
     CatalogState.Group known = view.state().groups().get(group);
     if (known == null) {

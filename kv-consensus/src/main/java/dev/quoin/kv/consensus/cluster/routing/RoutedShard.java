@@ -56,9 +56,7 @@ public final class RoutedShard implements Shard {
   /** The maximum wait of a remote poll for changes; short, because it cannot be cancelled. */
   private static final int REMOTE_WAIT_MILLIS = 500;
 
-  /**
-   * How often the request to keep previous values is renewed, before it expires on the replicas.
-   */
+  /** How often the replicas are asked again to keep previous values for watches. */
   private static final Duration KEEP_PREVIOUS_INTERVAL = Duration.ofSeconds(20);
 
   private static final Duration KEEP_PREVIOUS_TIMEOUT = Duration.ofSeconds(1);

@@ -7,10 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Caches the shard map, and rebuilds it only when the catalog or a leader may have changed.
- * Thread-safe.
- */
+/** Caches the shard map until the catalog or a leader may have changed. Thread-safe. */
 public final class ShardMapCache {
   private record Cached(CatalogState state, long version, ShardMap map) {}
 
