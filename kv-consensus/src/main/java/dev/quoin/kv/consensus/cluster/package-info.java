@@ -2,9 +2,9 @@
  * The interface of a cluster node: {@link dev.quoin.kv.consensus.cluster.Cluster}, its shards, its
  * options and its status.
  *
- * <p>The subpackages implement it, and each may use only those listed before it: {@code lifecycle},
- * {@code hosting}, {@code routing}, {@code controller}, {@code recovery} and {@code node}. This
- * package uses none of them.
+ * <p>The subpackages implement it, and each may use only those listed before it: {@code
+ * membership}, {@code hosting}, {@code routing}, {@code controller}, {@code recovery} and {@code
+ * node}. This package uses none of them.
  */
 @NullMarked
 package dev.quoin.kv.consensus.cluster;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.controller;
 
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.runtime.Platform;

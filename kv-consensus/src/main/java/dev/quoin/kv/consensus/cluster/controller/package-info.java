@@ -3,7 +3,7 @@
  * balancing leadership and purging dropped keyspaces.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.cluster.controller.ClusterController}. May use {@code
- * cluster.lifecycle}, {@code cluster.hosting} and {@code cluster.routing}.
+ * cluster.membership}, {@code cluster.hosting} and {@code cluster.routing}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.cluster.controller;

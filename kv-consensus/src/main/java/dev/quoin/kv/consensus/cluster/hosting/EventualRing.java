@@ -1,10 +1,10 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeDirectory;
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.membership.CatalogView;
+import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
 import dev.quoin.kv.spi.routing.PoolMode;

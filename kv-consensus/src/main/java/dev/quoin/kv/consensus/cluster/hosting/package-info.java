@@ -3,7 +3,7 @@
  * their shared log and disk space.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.cluster.hosting.Replication}. May use {@code
- * cluster.lifecycle}.
+ * cluster.membership}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.cluster.hosting;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.lifecycle;
+package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;

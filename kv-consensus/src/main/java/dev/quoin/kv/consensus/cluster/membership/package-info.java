@@ -2,10 +2,10 @@
  * A node's identity and its view of the cluster: the node directory, founding, heartbeats and
  * failure detection, the cluster clock, and the local copy of the catalog.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes}. Uses no other subpackage
+ * <p>Start at {@link dev.quoin.kv.consensus.cluster.membership.PeerNodes}. Uses no other subpackage
  * of {@code cluster}.
  */
 @NullMarked
-package dev.quoin.kv.consensus.cluster.lifecycle;
+package dev.quoin.kv.consensus.cluster.membership;
 
 import org.jspecify.annotations.NullMarked;

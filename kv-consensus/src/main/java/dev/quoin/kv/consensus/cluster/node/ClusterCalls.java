@@ -2,9 +2,9 @@ package dev.quoin.kv.consensus.cluster.node;
 
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
-import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
-import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.membership.CatalogView;
+import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
+import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.recovery.ReplicaExport;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
 import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;

@@ -1,8 +1,8 @@
 package dev.quoin.kv.consensus.cluster.node;
 
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
-import dev.quoin.kv.consensus.cluster.lifecycle.PeerNodes;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.wire.MessageRouter;
 import dev.quoin.kv.spi.transport.PeerLink;

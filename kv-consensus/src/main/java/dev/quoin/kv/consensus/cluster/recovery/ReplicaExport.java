@@ -5,7 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.hosting.Replication;
-import dev.quoin.kv.consensus.cluster.lifecycle.ClusterClock;
+import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.consensus.replica.Replica;

@@ -3,8 +3,8 @@
  * store, or the disks that remain after the loss of a quorum.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.cluster.recovery.ClusterExport} and {@link
- * dev.quoin.kv.consensus.cluster.recovery.ClusterImport}. May use {@code cluster.lifecycle}, {@code
- * cluster.hosting} and {@code cluster.routing}.
+ * dev.quoin.kv.consensus.cluster.recovery.ClusterImport}. May use {@code cluster.membership},
+ * {@code cluster.hosting} and {@code cluster.routing}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.cluster.recovery;

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.routing;
 
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.cluster.lifecycle.CatalogView;
+import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;

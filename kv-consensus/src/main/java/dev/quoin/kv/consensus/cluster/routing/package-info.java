@@ -2,7 +2,7 @@
  * Routes requests to a local replica or to another node, and retries them during leader changes.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.cluster.routing.RoutedShard}. May use {@code
- * cluster.lifecycle} and {@code cluster.hosting}.
+ * cluster.membership} and {@code cluster.hosting}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.cluster.routing;

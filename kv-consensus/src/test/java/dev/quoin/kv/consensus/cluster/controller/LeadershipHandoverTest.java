@@ -3,8 +3,8 @@ package dev.quoin.kv.consensus.cluster.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.consensus.cluster.controller.LeadershipHandover.LogPositions;
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeHeartbeat;
-import dev.quoin.kv.consensus.cluster.lifecycle.NodeIdentity;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
+import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.cluster.lifecycle;
+package dev.quoin.kv.consensus.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
