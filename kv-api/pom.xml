@@ -13,7 +13,7 @@
   <artifactId>kv-api</artifactId>
 
   <name>Quoin :: kv-api</name>
-  <description>What an application calls: keyspaces, values, options, consistency levels and failures.</description>
+  <description>The application API: keyspaces, values, options, consistency levels and errors.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.api</quoin.module.name>

@@ -13,7 +13,7 @@
   <artifactId>kv-examples</artifactId>
 
   <name>Quoin :: kv-examples</name>
-  <description>Short programs to copy from.</description>
+  <description>Short example programs.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.examples</quoin.module.name>

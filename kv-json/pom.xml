@@ -13,7 +13,7 @@
   <artifactId>kv-json</artifactId>
 
   <name>Quoin :: kv-json</name>
-  <description>Values as JSON, by Jackson.</description>
+  <description>A codec that stores values as JSON, using Jackson.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.json</quoin.module.name>

@@ -13,7 +13,7 @@
   <artifactId>kv-opentelemetry</artifactId>
 
   <name>Quoin :: kv-opentelemetry</name>
-  <description>Traces, by OpenTelemetry.</description>
+  <description>OpenTelemetry tracing for clients and nodes.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.opentelemetry</quoin.module.name>
@@ -29,7 +29,7 @@
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
     <dependency>
-      <!-- The user brings his own. -->
+      <!-- Applications supply their own SDK. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk</artifactId>
       <scope>test</scope>

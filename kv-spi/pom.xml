@@ -13,7 +13,7 @@
   <artifactId>kv-spi</artifactId>
 
   <name>Quoin :: kv-spi</name>
-  <description>What a plug-in implements: storage engines, logs, transports, replication and the runtime they live in.</description>
+  <description>Service provider interfaces for storage engines, logs, transports and their runtime.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.spi</quoin.module.name>

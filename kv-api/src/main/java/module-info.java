@@ -1,6 +1,6 @@
 /**
- * What an application calls: {@link dev.quoin.kv.Kv}, {@link dev.quoin.kv.Keyspace} and the
- * immutable values that travel through them. Needs nothing but the JDK and JSpecify.
+ * The application API of Quoin: {@link dev.quoin.kv.Kv}, {@link dev.quoin.kv.Keyspace} and their
+ * value types. Depends only on the JDK and JSpecify.
  */
 module dev.quoin.kv.api {
   requires static transitive org.jspecify;

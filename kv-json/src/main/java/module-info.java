@@ -1,6 +1,6 @@
 /**
- * Values as JSON: {@link dev.quoin.kv.json.JsonCodec}. An application that is a module opens the
- * packages of what it stores to {@code com.fasterxml.jackson.databind}.
+ * Stores values as JSON with {@link dev.quoin.kv.json.JsonCodec}. A modular application must open
+ * the packages of its stored classes to {@code com.fasterxml.jackson.databind}.
  */
 module dev.quoin.kv.json {
   requires transitive dev.quoin.kv.api;

@@ -1,4 +1,4 @@
-/** Traces, by OpenTelemetry: {@link dev.quoin.kv.opentelemetry.OpenTelemetryTracer}. */
+/** OpenTelemetry tracing; see {@link dev.quoin.kv.opentelemetry.OpenTelemetryTracer}. */
 module dev.quoin.kv.opentelemetry {
   requires transitive dev.quoin.kv.spi;
   requires transitive io.opentelemetry.api;

@@ -1,6 +1,6 @@
 /**
- * What a plug-in implements: a storage engine, a physical log, a transport, and the runtime that
- * gives them their time, threads, randomness and files.
+ * The service provider interfaces of Quoin: storage engines, physical logs, transports, and the
+ * runtime that supplies them with time, threads, randomness and files.
  */
 module dev.quoin.kv.spi {
   requires transitive dev.quoin.kv.api;

@@ -1,12 +1,13 @@
 package dev.quoin.kv;
 
 /**
- * Who must have a write when it is acknowledged, in a pool of mode eventual. Everywhere else a
- * write is always as safe as the strongest of these.
+ * How many replicas must store a write before it is acknowledged, in an eventually consistent pool.
+ * Other keyspaces ignore this option: a Raft pool always waits for a majority, and an embedded
+ * store or a standalone node has only one copy.
  */
 public enum Acknowledgement {
-  /** The node that takes it, durably; the others hear of it at the same time. */
+  /** One replica has stored the write durably. The others receive it in the background. */
   FAST,
-  /** A majority of the replicas, durably. */
+  /** A majority of the replicas has stored the write durably. */
   STRONG
 }

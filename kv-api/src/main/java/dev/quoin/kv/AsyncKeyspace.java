@@ -9,52 +9,55 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A {@link Keyspace} seen through calls that return at once: method by method the same, with the
- * answer in a future. A future that fails does so with the {@link KvException} the blocking call
- * would have thrown. Cancelling a future gives up waiting; the write it stands for is then in
- * doubt.
+ * The asynchronous view of a {@link Keyspace}, obtained from {@link Keyspace#async}. Each operation
+ * has the same semantics as its blocking counterpart, but returns a future immediately.
  *
- * <p>Safe for use by any number of threads. Continuations run on threads that nothing else of the
- * store depends on, in any order, and may block, in calls of this store as well.
+ * <p>If an operation fails, its future completes exceptionally with the {@link KvException} that
+ * the blocking method would have thrown. That includes {@link ErrorCode#OVERLOADED} when too many
+ * calls are pending. The {@link NullPointerException} for a null argument may instead be thrown
+ * directly. Cancelling a future abandons the call, but a cancelled write may still take effect.
+ *
+ * <p>Instances are thread-safe. Dependent stages run, in no particular order, on threads that the
+ * store does not need for its own work, so they may block and may call the same store.
  */
 public interface AsyncKeyspace {
-  /** As {@link Keyspace#name}. */
+  /** Returns the name of this keyspace. */
   String name();
 
-  /** As {@link Keyspace#timeout}. */
+  /** Returns the time limit for each call. */
   Duration timeout();
 
-  /** As {@link Keyspace#withTimeout}. */
+  /** Returns a view with a different time limit; see {@link Keyspace#withTimeout}. */
   AsyncKeyspace withTimeout(Duration timeout);
 
-  /** As {@link Keyspace#get(Bytes)}. */
+  /** Reads an entry; see {@link Keyspace#get(Bytes)}. */
   default CompletableFuture<Optional<Entry>> get(Bytes key) {
     return get(key, ReadOptions.DEFAULT);
   }
 
-  /** As {@link Keyspace#get(Bytes, ReadOptions)}. */
+  /** Reads an entry with the given options; see {@link Keyspace#get(Bytes, ReadOptions)}. */
   CompletableFuture<Optional<Entry>> get(Bytes key, ReadOptions options);
 
-  /** As {@link Keyspace#getAll(Collection)}. */
+  /** Reads several entries; see {@link Keyspace#getAll(Collection)}. */
   default CompletableFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys) {
     return getAll(keys, ReadOptions.DEFAULT);
   }
 
-  /** As {@link Keyspace#getAll(Collection, ReadOptions)}. */
+  /** Reads several entries; see {@link Keyspace#getAll(Collection, ReadOptions)}. */
   CompletableFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options);
 
-  /** As {@link Keyspace#put(Bytes, Bytes)}. */
+  /** Writes a value unconditionally; see {@link Keyspace#put(Bytes, Bytes)}. */
   default CompletableFuture<Version> put(Bytes key, Bytes value) {
     return put(key, value, PutOptions.ALWAYS);
   }
 
-  /** As {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
+  /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   CompletableFuture<Version> put(Bytes key, Bytes value, PutOptions options);
 
-  /** As {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
+  /** Writes a value if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
   CompletableFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value);
 
-  /** As {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
+  /** Writes if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
   default CompletableFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value, Expiry expiry) {
     return put(key, value, PutOptions.ifAbsent().expires(expiry))
         .handle(
@@ -71,53 +74,50 @@ public interface AsyncKeyspace {
             });
   }
 
-  /** As {@link Keyspace#compareAndSet}. */
+  /** Writes a value if the entry has the expected version; see {@link Keyspace#compareAndSet}. */
   CompletableFuture<Optional<Version>> compareAndSet(Bytes key, Version expected, Bytes value);
 
-  /** As {@link Keyspace#delete(Bytes)}. */
+  /** Deletes an entry; see {@link Keyspace#delete(Bytes)}. */
   default CompletableFuture<Boolean> delete(Bytes key) {
     return delete(key, DeleteOptions.ALWAYS);
   }
 
-  /** As {@link Keyspace#delete(Bytes, DeleteOptions)}. */
+  /** Deletes an entry with the given options; see {@link Keyspace#delete(Bytes, DeleteOptions)}. */
   CompletableFuture<Boolean> delete(Bytes key, DeleteOptions options);
 
-  /** As {@link Keyspace#expiry}. */
+  /** Reads the expiration time of an entry; see {@link Keyspace#expiry}. */
   default CompletableFuture<Optional<Instant>> expiry(Bytes key) {
-    return CompletableFuture.failedFuture(Unsupported.verb("expiry"));
+    return CompletableFuture.failedFuture(Unsupported.operation("expiry"));
   }
 
-  /** As {@link Keyspace#expire}. */
+  /** Sets or clears the expiration time of an entry; see {@link Keyspace#expire}. */
   default CompletableFuture<Boolean> expire(Bytes key, Expiry expiry) {
-    return CompletableFuture.failedFuture(Unsupported.verb("expire"));
+    return CompletableFuture.failedFuture(Unsupported.operation("expire"));
   }
 
-  /** As {@link Keyspace#increment}. */
+  /** Atomically adds to a counter; see {@link Keyspace#increment}. */
   default CompletableFuture<Long> increment(Bytes key, long delta) {
-    return CompletableFuture.failedFuture(Unsupported.verb("increment"));
+    return CompletableFuture.failedFuture(Unsupported.operation("increment"));
   }
 
-  /** As {@link Keyspace#append}. */
+  /** Atomically appends to a value; see {@link Keyspace#append}. */
   default CompletableFuture<Long> append(Bytes key, Bytes suffix) {
-    return CompletableFuture.failedFuture(Unsupported.verb("append"));
+    return CompletableFuture.failedFuture(Unsupported.operation("append"));
   }
 
-  /** As {@link Keyspace#deleteRange}. */
+  /** Deletes all entries in a range; see {@link Keyspace#deleteRange}. */
   CompletableFuture<Long> deleteRange(KeyRange range);
 
-  /** As {@link Keyspace#batch}. */
+  /** Applies several writes atomically; see {@link Keyspace#batch}. */
   CompletableFuture<Version> batch(Batch batch);
 
-  /** As {@link Keyspace#scan}. */
+  /** Reads the first page of a scan; see {@link Keyspace#scan}. */
   CompletableFuture<Page> scan(Scan scan);
 
-  /** As {@link Keyspace#count}. */
+  /** Counts the entries in a range; see {@link Keyspace#count}. */
   CompletableFuture<Long> count(KeyRange range);
 
-  /**
-   * Returns this keyspace with keys and values of the application's own types, as in {@code
-   * typed(Codec.utf8(), Codec.int64())}.
-   */
+  /** Returns a view that converts keys and values with codecs; see {@link Keyspace#typed}. */
   default <K, V> AsyncTypedKeyspace<K, V> typed(Codec<K> keyCodec, Codec<V> valueCodec) {
     return new AsyncTypedKeyspace<>(this, new TypedCodecs<>(name(), keyCodec, valueCodec));
   }

@@ -12,11 +12,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link TypedKeyspace} seen through calls that return at once: method by method the same, with
- * the answer in a future, for which all holds that {@link AsyncKeyspace} says.
+ * The asynchronous view of a {@link TypedKeyspace}. Threading, failures and cancellation are as
+ * described for {@link AsyncKeyspace}. Keys and values are encoded on the calling thread, so an
+ * exception from {@link Codec#encode} may be thrown directly instead of failing the future.
  *
- * @param <K> the type of the keys
- * @param <V> the type of the values
+ * @param <K> the type of keys
+ * @param <V> the type of values
  */
 public final class AsyncTypedKeyspace<K, V> {
   private final AsyncKeyspace keyspace;
@@ -27,103 +28,103 @@ public final class AsyncTypedKeyspace<K, V> {
     this.codecs = codecs;
   }
 
-  /** Returns the same entries as bytes. */
+  /** Returns the underlying keyspace, which exposes the same entries as bytes. */
   public AsyncKeyspace keyspace() {
     return keyspace;
   }
 
-  /** As {@link Keyspace#withTimeout}. */
+  /** Returns a view with a different time limit; see {@link Keyspace#withTimeout}. */
   public AsyncTypedKeyspace<K, V> withTimeout(Duration timeout) {
     return new AsyncTypedKeyspace<>(keyspace.withTimeout(timeout), codecs);
   }
 
-  /** As {@link Keyspace#get(Bytes)}. */
+  /** Reads an entry; see {@link Keyspace#get(Bytes)}. */
   public CompletableFuture<Optional<TypedEntry<K, V>>> get(K key) {
     return get(key, ReadOptions.DEFAULT);
   }
 
-  /** As {@link Keyspace#get(Bytes, ReadOptions)}. */
+  /** Reads an entry with the given options; see {@link Keyspace#get(Bytes, ReadOptions)}. */
   public CompletableFuture<Optional<TypedEntry<K, V>>> get(K key, ReadOptions options) {
-    return call(() -> keyspace.get(codecs.key(key), options), found -> found.map(codecs::entry));
+    return call(() -> keyspace.get(codecs.key(key), options), value -> value.map(codecs::entry));
   }
 
-  /** As {@link Keyspace#getAll(Collection)}. */
+  /** Reads several entries; see {@link Keyspace#getAll(Collection)}. */
   public CompletableFuture<Map<K, TypedEntry<K, V>>> getAll(Collection<? extends K> keys) {
     return getAll(keys, ReadOptions.DEFAULT);
   }
 
-  /** As {@link Keyspace#getAll(Collection, ReadOptions)}. */
+  /** Reads several entries; see {@link Keyspace#getAll(Collection, ReadOptions)}. */
   public CompletableFuture<Map<K, TypedEntry<K, V>>> getAll(
       Collection<? extends K> keys, ReadOptions options) {
     return call(() -> keyspace.getAll(codecs.keys(keys), options), codecs::entries);
   }
 
-  /** As {@link Keyspace#put(Bytes, Bytes)}. */
+  /** Writes a value unconditionally; see {@link Keyspace#put(Bytes, Bytes)}. */
   public CompletableFuture<Version> put(K key, V value) {
     return put(key, value, PutOptions.ALWAYS);
   }
 
-  /** As {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
+  /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   public CompletableFuture<Version> put(K key, V value, PutOptions options) {
     return call(() -> keyspace.put(codecs.key(key), codecs.value(value), options));
   }
 
-  /** As {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
+  /** Writes if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
   public CompletableFuture<Optional<Version>> putIfAbsent(K key, V value, Expiry expiry) {
     return keyspace.putIfAbsent(codecs.key(key), codecs.value(value), expiry);
   }
 
-  /** As {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
+  /** Writes a value if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
   public CompletableFuture<Optional<Version>> putIfAbsent(K key, V value) {
     return call(() -> keyspace.putIfAbsent(codecs.key(key), codecs.value(value)));
   }
 
-  /** As {@link Keyspace#compareAndSet}. */
+  /** Writes a value if the entry has the expected version; see {@link Keyspace#compareAndSet}. */
   public CompletableFuture<Optional<Version>> compareAndSet(K key, Version expected, V value) {
     return call(() -> keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value)));
   }
 
-  /** As {@link Keyspace#delete(Bytes)}. */
+  /** Deletes an entry; see {@link Keyspace#delete(Bytes)}. */
   public CompletableFuture<Boolean> delete(K key) {
     return delete(key, DeleteOptions.ALWAYS);
   }
 
-  /** As {@link Keyspace#delete(Bytes, DeleteOptions)}. */
+  /** Deletes an entry with the given options; see {@link Keyspace#delete(Bytes, DeleteOptions)}. */
   public CompletableFuture<Boolean> delete(K key, DeleteOptions options) {
     return call(() -> keyspace.delete(codecs.key(key), options));
   }
 
-  /** As {@link Keyspace#expiry}. */
+  /** Reads the expiration time of an entry; see {@link Keyspace#expiry}. */
   public CompletableFuture<Optional<Instant>> expiry(K key) {
     return call(() -> keyspace.expiry(codecs.key(key)));
   }
 
-  /** As {@link Keyspace#expire}. */
+  /** Sets or clears the expiration time of an entry; see {@link Keyspace#expire}. */
   public CompletableFuture<Boolean> expire(K key, Expiry expiry) {
     return call(() -> keyspace.expire(codecs.key(key), expiry));
   }
 
-  /** As {@link TypedKeyspace#increment}. */
+  /** Atomically adds to a counter; see {@link TypedKeyspace#increment}. */
   public CompletableFuture<Long> increment(K key, long delta) {
     return call(() -> keyspace.increment(codecs.key(key), delta));
   }
 
-  /** As {@link Keyspace#deleteRange}. */
+  /** Deletes all entries in a range; see {@link Keyspace#deleteRange}. */
   public CompletableFuture<Long> deleteRange(KeyRange range) {
     return keyspace.deleteRange(range);
   }
 
-  /** As {@link TypedKeyspace#batch}. */
+  /** Applies several writes atomically; see {@link TypedKeyspace#batch}. */
   public CompletableFuture<Version> batch(Consumer<? super TypedBatch<K, V>> writes) {
     return call(() -> keyspace.batch(codecs.batch(writes)));
   }
 
-  /** As {@link Keyspace#scan}. */
+  /** Reads the first page of a scan; see {@link TypedKeyspace#scan}. */
   public CompletableFuture<TypedPage<K, V>> scan(Scan scan) {
     return call(() -> keyspace.scan(codecs.withValues(scan)), codecs::page);
   }
 
-  /** As {@link Keyspace#count}. */
+  /** Counts the entries in a range; see {@link Keyspace#count}. */
   public CompletableFuture<Long> count(KeyRange range) {
     return keyspace.count(range);
   }
@@ -134,36 +135,40 @@ public final class AsyncTypedKeyspace<K, V> {
   }
 
   private static <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
-    return call(call, answer -> answer);
+    return call(call, result -> result);
   }
 
-  /** As {@code thenApply}, but failures stay the exceptions they are, and cancelling goes down. */
+  /**
+   * Starts an operation and maps its result. Unlike {@code thenApply}, this does not wrap failures
+   * in a {@code CompletionException}, and it propagates cancellation to the operation.
+   */
   private static <A, B> CompletableFuture<B> call(
-      Supplier<CompletableFuture<A>> call, Function<? super A, ? extends B> read) {
-    CompletableFuture<B> answer = new CompletableFuture<>();
+      Supplier<CompletableFuture<A>> call, Function<? super A, ? extends B> mapper) {
+    CompletableFuture<B> result = new CompletableFuture<>();
     try {
-      CompletableFuture<A> asked = call.get();
-      var unusedAnswer = asked.whenComplete((found, failure) -> tell(answer, found, failure, read));
-      var unusedEnd = answer.whenComplete((ignored, failure) -> asked.cancel(false));
+      CompletableFuture<A> source = call.get();
+      var unusedCompletion =
+          source.whenComplete((value, failure) -> complete(result, value, failure, mapper));
+      var unusedCancellation = result.whenComplete((ignored, failure) -> source.cancel(false));
     } catch (KvException e) {
-      answer.completeExceptionally(e);
+      result.completeExceptionally(e);
     }
-    return answer;
+    return result;
   }
 
-  private static <A, B> void tell(
-      CompletableFuture<B> answer,
-      A found,
+  private static <A, B> void complete(
+      CompletableFuture<B> result,
+      A value,
       @Nullable Throwable failure,
-      Function<? super A, ? extends B> read) {
+      Function<? super A, ? extends B> mapper) {
     if (failure != null) {
-      answer.completeExceptionally(failure);
+      result.completeExceptionally(failure);
       return;
     }
     try {
-      answer.complete(read.apply(found));
+      result.complete(mapper.apply(value));
     } catch (RuntimeException | Error e) {
-      answer.completeExceptionally(e);
+      result.completeExceptionally(e);
     }
   }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Writes that happen together or not at all. Later writes of a key win over earlier ones of the
- * same batch. Immutable.
+ * An immutable list of puts and deletes that {@link Keyspace#batch} applies atomically. If a key
+ * occurs more than once, its last write wins.
  */
 public final class Batch {
   private final List<Write> writes;
@@ -15,30 +15,30 @@ public final class Batch {
     this.writes = writes;
   }
 
-  /** Returns an empty builder. */
+  /** Returns a new, empty builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Returns the writes in the order in which they were added. */
+  /** Returns the writes as an unmodifiable list, in the order they were added. */
   public List<Write> writes() {
     return writes;
   }
 
-  /** One write of a batch. */
+  /** A single write in a batch: a {@link Put} or a {@link Delete}. */
   public sealed interface Write {
-    /** Returns the key that is written. */
+    /** Returns the key that this write affects. */
     Bytes key();
   }
 
   /**
-   * The write of a value.
+   * A write that stores a value with no expiration time.
    *
    * @param key the key
-   * @param value the value it shall have
+   * @param value the new value
    */
   public record Put(Bytes key, Bytes value) implements Write {
-    /** Refuses null where it arises, and not when the batch is written. */
+    /** Creates a put, throwing {@link NullPointerException} if an argument is null. */
     public Put {
       Objects.requireNonNull(key, "key");
       Objects.requireNonNull(value, "value");
@@ -46,36 +46,36 @@ public final class Batch {
   }
 
   /**
-   * The removal of a key, whether it is there or not.
+   * A write that deletes a key. It has no effect if the key is absent.
    *
    * @param key the key
    */
   public record Delete(Bytes key) implements Write {
-    /** Refuses null where it arises, and not when the batch is written. */
+    /** Creates a delete, throwing {@link NullPointerException} if the key is null. */
     public Delete {
       Objects.requireNonNull(key, "key");
     }
   }
 
-  /** Collects the writes of a batch. Not safe for use by several threads. */
+  /** A builder of batches. Not thread-safe. */
   public static final class Builder {
     private final List<Write> writes = new ArrayList<>();
 
     private Builder() {}
 
-    /** Adds the write of a value. */
+    /** Adds a put of {@code value} under {@code key}. */
     public Builder put(Bytes key, Bytes value) {
       writes.add(new Put(key, value));
       return this;
     }
 
-    /** Adds the removal of a key. */
+    /** Adds a delete of {@code key}. */
     public Builder delete(Bytes key) {
       writes.add(new Delete(key));
       return this;
     }
 
-    /** Returns the batch of what was added so far. */
+    /** Returns a batch of the writes added so far. The builder can still be used afterwards. */
     public Batch build() {
       return new Batch(List.copyOf(writes));
     }

@@ -7,20 +7,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable byte string: a key or a value. Compared as unsigned bytes, shorter first, which is
- * the order of every keyspace and of every engine.
+ * An immutable byte string, used for both keys and values. Byte strings are ordered
+ * lexicographically as unsigned bytes, with a prefix before any longer string. Every keyspace and
+ * storage engine sorts its keys in this order.
  *
- * <p>A {@code Bytes} may be a view of a part of a larger array, so that {@link #slice} and a value
- * read from an engine cost no copy. The array is never changed by anybody; {@link UnsafeBytes} is
- * the one door to it, for code that has measured that a copy is too much. Safe to share between
- * threads.
+ * <p>An instance may be a view of part of a larger array, so {@link #slice} and reads from an
+ * engine need no copy. The array is never modified, which makes instances safe to share between
+ * threads. Performance-critical code can access the array through {@link UnsafeBytes}.
  */
 public final class Bytes implements Comparable<Bytes> {
-  /** The byte string of length zero. */
+  /** The empty byte string. */
   public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
-  /** How many bytes {@link #toString} shows before it cuts. */
-  private static final int SHOWN = 64;
+  /** The number of bytes after which {@link #toString} truncates its output. */
+  private static final int MAX_SHOWN_BYTES = 64;
 
   final byte[] array;
   final int offset;
@@ -32,15 +32,15 @@ public final class Bytes implements Comparable<Bytes> {
     this.length = length;
   }
 
-  /** Returns a byte string with a copy of {@code source}. */
+  /** Returns a byte string that contains a copy of {@code source}. */
   public static Bytes copyOf(byte[] source) {
     return source.length == 0 ? EMPTY : new Bytes(source.clone(), 0, source.length);
   }
 
   /**
-   * Returns a byte string with a copy of {@code length} bytes of {@code source}.
+   * Returns a copy of {@code length} bytes of {@code source}, starting at {@code offset}.
    *
-   * @throws IndexOutOfBoundsException if the range does not lie within {@code source}
+   * @throws IndexOutOfBoundsException if the range is not within {@code source}
    */
   public static Bytes copyOf(byte[] source, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, source.length);
@@ -49,7 +49,7 @@ public final class Bytes implements Comparable<Bytes> {
         : new Bytes(Arrays.copyOfRange(source, offset, offset + length), 0, length);
   }
 
-  /** Returns a copy of what remains in {@code source}, whose position is left where it was. */
+  /** Returns a copy of the remaining bytes of {@code source}, without changing its position. */
   public static Bytes copyOf(ByteBuffer source) {
     byte[] copy = new byte[source.remaining()];
     source.get(source.position(), copy);
@@ -57,34 +57,34 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the UTF-8 form of {@code text}.
+   * Returns the UTF-8 encoding of {@code text}.
    *
-   * @throws KvException INVALID_ARGUMENT if the text has half of a surrogate pair, as when it was
-   *     cut within a character: it has no such form, and two texts would become one
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the text contains an unpaired
+   *     surrogate, because replacing it could map two different strings to the same key
    */
   public static Bytes utf8(String text) {
     byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
     for (byte b : encoded) {
-      // What the encoder puts for such a half.
+      // getBytes replaces an unpaired surrogate with '?'.
       if (b == '?') {
-        checkWhole(text);
+        checkNoUnpairedSurrogate(text);
         break;
       }
     }
     return encoded.length == 0 ? EMPTY : new Bytes(encoded, 0, encoded.length);
   }
 
-  private static void checkWhole(String text) {
-    int half = (int) text.codePoints().takeWhile(c -> !isHalf(c)).count();
-    if (half < text.codePointCount(0, text.length())) {
+  private static void checkNoUnpairedSurrogate(String text) {
+    int validCount = (int) text.codePoints().takeWhile(c -> !isSurrogate(c)).count();
+    if (validCount < text.codePointCount(0, text.length())) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "text: half of a surrogate pair behind %s characters (expected: whole characters)"
-              .formatted(half));
+          "cannot encode text as UTF-8: unpaired surrogate after %s characters"
+              .formatted(validCount));
     }
   }
 
-  private static boolean isHalf(int codePoint) {
+  private static boolean isSurrogate(int codePoint) {
     return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
   }
 
@@ -93,32 +93,32 @@ public final class Bytes implements Comparable<Bytes> {
     return length;
   }
 
-  /** Returns whether this is the byte string of length zero. */
+  /** Returns whether the length is zero. */
   public boolean isEmpty() {
     return length == 0;
   }
 
   /**
-   * Returns one byte.
+   * Returns the byte at {@code index}.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not below {@link #length}
+   * @throws IndexOutOfBoundsException if the index is negative or not less than {@link #length}
    */
   public byte byteAt(int index) {
     return array[offset + Objects.checkIndex(index, length)];
   }
 
   /**
-   * Returns a view of the bytes from {@code from} (inclusive) to {@code to} (exclusive) without
-   * copying; it keeps the whole underlying array alive.
+   * Returns a view of the bytes from {@code from} (inclusive) to {@code to} (exclusive). Nothing is
+   * copied, so the view keeps the whole backing array reachable.
    *
-   * @throws IndexOutOfBoundsException if the range does not lie within this byte string
+   * @throws IndexOutOfBoundsException if the range is not within this byte string
    */
   public Bytes slice(int from, int to) {
     Objects.checkFromToIndex(from, to, length);
     return from == to ? EMPTY : new Bytes(array, offset + from, to - from);
   }
 
-  /** Returns whether the first bytes are those of {@code prefix}. */
+  /** Returns whether this byte string begins with {@code prefix}. */
   public boolean startsWith(Bytes prefix) {
     return length >= prefix.length
         && Arrays.equals(
@@ -130,7 +130,7 @@ public final class Bytes implements Comparable<Bytes> {
             prefix.offset + prefix.length);
   }
 
-  /** Returns a new byte string of these bytes followed by those of {@code tail}. */
+  /** Returns a new byte string that consists of this one followed by {@code tail}. */
   public Bytes concat(Bytes tail) {
     byte[] joined = new byte[Math.addExact(length, tail.length)];
     copyTo(joined, 0);
@@ -139,8 +139,9 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the smallest byte string that is greater than every one that starts with these bytes,
-   * or {@code null} if there is none (these are all {@code 0xFF}, or empty).
+   * Returns the exclusive upper bound of this prefix: the smallest byte string that is greater than
+   * every string starting with it. Returns {@code null} if there is no such bound, because this
+   * string is empty or contains only {@code 0xFF} bytes.
    */
   public @Nullable Bytes afterPrefix() {
     int last = length;
@@ -155,26 +156,26 @@ public final class Bytes implements Comparable<Bytes> {
     return new Bytes(next, 0, last);
   }
 
-  /** Returns a copy of the bytes as an array of the caller's own. */
+  /** Returns a new array that contains these bytes. */
   public byte[] toByteArray() {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
   /**
-   * Copies all bytes into {@code target}.
+   * Copies all bytes into {@code target}, starting at {@code targetOffset}.
    *
-   * @throws IndexOutOfBoundsException if they do not fit
+   * @throws IndexOutOfBoundsException if the bytes do not fit
    */
   public void copyTo(byte[] target, int targetOffset) {
     System.arraycopy(array, offset, target, targetOffset, length);
   }
 
-  /** Returns a read-only view without copying. */
+  /** Returns a read-only buffer over these bytes, without copying them. */
   public ByteBuffer asByteBuffer() {
     return ByteBuffer.wrap(array, offset, length).slice().asReadOnlyBuffer();
   }
 
-  /** Returns the bytes read as UTF-8; malformed parts become the replacement character. */
+  /** Decodes these bytes as UTF-8, replacing malformed sequences with U+FFFD. */
   public String toUtf8() {
     return new String(array, offset, length, StandardCharsets.UTF_8);
   }
@@ -202,12 +203,13 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the bytes for people: printable ASCII as it is, the rest as {@code \xHH}, cut after 64
-   * bytes with the whole length told. Not for parsing.
+   * Returns a form for logs and debugging, not for parsing. Backslashes and bytes other than
+   * printable ASCII appear as {@code \xHH}. Output is truncated after 64 bytes and then ends with
+   * the total length.
    */
   @Override
   public String toString() {
-    int shown = Math.min(length, SHOWN);
+    int shown = Math.min(length, MAX_SHOWN_BYTES);
     StringBuilder text = new StringBuilder(shown + 16);
     for (int i = 0; i < shown; i++) {
       byte b = array[offset + i];

@@ -3,34 +3,32 @@ package dev.quoin.kv;
 import java.time.Instant;
 import java.util.Optional;
 
-/** One change of an entry, as a {@link Watch} tells it. Immutable. */
+/** An immutable event from a {@link Watch}: an entry was written, was deleted or expired. */
 public interface Change {
-  /** Returns the key. */
+  /** Returns the key that changed. */
   Bytes key();
 
-  /** Returns the value that was written; empty if the entry was removed or has expired. */
+  /** Returns the new value, or empty if the entry was deleted or expired. */
   Optional<Bytes> value();
 
-  /**
-   * Returns whether the entry went because its time was up: some time after, and within seconds.
-   */
+  /** Returns whether the entry expired. This event may follow the expiration by a few seconds. */
   boolean isExpiry();
 
-  /** Returns which write it was; that of an entry is what {@link Entry#version} tells. */
+  /** Returns the version of this change. For a put, it equals the new {@link Entry#version}. */
   Version version();
 
-  /** Returns when it happened, by the clock of the store. */
+  /** Returns the time of the change, according to the store's clock. */
   Instant time();
 
   /**
-   * Returns the value there was before, if {@link WatchOptions#withPrevious} has asked for it;
-   * empty if there was none, or if it was not kept.
+   * Returns the value before the change. The result is empty if the key was absent, if the watch
+   * was opened without {@link WatchOptions#withPrevious}, or if the store did not retain the value.
    */
   Optional<Bytes> previous();
 
   /**
-   * Returns from where a watch goes on after this change: see {@link WatchOptions#from}. Opaque, of
-   * letters, digits, hyphens and underscores.
+   * Returns a token for resuming just after this change with {@link WatchOptions#from}. The token
+   * is opaque and contains only letters, digits, hyphens and underscores.
    */
   String token();
 }

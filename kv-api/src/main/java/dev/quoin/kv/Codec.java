@@ -3,57 +3,62 @@ package dev.quoin.kv;
 import java.util.function.Function;
 
 /**
- * How values of a type are written as bytes and read back, for {@link Keyspace#typed}. Used by many
- * threads at once.
+ * Converts keys or values to and from bytes, for use with {@link Keyspace#typed}. Implementations
+ * must be thread-safe.
  *
- * <p>As keys, two values that are not equal have different bytes, and entries lie in the order of
- * these bytes.
+ * <p>A codec for keys must encode unequal keys to different bytes. Entries are sorted by the
+ * encoded bytes, not by the natural order of the key type.
+ *
+ * @param <T> the type that this codec converts
  */
 public interface Codec<T> {
-  /** Returns the bytes that stand for {@code value}. What it throws reaches the caller. */
+  /** Encodes {@code value}. Any exception propagates unchanged to the caller of the keyspace. */
   Bytes encode(T value);
 
   /**
-   * Returns the value that {@code bytes} stand for. Whatever it throws tells that they stand for
-   * none: the caller gets a {@link KvException} that names keyspace and key.
+   * Decodes {@code bytes}. If this method throws a runtime exception or returns null, the keyspace
+   * operation fails with {@link ErrorCode#INVALID_ARGUMENT} and names the keyspace and the key.
    */
   T decode(Bytes bytes);
 
-  /** Returns a codec of two functions, as in {@code Codec.of(Order::toBytes, Order::parse)}. */
+  /** Returns a codec built from two functions: {@code Codec.of(Order::toBytes, Order::parse)}. */
   static <T> Codec<T> of(
       Function<? super T, Bytes> encode, Function<? super Bytes, ? extends T> decode) {
     return new FunctionCodec<>(encode, decode);
   }
 
   /**
-   * Returns a codec that writes another type by way of this one: {@code
-   * Codec.utf8().map(UUID::fromString, UUID::toString)}.
+   * Returns a codec for another type that converts to and from this codec's type. For example,
+   * {@code Codec.utf8().map(UUID::fromString, UUID::toString)} stores UUIDs as text.
+   *
+   * @param read applied after decoding
+   * @param write applied before encoding
    */
   default <U> Codec<U> map(
       Function<? super T, ? extends U> read, Function<? super U, ? extends T> write) {
     return of(value -> encode(write.apply(value)), bytes -> read.apply(decode(bytes)));
   }
 
-  /** Returns the codec of texts. Their order as keys is that of their code points. */
+  /** Returns a UTF-8 codec that rejects malformed input. As keys, strings sort by code point. */
   static Codec<String> utf8() {
     return FunctionCodec.UTF8;
   }
 
-  /** Returns the codec that leaves bytes as they are. */
+  /** Returns the identity codec. */
   static Codec<Bytes> bytes() {
     return FunctionCodec.BYTES;
   }
 
   /**
-   * Returns the codec of whole numbers as decimal text, which people and the commands of RESP read
-   * and count with as well. As keys such numbers are in the order of their text, 10 before 9: see
-   * {@link #orderedInt64}.
+   * Returns a codec that stores integers as decimal text, the format of {@link Keyspace#increment}
+   * and of Redis counters. As keys, these sort as text (10 before 9); use {@link #orderedInt64} for
+   * numeric order.
    */
   static Codec<Long> int64() {
     return FunctionCodec.INT64;
   }
 
-  /** Returns the codec of whole numbers as 8 bytes, which as keys are in the order of numbers. */
+  /** Returns a codec that stores integers in 8 bytes. As keys, these sort numerically. */
   static Codec<Long> orderedInt64() {
     return FunctionCodec.ORDERED_INT64;
   }

@@ -1,19 +1,28 @@
 package dev.quoin.kv;
 
 /**
- * How recent a read must be. Which levels there are depends on the pool a keyspace lives in; a
- * level that cannot be given is refused with {@link ErrorCode#UNSUPPORTED}. A store of a single
- * copy, such as an embedded one, gives every level, as its reads are linearizable.
+ * The consistency level of a read: how up to date its result must be.
+ *
+ * <p>In a cluster, the available levels depend on the mode of the keyspace's pool. A Raft pool
+ * supports {@link #LINEARIZABLE} (the default), {@link #SEQUENTIAL} and {@link #EVENTUAL}. An
+ * eventually consistent pool supports {@link #LOCAL} (the default) and {@link #QUORUM}, and treats
+ * {@code EVENTUAL} as {@code LOCAL}. Any other combination fails with {@link
+ * ErrorCode#UNSUPPORTED}. An embedded store or a standalone node accepts every level, because all
+ * its reads are linearizable.
  */
 public enum Consistency {
-  /** Sees every write that was acknowledged before the read began. */
+  /** The read sees every write that was acknowledged before the read began. */
   LINEARIZABLE,
-  /** Never goes back behind what this session has written or read before. */
+  /** The read may be stale, but never older than what this client has already written or read. */
   SEQUENTIAL,
-  /** Whatever the nearest replica of a replicated pool has now. */
+  /** The read returns the current state of the nearest replica, which may be stale. */
   EVENTUAL,
-  /** Whatever the nearest replica of an eventually consistent pool has now. */
+  /** The read returns the current state of one replica in an eventually consistent pool. */
   LOCAL,
-  /** The newest among a majority of the replicas of an eventually consistent pool. */
+  /**
+   * The read returns the newest value among a majority of the replicas in an eventually consistent
+   * pool, so it sees every acknowledged {@link Acknowledgement#STRONG} write. Not supported for
+   * scans.
+   */
   QUORUM
 }

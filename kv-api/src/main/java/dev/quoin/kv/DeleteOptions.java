@@ -3,9 +3,9 @@ package dev.quoin.kv;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Under which condition a delete is to happen. Immutable. */
+/** Immutable options for a delete: its condition and its acknowledgement level. */
 public final class DeleteOptions {
-  /** Delete, whatever is there. */
+  /** Options for an unconditional delete. */
   public static final DeleteOptions ALWAYS = new DeleteOptions(null, null);
 
   private final @Nullable Version ifVersion;
@@ -17,22 +17,22 @@ public final class DeleteOptions {
     this.acknowledgement = acknowledgement;
   }
 
-  /** Returns options under which a delete happens only if the entry still has this version. */
+  /** Returns options that delete the entry only if it exists and has the given version. */
   public static DeleteOptions ifVersion(Version version) {
     return new DeleteOptions(Objects.requireNonNull(version, "version"), null);
   }
 
-  /** Returns the same options for a delete that so many replicas have when it is acknowledged. */
-  public DeleteOptions acknowledged(Acknowledgement by) {
-    return new DeleteOptions(ifVersion, Objects.requireNonNull(by, "by"));
+  /** Returns a copy of these options with the given acknowledgement level. */
+  public DeleteOptions acknowledged(Acknowledgement level) {
+    return new DeleteOptions(ifVersion, Objects.requireNonNull(level, "level"));
   }
 
-  /** Returns who must have the delete when it is acknowledged, or null for the pool's default. */
+  /** Returns the acknowledgement level, or {@code null} for the pool's default. */
   public @Nullable Acknowledgement acknowledgement() {
     return acknowledgement;
   }
 
-  /** Returns the version the entry must have, or {@code null} if none is asked for. */
+  /** Returns the version that the entry must have, or {@code null} for an unconditional delete. */
   public @Nullable Version expectedVersion() {
     return ifVersion;
   }

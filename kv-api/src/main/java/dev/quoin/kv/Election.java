@@ -4,34 +4,40 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Who leads, of all who want to. Thread-safe. */
+/**
+ * A leader election, obtained from {@link Lease#election}. At most one candidate leads at a time,
+ * and candidates take over in the order they joined. Instances are thread-safe.
+ */
 public interface Election {
   /**
-   * Who leads.
+   * The leader of an election.
    *
-   * @param value what he has said of himself
-   * @param token his fencing token, see {@link Hold#token}
+   * @param value the value that the leader passed to {@link Election#campaign}
+   * @param token the leader's {@linkplain Hold#token fencing token}
    */
   record Leader(String value, long token) {}
 
-  /** Returns its name. */
+  /** Returns the name of this election. */
   String name();
 
   /**
-   * Waits until the caller leads; closing the result resigns. Fails as {@link Lock#lock}.
+   * Joins the election and blocks until the caller is the leader.
    *
-   * @param value what others are to know of the leader, such as his address
+   * @param value the value to publish while leading, such as the caller's address
+   * @param timeout the maximum time to wait
+   * @return the leadership; close it to resign
+   * @throws KvException for the same reasons as {@link Lock#lock}
    */
   Hold campaign(String value, Duration timeout);
 
-  /** Returns who leads now, or empty if nobody does. */
+  /** Reads the current leader from the store, or returns empty if there is none. */
   Optional<Leader> leader();
 
   /**
-   * Has a listener told who leads, now and whenever that changes, until the lease ends. Changes
-   * that follow each other within a second may be told as one.
+   * Registers a listener that receives the current leader and then each change of leader, until the
+   * lease ends. The leader is polled, so changes less than a second apart may be coalesced.
    *
-   * @param listener is told one thing at a time, and may block
+   * @param listener called on a background thread, one call at a time; it may block
    */
   void onChange(Consumer<Optional<Leader>> listener);
 }

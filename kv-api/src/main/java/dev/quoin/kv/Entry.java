@@ -1,10 +1,10 @@
 package dev.quoin.kv;
 
 /**
- * One key with its value, as it was read.
+ * A key with the value and version that it had when it was read.
  *
  * @param key the key
- * @param value the value; empty where a scan asked for keys only
- * @param version the state that was read, to be handed back in a conditional write
+ * @param value the value, or {@link Bytes#EMPTY} in a {@linkplain Scan#keysOnly keys-only scan}
+ * @param version the version, for use in a conditional write such as {@link Keyspace#compareAndSet}
  */
 public record Entry(Bytes key, Bytes value, Version version) {}

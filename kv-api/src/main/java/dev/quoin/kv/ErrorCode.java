@@ -1,60 +1,60 @@
 package dev.quoin.kv;
 
 /**
- * Why a call failed. Names and numbers are stable: they travel over the wire and into dashboards,
- * are never reused and never change their meaning.
+ * The reason for a {@link KvException}. Names and numbers are stable, because they appear in the
+ * network protocols and in metrics: they are never reused and never change meaning.
  */
 public enum ErrorCode {
-  /** The request makes no sense as it is: repeating it cannot help. */
+  /** An argument is invalid, such as an empty key or a malformed name. Retrying cannot help. */
   INVALID_ARGUMENT(1, false),
-  /** A key, value, batch or name is larger than the declared limit. */
+  /** A key, value, batch or result exceeds a size limit, or a counter would overflow. */
   TOO_LARGE(2, false),
-  /** A conditional write found another version than the expected one. */
+  /** The condition of a write was not met, or the value to increment is not an integer. */
   CONDITION_FAILED(3, false),
-  /** There is no keyspace or table of that name. */
+  /** The keyspace, table or other named resource does not exist. An absent key is not an error. */
   NOT_FOUND(4, false),
-  /** The keys of a batch belong to several routes. */
+  /** The keys of a batch have different routes; see {@link Keyspace#batch}. */
   CROSS_SHARD(5, false),
-  /** What was asked for cannot be given by this store, and is not quietly weakened. */
+  /** The store or pool cannot provide the requested operation or guarantee. */
   UNSUPPORTED(6, false),
-  /** The store, snapshot or cursor was closed before or during the call. */
+  /** The store, lease, snapshot or cursor was closed before or during the call. */
   CLOSED(7, false),
-  /** The call's time was up. */
+  /** The call did not finish within its time limit. */
   DEADLINE_EXCEEDED(8, true),
-  /** Nobody was there to answer. */
+  /** No node could serve the call, for example because none is reachable or there is no leader. */
   UNAVAILABLE(9, true),
-  /** The store has more to do than it can and turned the call away at once. */
+  /** The client or the store is at capacity and rejected the call. */
   OVERLOADED(10, true),
-  /** The caller gave up or was interrupted. */
+  /** The call was cancelled, or the calling thread was interrupted. */
   CANCELLED(11, false),
-  /** The disk, the quota or the index memory is full. */
+  /** Disk space, a quota or the memory for the index is exhausted. */
   NO_SPACE(12, false),
-  /** The operating system reported an error on reading or writing. */
+  /** The operating system reported an I/O error. */
   IO_ERROR(13, false),
-  /** Stored data is not what was written: a checksum or a structure does not hold. */
+  /** Stored data is corrupt: a checksum does not match, or a structure is invalid. */
   DAMAGED(14, false),
-  /** Another process, or another instance in this one, has the directory open. */
+  /** A directory or a network port is already in use, by this process or another one. */
   IN_USE(15, false),
-  /** The directory holds the data of another engine. */
+  /** The directory contains data of a different storage engine or a different kind of store. */
   WRONG_ENGINE(16, false),
-  /** The data was written by a newer version of this software. */
+  /** The data was written by a newer version of Quoin. */
   FORMAT_TOO_NEW(17, false),
-  /** A defect in this software. */
+  /** An unexpected internal error occurred, which indicates a bug in Quoin. */
   INTERNAL(18, false),
   /**
-   * The node does not know the session of a write any more, and did not carry the write out. What
-   * became of earlier attempts of it is not known.
+   * The node has discarded the client's session, which it uses to deduplicate retries, and did not
+   * apply this attempt of the write. An earlier attempt may have been applied.
    */
   SESSION_EXPIRED(19, false),
-  /** The node does not know who calls: there is no name, or the password is not the one. */
+  /** The credentials are missing or invalid. */
   UNAUTHENTICATED(20, false),
-  /** Whoever calls may not do this. */
+  /** The caller does not have permission for the operation. */
   FORBIDDEN(21, false),
-  /** Others changed what a transaction had read, or wrote the same keys, until its time was up. */
+  /** Concurrent writes conflicted with every attempt of a transaction until its time limit. */
   CONFLICT(22, true),
   /**
-   * A watch is to go on from where the store keeps no changes any more. Read the entries anew, and
-   * watch from then on.
+   * A watch cannot continue, because the store no longer retains the changes after its position.
+   * Start a new watch, then scan the range again.
    */
   HISTORY_GONE(23, false);
 
@@ -66,14 +66,14 @@ public enum ErrorCode {
     this.retryable = retryable;
   }
 
-  /** Returns the number that stands for this code on the wire. */
+  /** Returns the number that identifies this code in the network protocols. */
   public int number() {
     return number;
   }
 
   /**
-   * Returns whether the same call may succeed later without anybody mending anything. Whether it is
-   * also safe to repeat is told by {@link KvException#outcome}.
+   * Returns whether the failure is transient, so that the same call may succeed later. To learn
+   * whether a retry is also safe, use {@link KvException#isRetryable}.
    */
   public boolean isRetryable() {
     return retryable;

@@ -5,47 +5,51 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * From when on an entry is absent. Immutable. From that moment no verb finds the entry, though its
- * space comes back a little later. The clock is that of the store, or of the node that orders the
- * write.
+ * An immutable specification of when an entry expires. From that time on, every operation treats
+ * the entry as absent; its disk space is reclaimed shortly afterwards. Time is measured by the
+ * clock of the store (in a cluster, of the node that orders the write), not of the client.
  */
 public sealed interface Expiry {
-  /** The entry stays. */
+  /** The entry never expires. Any existing expiration time is cleared. */
   Expiry NEVER = new Never();
 
-  /** The entry keeps the expiry it has; one that is new stays. */
+  /** The entry keeps its current expiration time. A newly created entry never expires. */
   Expiry KEPT = new Kept();
 
-  /** Returns the expiry so long after the write. */
+  /**
+   * Returns an expiry at {@code time} after the write (a time to live).
+   *
+   * @throws IllegalArgumentException if {@code time} is zero or negative
+   */
   static Expiry after(Duration time) {
     return new After(time);
   }
 
-  /** Returns the expiry at this moment; if it has passed, the entry is absent at once. */
+  /** Returns an expiry at the given instant. If it is in the past, the entry expires at once. */
   static Expiry at(Instant moment) {
     return new At(moment);
   }
 
-  /** See {@link #NEVER}. */
+  /** The type of {@link #NEVER}. */
   record Never() implements Expiry {}
 
-  /** See {@link #KEPT}. */
+  /** The type of {@link #KEPT}. */
   record Kept() implements Expiry {}
 
   /**
-   * See {@link #after}.
+   * An expiry relative to the time of the write; see {@link #after}.
    *
-   * @param time the time from the write on, counted in milliseconds; a part of one is a whole one
+   * @param time the time to live, which the store rounds up to whole milliseconds
    */
   record After(Duration time) implements Expiry {
-    /** Refuses a time that is not positive with an IllegalArgumentException. */
+    /** Creates an expiry, throwing {@link IllegalArgumentException} unless the time is positive. */
     public After {
       if (time.isNegative() || time.isZero()) {
         throw new IllegalArgumentException("expiry after " + time + " (expected: > 0)");
       }
     }
 
-    /** Returns the time in milliseconds, at least 1; as many as there can be if it is longer. */
+    /** Returns the time in milliseconds, rounded up and capped at {@code Long.MAX_VALUE}. */
     public long millis() {
       Duration rest = Duration.ofMillis(Long.MAX_VALUE);
       return time.compareTo(rest) >= 0 ? Long.MAX_VALUE : time.plusNanos(999_999).toMillis();
@@ -53,17 +57,17 @@ public sealed interface Expiry {
   }
 
   /**
-   * See {@link #at}.
+   * An expiry at a fixed instant; see {@link #at}.
    *
-   * @param moment the moment, counted in milliseconds; a part of one does not count
+   * @param moment the expiration time, which the store rounds down to whole milliseconds
    */
   record At(Instant moment) implements Expiry {
-    /** Refuses null where it arises. */
+    /** Creates an expiry, throwing {@link NullPointerException} if the instant is null. */
     public At {
       Objects.requireNonNull(moment, "moment");
     }
 
-    /** Returns the moment in milliseconds since 1970, or the nearest one that can be counted. */
+    /** Returns the instant in milliseconds since the epoch, clamped to the range of a long. */
     public long epochMillis() {
       if (moment.compareTo(Instant.ofEpochMilli(Long.MAX_VALUE)) >= 0) {
         return Long.MAX_VALUE;

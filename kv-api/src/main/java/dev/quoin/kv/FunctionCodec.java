@@ -3,16 +3,17 @@ package dev.quoin.kv;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** A codec of two functions, and those that {@link Codec} offers. */
+/** A codec backed by two functions. Also defines the built-in codecs. */
 record FunctionCodec<T>(
     Function<? super T, Bytes> encoder, Function<? super Bytes, ? extends T> decoder)
     implements Codec<T> {
   static final Codec<Bytes> BYTES = Codec.of(bytes -> bytes, bytes -> bytes);
-  static final Codec<String> UTF8 = Codec.of(Bytes::utf8, FunctionCodec::text);
+  static final Codec<String> UTF8 = Codec.of(Bytes::utf8, FunctionCodec::decodeUtf8);
   static final Codec<Long> INT64 =
-      Codec.of(number -> Bytes.utf8(Long.toString(number)), FunctionCodec::decimal);
+      Codec.of(number -> Bytes.utf8(Long.toString(number)), FunctionCodec::decodeDecimal);
   static final Codec<Long> ORDERED_INT64 =
-      Codec.of(FunctionCodec::ordered, bytes -> eight(bytes).getLong() ^ Long.MIN_VALUE);
+      Codec.of(
+          FunctionCodec::encodeOrdered, bytes -> checkEightBytes(bytes).getLong() ^ Long.MIN_VALUE);
 
   @Override
   public Bytes encode(T value) {
@@ -24,34 +25,34 @@ record FunctionCodec<T>(
     return decoder.apply(bytes);
   }
 
-  private static String text(Bytes bytes) {
+  private static String decodeUtf8(Bytes bytes) {
     String text = bytes.toUtf8();
-    // What is put for malformed parts: two keys would become one.
+    // Malformed bytes decode to U+FFFD, which could map two different keys to the same string.
     if (text.indexOf('\uFFFD') >= 0 && !Bytes.utf8(text).equals(bytes)) {
-      throw new IllegalArgumentException("not UTF-8");
+      throw new IllegalArgumentException("the bytes are not valid UTF-8");
     }
     return text;
   }
 
-  /** Takes what a number prints as and nothing else, such as +1 or 01, as Redis does. */
-  private static long decimal(Bytes bytes) {
+  /** Parses only the canonical form of an integer. Like Redis, it rejects "+1" and "01". */
+  private static long decodeDecimal(Bytes bytes) {
     String text = bytes.toUtf8();
     long number = Long.parseLong(text);
     if (!Long.toString(number).equals(text)) {
-      throw new NumberFormatException("not in its shortest form");
+      throw new NumberFormatException("the integer is not in canonical decimal form");
     }
     return number;
   }
 
-  /** Keys are compared as unsigned bytes: with the sign turned over, negative numbers are first. */
-  private static Bytes ordered(long number) {
+  /** Flips the sign bit so that negative numbers sort first when compared as unsigned bytes. */
+  private static Bytes encodeOrdered(long number) {
     return UnsafeBytes.wrap(
         ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array());
   }
 
-  private static ByteBuffer eight(Bytes bytes) {
+  private static ByteBuffer checkEightBytes(Bytes bytes) {
     if (bytes.length() != Long.BYTES) {
-      throw new IllegalArgumentException(bytes.length() + " bytes (expected: 8)");
+      throw new IllegalArgumentException("length: " + bytes.length() + " bytes (expected: 8)");
     }
     return bytes.asByteBuffer();
   }

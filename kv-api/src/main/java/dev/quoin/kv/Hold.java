@@ -1,21 +1,27 @@
 package dev.quoin.kv;
 
-/** A lock, a permit or a leadership that somebody has. Thread-safe. */
+/**
+ * An acquired {@link Lock}, {@link Semaphore} permit or {@link Election} leadership. It lasts until
+ * it is closed or its {@link Lease} ends. Instances are thread-safe.
+ */
 public interface Hold extends AutoCloseable {
   /**
-   * Returns the fencing token: greater than that of every earlier holder, but not consecutive. Send
-   * it along with what you write elsewhere, and have it refused there once a greater one was seen.
-   * For a semaphore, it gives the order in which the holders arrived.
+   * Returns the fencing token, which is greater than the token of every earlier holder. Tokens are
+   * not consecutive. For a semaphore, they reflect the order in which the holders queued.
+   *
+   * <p>Send the token with each write to the protected resource, and have the resource reject any
+   * token lower than the highest it has seen. This stops a holder that has lost its lease without
+   * noticing.
    */
   long token();
 
-  /** Returns whether it is still held, by the clock of this process; asks nobody. */
+  /** Returns whether this is still held, based on the local clock. Does not contact the store. */
   boolean isValid();
 
   /**
-   * Gives it back, so that the next in line has it. May be called twice.
+   * Releases the lock, permit or leadership to the next waiter. Calling this again has no effect.
    *
-   * @throws KvException if that was not possible; it is then free within {@link Lease#time}
+   * @throws KvException if the release fails; the hold then becomes free within {@link Lease#time}
    */
   @Override
   void close();

@@ -7,63 +7,107 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A named, ordered map from keys to values, seen through calls that block until they are answered.
- * {@link AsyncKeyspace} is the same map seen through calls that do not.
+ * A named, sorted map from byte-string keys to byte-string values, obtained from {@link
+ * Kv#keyspace}. Its methods block; {@link #async} returns a non-blocking view.
  *
- * <p>Safe for use by any number of threads, virtual ones included. Every call has a deadline,
- * {@link #timeout} from when it was made. Every failure is a {@link KvException}: a read changes
- * nothing; a write that failed says by {@link KvException#outcome} whether it may have happened.
- * What is durable when a write returns is a property of the store: see {@link Kv}.
+ * <pre>{@code
+ * Keyspace users = kv.keyspace("users");
+ * users.put(utf8("user:1"), utf8("Alice"));
+ * Entry entry = users.get(utf8("user:1")).orElseThrow();
+ * users.compareAndSet(entry.key(), entry.version(), utf8("Alicia"));
+ * }</pre>
+ *
+ * <p><b>Limits.</b> A key has 1 to 480 bytes. A value may be empty, and may have up to 1 MiB by
+ * default or up to 16 MiB if the keyspace was created with a higher limit. An empty key fails with
+ * {@link ErrorCode#INVALID_ARGUMENT}, and an oversized key or value with {@link
+ * ErrorCode#TOO_LARGE}.
+ *
+ * <p><b>Failures.</b> Any operation may throw {@link KvException}, for example with {@link
+ * ErrorCode#DEADLINE_EXCEEDED} if it exceeds {@link #timeout}. A failed read changes nothing. After
+ * a failed write, {@link KvException#outcome} says whether the write may have taken effect. {@link
+ * Kv} describes the durability of successful writes.
+ *
+ * <p><b>Eventually consistent pools</b> support only unconditional writes. Conditional writes,
+ * {@link #increment}, {@link #append}, {@link #expire}, {@link Expiry#KEPT}, watches and
+ * transactions fail there with {@link ErrorCode#UNSUPPORTED}.
+ *
+ * <p>Instances are thread-safe and may be used from virtual threads.
  */
 public interface Keyspace {
-  /** Returns the name under which {@link Kv#keyspace} finds this map. */
+  /** Returns the name of this keyspace. */
   String name();
 
-  /** Returns the time a call may take. */
+  /** Returns the time limit for each call, including any retries. */
   Duration timeout();
 
-  /** Returns the same keyspace with another deadline for its calls. */
+  /**
+   * Returns a view of this keyspace with a different time limit for each call.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the timeout is not positive
+   */
   Keyspace withTimeout(Duration timeout);
 
-  /** Returns the same keyspace, with the same deadline, through calls that do not block. */
+  /** Returns an asynchronous view of this keyspace, with the same time limit. */
   AsyncKeyspace async();
 
-  /** Reads one entry with the pool's default consistency; empty if the key has no value. */
+  /** Returns the entry for a key, or empty if it is absent, at the default {@link Consistency}. */
   default Optional<Entry> get(Bytes key) {
     return get(key, ReadOptions.DEFAULT);
   }
 
-  /** Reads one entry; empty if the key has no value. */
+  /**
+   * Returns the entry for a key, or empty if it is absent.
+   *
+   * @throws KvException with {@link ErrorCode#UNSUPPORTED} if the keyspace's pool does not support
+   *     the requested {@link Consistency}
+   */
   Optional<Entry> get(Bytes key, ReadOptions options);
 
-  /** Reads several entries with the pool's default consistency. */
+  /** Calls {@link #getAll(Collection, ReadOptions)} with the default {@link Consistency}. */
   default Map<Bytes, Entry> getAll(Collection<Bytes> keys) {
     return getAll(keys, ReadOptions.DEFAULT);
   }
 
   /**
-   * Reads several entries. The answer, in the order of {@code keys}, holds those that have a value.
-   * Keys of one route are read from one point in time.
+   * Reads several entries in one call. Keys that share a {@linkplain #batch route} are read from
+   * the same point in time.
+   *
+   * @return the entries that exist, in the iteration order of {@code keys}
+   * @throws KvException with {@link ErrorCode#TOO_LARGE} if the result is too large for a network
+   *     response (16 MiB)
    */
   Map<Bytes, Entry> getAll(Collection<Bytes> keys, ReadOptions options);
 
-  /** Writes a value, whatever is there, and returns the version of the new entry. */
+  /**
+   * Writes a value unconditionally, replacing any existing value and clearing its expiration time.
+   *
+   * @return the new version of the entry
+   */
   default Version put(Bytes key, Bytes value) {
     return put(key, value, PutOptions.ALWAYS);
   }
 
   /**
-   * Writes a value and returns the version of the new entry.
+   * Writes a value with the given condition, expiry and acknowledgement level.
    *
-   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the options' condition does not
-   *     hold; nothing is then changed
+   * @return the new version of the entry
+   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the condition is not met, in
+   *     which case nothing is changed
    */
   Version put(Bytes key, Bytes value, PutOptions options);
 
-  /** Writes a value if the key has none; the version of the new entry, or empty if it had one. */
+  /**
+   * Atomically writes a value if the key is absent.
+   *
+   * @return the version of the new entry, or empty if the key already had a value
+   */
   Optional<Version> putIfAbsent(Bytes key, Bytes value);
 
-  /** As {@link #putIfAbsent(Bytes, Bytes)}, of an entry that expires: what a lock is made of. */
+  /**
+   * Atomically writes a value with the given expiry if the key is absent.
+   *
+   * @return the version of the new entry, or empty if the key already had a value
+   */
   default Optional<Version> putIfAbsent(Bytes key, Bytes value, Expiry expiry) {
     try {
       return Optional.of(put(key, value, PutOptions.ifAbsent().expires(expiry)));
@@ -76,100 +120,122 @@ public interface Keyspace {
   }
 
   /**
-   * Writes a value if the entry still has the version {@code expected}; the version of the new
-   * entry, or empty if it had another version or no value.
+   * Atomically replaces a value if the entry has the {@code expected} version. This clears the
+   * expiration time; to keep it, call {@code put} with {@link PutOptions#ifVersion} and {@link
+   * Expiry#KEPT}.
+   *
+   * @return the new version, or empty if the key is absent or has a different version
    */
   Optional<Version> compareAndSet(Bytes key, Version expected, Bytes value);
 
-  /** Removes an entry; returns whether there was one. */
+  /** Deletes an entry, and returns whether it existed. */
   default boolean delete(Bytes key) {
     return delete(key, DeleteOptions.ALWAYS);
   }
 
   /**
-   * Removes an entry; returns whether there was one.
+   * Deletes an entry with the given condition and acknowledgement level.
    *
-   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the options' condition does not
-   *     hold; nothing is then changed
+   * @return whether the entry existed
+   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the condition is not met, in
+   *     which case nothing is changed
    */
   boolean delete(Bytes key, DeleteOptions options);
 
-  /** Returns from when on an entry is absent; empty if it stays, and if there is none. */
+  /** Returns when an entry expires, or empty if it never expires or the key is absent. */
   default Optional<Instant> expiry(Bytes key) {
-    throw Unsupported.verb("expiry");
+    throw Unsupported.operation("expiry");
   }
 
   /**
-   * Changes when an entry expires, and nothing else but its version; returns whether there is one.
+   * Sets or clears the expiration time of an entry. The entry keeps its value and gets a new
+   * version.
+   *
+   * @return {@code true} if the entry exists, or {@code false} if the key is absent
    */
   default boolean expire(Bytes key, Expiry expiry) {
-    throw Unsupported.verb("expire");
+    throw Unsupported.operation("expire");
   }
 
   /**
-   * Adds to a number, atomically, and returns the sum. The value is the number as decimal text, as
-   * RESP's INCR has it; a key without a value counts as 0. The entry keeps its expiry.
+   * Atomically adds {@code delta} to a counter. The counter is stored as decimal text, compatible
+   * with {@link Codec#int64} and the Redis {@code INCR} command. An absent key counts as 0, and an
+   * existing entry keeps its expiration time.
    *
-   * @param delta what is added; negative to subtract
-   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the value is no such number,
-   *     {@link ErrorCode#TOO_LARGE} if the sum has more than 64 bits; nothing is then changed
+   * @param delta the amount to add, which may be negative
+   * @return the new value of the counter
+   * @throws KvException with {@link ErrorCode#CONDITION_FAILED} if the value is not a 64-bit
+   *     decimal integer, or {@link ErrorCode#TOO_LARGE} if the sum overflows; nothing is changed in
+   *     either case
    */
   default long increment(Bytes key, long delta) {
-    throw Unsupported.verb("increment");
+    throw Unsupported.operation("increment");
   }
 
   /**
-   * Adds bytes to the end of a value, atomically, and returns its length. A key without a value has
-   * these bytes then. The entry keeps its expiry.
+   * Atomically appends {@code suffix} to a value. An absent key is treated as an empty value, and
+   * an existing entry keeps its expiration time.
+   *
+   * @return the new length of the value in bytes
+   * @throws KvException with {@link ErrorCode#TOO_LARGE} if the result would exceed the value limit
    */
   default long append(Bytes key, Bytes suffix) {
-    throw Unsupported.verb("append");
+    throw Unsupported.operation("append");
   }
 
   /**
-   * Removes every entry of a range and returns how many there were. Large ranges are removed in
-   * several steps, each atomic; a failure between two of them has the outcome {@link
-   * Outcome#PARTIAL}, and the call may be repeated.
+   * Deletes all entries in a range, and returns how many were deleted.
+   *
+   * <p>The operation is not atomic as a whole: a large range is deleted in several steps. If a step
+   * fails after earlier ones have deleted entries, the outcome is {@link Outcome#PARTIAL}; repeat
+   * the call to delete the rest.
    */
   long deleteRange(KeyRange range);
 
   /**
-   * Writes and removes several entries together or not at all, and returns the version that all
-   * entries written by it have.
+   * Applies all writes of a batch atomically.
    *
-   * @throws KvException with {@link ErrorCode#CROSS_SHARD} if the keys belong to several routes
+   * <p>All keys in the batch must have the same <em>route</em>, the part of a key that determines
+   * its shard. In a keyspace that a write has created implicitly, all keys share one route by
+   * default, so any batch is allowed. A keyspace that is spread over several shards derives the
+   * route from the whole key, a prefix or a hash tag. Use {@link Kv#transact} to write atomically
+   * across routes or keyspaces.
+   *
+   * @return the version that all entries written by the batch share
+   * @throws KvException with {@link ErrorCode#CROSS_SHARD} if the keys have different routes
    */
   Version batch(Batch batch);
 
   /**
-   * Reads the first page of a scan; {@link Page#next} reads on. {@link ScanIterator} walks through
-   * all pages.
+   * Reads the first page of a scan. Pass {@link Page#next} to this method to read the following
+   * page, or use a {@link ScanIterator} to iterate over all entries.
    */
   Page scan(Scan scan);
 
-  /** Returns how many entries a range holds, counted one by one. */
+  /** Returns the number of entries in a range. Takes time proportional to that number. */
   long count(KeyRange range);
 
-  /** Tells what changes in a range from now on, as {@link #watch(KeyRange, WatchOptions)}. */
+  /** Watches a range for changes from now on; see {@link #watch(KeyRange, WatchOptions)}. */
   default Watch watch(KeyRange range) {
     return watch(range, WatchOptions.DEFAULT);
   }
 
   /**
-   * Tells every change of a range that happens after this call has returned, or after the token of
-   * the options. There need not be a keyspace yet.
+   * Opens a watch that streams every change to a range. It starts with the first change after this
+   * method returns, or just after the token given in the options. The keyspace need not exist yet.
    *
-   * @throws KvException INVALID_ARGUMENT if the token is none, NOT_FOUND if it is of another
-   *     keyspace or of one that was dropped; HISTORY_GONE if what comes after it is not kept any
-   *     more
+   * @return the watch, which the caller must close
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the token is malformed, {@link
+   *     ErrorCode#NOT_FOUND} if it belongs to a different or dropped keyspace, or {@link
+   *     ErrorCode#HISTORY_GONE} if the changes after it are no longer retained
    */
   default Watch watch(KeyRange range, WatchOptions options) {
-    throw Unsupported.verb("watch");
+    throw Unsupported.operation("watch");
   }
 
   /**
-   * Returns this keyspace with keys and values of the application's own types, as in {@code
-   * typed(Codec.utf8(), Codec.int64())}.
+   * Returns a view of this keyspace that converts keys and values with the given codecs, for
+   * example {@code typed(Codec.utf8(), Codec.int64())}.
    */
   default <K, V> TypedKeyspace<K, V> typed(Codec<K> keyCodec, Codec<V> valueCodec) {
     return new TypedKeyspace<>(this, new TypedCodecs<>(name(), keyCodec, valueCodec));

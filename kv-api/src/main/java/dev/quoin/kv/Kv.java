@@ -7,80 +7,107 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key-value store: an engine in this process, a server or a cluster, all seen alike. Thread-safe;
- * made once and shared. Closing it ends its calls with {@link ErrorCode#CLOSED}; whether it also
- * closes what it was made from is said where it is made.
+ * A key-value store. The same interface serves an embedded store ({@code EmbeddedKv} in kv-core)
+ * and a client of a server or cluster ({@code KvClient} in kv-client). Instances are thread-safe;
+ * create one and share it.
+ *
+ * <p><b>Durability</b> depends on the store. A write to an embedded store or a standalone node is
+ * as durable as the store is configured to be; by default, an embedded write survives a process
+ * crash but not a power loss. A Raft pool acknowledges a write once a majority of the replicas has
+ * it. For eventually consistent pools, see {@link Acknowledgement}.
  */
 public interface Kv extends AutoCloseable {
-  /** The keyspace that every cluster has. */
+  /**
+   * The name of the keyspace that every cluster is created with. In a cluster, its keys are spread
+   * over the shards by hash tag, as in Redis Cluster.
+   */
   String DEFAULT_KEYSPACE = "default";
 
   /**
-   * Returns the keyspace of this name: 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}, not
-   * beginning with a dot or a hyphen. Cheap, and the result may be kept. The first write makes the
-   * keyspace if it is new; until then nothing is found in it.
+   * Returns a handle to the named keyspace. This does no I/O, and the handle may be cached.
    *
-   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the name is not of this form
+   * <p>A keyspace that does not exist reads as empty, and is created by the first write that stores
+   * a value. In a cluster, a keyspace created this way lives in a single shard of the first pool.
+   * To spread it over several shards or choose a pool, create it first with {@code kv keyspace
+   * create}.
+   *
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}, not starting with a dot or a
+   *     hyphen
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the name is invalid
    */
   Keyspace keyspace(String name);
 
-  /** Returns the names of the keyspaces there are now, in order. */
+  /** Returns the names of all existing keyspaces, in sorted order. */
   Set<String> keyspaces();
 
   /**
-   * Runs a function as one transaction: what it reads is of one moment, at which all its writes
-   * happen, or none (strict serializability). If others change meanwhile what it has read, it is
-   * run again, so it must do nothing else that counts. Ends within the store's own time limit.
+   * Runs a function as a strictly serializable transaction, which may span keys and keyspaces.
    *
    * <pre>{@code
-   * kv.transact(tx -> {
-   *   long left = number(tx.get("accounts", from)) - amount;
+   * long balance = kv.transact(tx -> {
+   *   Entry source = tx.get("accounts", from).orElseThrow();
+   *   long left = Long.parseLong(source.value().toUtf8()) - amount;
    *   tx.put("accounts", from, utf8(Long.toString(left)));
    *   tx.increment("accounts", to, amount);
    *   return left;
    * });
    * }</pre>
    *
-   * @return what the function has returned at last
-   * @throws KvException CONFLICT, with a key, if others were faster until the time was up; IN_DOUBT
-   *     as for any write; and as the verbs of {@link Keyspace}. What the function throws is thrown
-   *     on, and nothing is written
+   * <p>Transactions are optimistic. The function runs on the calling thread without holding locks,
+   * and its writes are buffered. They are committed atomically if nothing that the function read
+   * has changed. Otherwise the function runs again, until the store's default timeout elapses, so
+   * <b>it must have no side effects</b>.
+   *
+   * <p>If the function throws an exception, nothing is written and the exception propagates to the
+   * caller. However, the function may first be run again if the data it read has changed.
+   *
+   * @return the result of the attempt that committed
+   * @throws KvException with {@link ErrorCode#CONFLICT} if every attempt conflicts, or for the same
+   *     reasons as a {@link Keyspace} operation. As with any write, the outcome may be {@link
+   *     Outcome#IN_DOUBT}.
    */
   default <T extends @Nullable Object> T transact(Function<Transaction, T> work) {
-    throw Unsupported.verb("transact");
+    throw Unsupported.operation("transact");
   }
 
   /**
-   * As {@link #transact(Function)}, but returns at once: the function runs, and blocks, on another
-   * thread.
+   * Runs {@link #transact(Function)} on a background thread, where the function may block.
+   * Cancelling the returned future does not stop a transaction that has started.
    */
   default <T extends @Nullable Object> CompletableFuture<T> transactAsync(
       Function<Transaction, T> work) {
-    return CompletableFuture.failedFuture(Unsupported.verb("transact"));
+    return CompletableFuture.failedFuture(Unsupported.operation("transact"));
   }
 
   /**
-   * Carries out a transaction that says beforehand all that it does. That a comparison does not
-   * hold is an answer, and no failure.
+   * Executes a compare-then-else transaction atomically, in a single request. A comparison that
+   * fails is not an error: it selects the alternative operations, and {@link
+   * TransactionResult#succeeded} is then false.
    *
-   * @throws KvException as the verbs of {@link Keyspace}; TOO_LARGE if it reads too much
+   * @throws KvException with {@link ErrorCode#TOO_LARGE} if the operations read more than 256 KiB
+   *     of values, or for the same reasons as a {@link Keyspace} operation
    */
   default TransactionResult transact(TransactionRequest request) {
-    throw Unsupported.verb("transact");
+    throw Unsupported.operation("transact");
   }
 
   /**
-   * Begins a lease, on which there are locks, elections, semaphores and entries that go with it.
-   * Close it before the store. Its locks are in the keyspace {@code locks}.
+   * Creates a lease, which provides locks, semaphores, leader elections and entries that disappear
+   * when this process fails. Close the lease before closing the store.
    *
-   * @param time how long it lasts without being renewed, at least 100 ms: how long others wait for
-   *     what somebody held who has died
+   * @param time how long the lease lasts without renewal, from 100 ms to 30 days. If this process
+   *     crashes, others wait up to this long for its locks.
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the time is out of range
    */
   default Lease lease(Duration time) {
-    throw Unsupported.verb("lease");
+    throw Unsupported.operation("lease");
   }
 
-  /** Ends this store. May be called twice. */
+  /**
+   * Closes this store. Later calls fail with {@link ErrorCode#CLOSED}, as may calls still in
+   * flight. By default this also closes the engine or transport that the store was created with.
+   * Calling this again has no effect.
+   */
   @Override
   void close();
 }

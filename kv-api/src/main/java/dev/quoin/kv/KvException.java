@@ -3,9 +3,12 @@ package dev.quoin.kv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure of a call, with a stable {@link ErrorCode} for programs, an {@link Outcome} that says
- * what may have happened to the data, and a message for people that carries the value that was
- * found and what was expected.
+ * Thrown when a store operation fails. Use {@link #code} to find out why it failed and {@link
+ * #outcome} to find out whether it may have changed data. The message is for people and may change
+ * between releases.
+ *
+ * <p>The {@linkplain dev.quoin.kv package documentation} lists the programming errors that throw
+ * standard JDK exceptions instead.
  */
 public class KvException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,44 +16,47 @@ public class KvException extends RuntimeException {
   private final ErrorCode code;
   private final Outcome outcome;
 
-  /** Makes a failure without a cause. */
+  /** Creates an exception without a cause. */
   public KvException(ErrorCode code, Outcome outcome, String message) {
     this(code, outcome, message, null);
   }
 
-  /** Makes a failure that was brought about by {@code cause}. */
+  /** Creates an exception with the given cause, which may be null. */
   public KvException(ErrorCode code, Outcome outcome, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.code = code;
     this.outcome = outcome;
   }
 
-  /** Returns a failure of which it is certain that nothing was changed. */
+  /** Returns an exception with the outcome {@link Outcome#NOT_APPLIED}. */
   public static KvException notApplied(ErrorCode code, String message) {
     return new KvException(code, Outcome.NOT_APPLIED, message);
   }
 
-  /** Returns a failure with a cause, of which it is certain that nothing was changed. */
+  /** Returns an exception with the outcome {@link Outcome#NOT_APPLIED} and the given cause. */
   public static KvException notApplied(ErrorCode code, String message, Throwable cause) {
     return new KvException(code, Outcome.NOT_APPLIED, message, cause);
   }
 
-  /** Returns a failure with a cause, after which the change may or may not be there. */
+  /** Returns an exception with the outcome {@link Outcome#IN_DOUBT} and the given cause. */
   public static KvException inDoubt(ErrorCode code, String message, Throwable cause) {
     return new KvException(code, Outcome.IN_DOUBT, message, cause);
   }
 
-  /** Returns why the call failed. */
+  /** Returns the reason for the failure. */
   public ErrorCode code() {
     return code;
   }
 
-  /** Returns what the failed call may have done. */
+  /** Returns whether the failed call may have changed data. */
   public Outcome outcome() {
     return outcome;
   }
 
-  /** Returns whether repeating the very same call is safe and may succeed. */
+  /**
+   * Returns whether retrying the call is both safe and useful: the outcome is {@link
+   * Outcome#NOT_APPLIED} and the code is {@linkplain ErrorCode#isRetryable transient}.
+   */
   public boolean isRetryable() {
     return outcome == Outcome.NOT_APPLIED && code.isRetryable();
   }

@@ -3,68 +3,86 @@ package dev.quoin.kv;
 import java.time.Duration;
 
 /**
- * A promise to be alive, and what depends on it: locks, permits, leaderships and entries. It is
- * renewed in the background. When it is closed all of that goes at once; when its process dies, or
- * reaches the store no more, within {@link #time}. Thread-safe.
+ * A lease that ties locks, semaphore permits, leaderships and entries to the life of this process.
+ * It is obtained from {@link Kv#lease} and renewed in the background. Closing it releases
+ * everything that it owns. If the process crashes or cannot reach the store, the store releases
+ * everything within {@link #time}. A lease that has ended cannot be revived; create a new one.
  *
  * <pre>{@code
  * try (Lease lease = kv.lease(Duration.ofSeconds(10));
- *     Hold held = lease.lock("billing").lock(Duration.ofMinutes(1))) {
- *   bill(held.token());
+ *     Hold hold = lease.lock("billing").lock(Duration.ofMinutes(1))) {
+ *   bill(hold.token());
  * }
  * }</pre>
  *
- * <p>Who is held up for longer than {@link #time} may find others in his place. {@link #isValid}
- * says so as soon as he goes on, yet nobody can ask and act at one moment: let what must never be
- * done by two compare {@link Hold#token}.
+ * <p>A process that pauses for longer than the lease time, for example during garbage collection,
+ * may lose its locks to other processes. {@link #isValid} detects this as soon as the process
+ * resumes, but a pause can also occur between that check and the next action. Where mutual
+ * exclusion is essential, have the protected resource check the {@linkplain Hold#token fencing
+ * token}.
+ *
+ * <p>Locks, semaphores and elections are stored in the keyspace {@code locks}, for which the caller
+ * needs read and write permission. Instances are thread-safe.
  */
 public interface Lease extends AutoCloseable {
-  /** Returns how long it lasts without being renewed. */
+  /** Returns how long this lease lasts without renewal, as passed to {@link Kv#lease}. */
   Duration time();
 
-  /** Returns whether it still lasts, by the clock of this process; asks nobody. */
+  /** Returns whether this lease is valid, based on the local clock. Does not contact the store. */
   boolean isValid();
 
-  /** Returns how long it lasts if it is not renewed any more; zero if it has ended. */
+  /** Returns how long this lease stays valid without another renewal, or zero if it has ended. */
   Duration remaining();
 
   /**
-   * Has a listener told once if the lease is lost: if it could not be renewed in time, or somebody
-   * has removed a lock of it. Told at once if that has happened; never when it is closed.
+   * Registers a listener that runs once if this lease is lost, either because it could not be
+   * renewed in time or because another client deleted one of its locks. If the lease is already
+   * lost, the listener runs right away. Closing the lease does not trigger the listener.
    *
-   * @param listener runs on a thread of its own, and may block
+   * @param listener runs on a background thread and may block
    */
   void onLost(Runnable listener);
 
   /**
-   * Writes a value that is there as long as the lease. If somebody else writes or removes the entry
-   * later, it is his, and the lease goes on without it.
+   * Writes an entry that is deleted when this lease ends. A later put or delete of the key through
+   * a {@link Keyspace} detaches the entry from the lease, and the lease stays valid.
    *
-   * @throws KvException CLOSED if the lease has ended; and as {@link Keyspace#put}
+   * @throws KvException with {@link ErrorCode#CLOSED} if the lease has ended, or for the same
+   *     reasons as {@link Keyspace#put}
    */
   void put(String keyspace, Bytes key, Bytes value);
 
   /**
-   * Returns the lock of a name, which is the same for all who call it so.
+   * Returns a handle to the named lock, without acquiring it. All clients of the store that use the
+   * same name share the lock.
    *
-   * @param name up to 200 bytes in UTF-8, without braces
+   * @param name 1 to 200 bytes in UTF-8, without curly braces
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the name is invalid
    */
   Lock lock(String name);
 
   /**
-   * Returns the semaphore of a name.
+   * Returns a handle to the named semaphore, without acquiring a permit.
    *
-   * @param permits how many may hold it at once, 1 to 1,000; all users should say the same
+   * @param name a name of the same form as for {@link #lock}
+   * @param permits the maximum number of holders, from 1 to 1,000. The store does not record this
+   *     number, so all clients must pass the same one.
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if an argument is invalid
    */
   Semaphore semaphore(String name, int permits);
 
-  /** Returns the election of a name. */
+  /**
+   * Returns a handle to the named election, without joining it.
+   *
+   * @param name a name of the same form as for {@link #lock}
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if the name is invalid
+   */
   Election election(String name);
 
   /**
-   * Ends it, and removes what depends on it. May be called twice.
+   * Ends this lease, releases its holds and deletes its entries. Calling this again has no effect.
    *
-   * @throws KvException if something could not be removed; it then goes within {@link #time}
+   * @throws KvException if something could not be released; it then expires within {@link #time}
    */
   @Override
   void close();

@@ -4,21 +4,29 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What one has at a time, of all who use the store. Who waits has it in the order in which they
- * came. It is not re-entrant: who has it and locks it again waits for himself. Thread-safe.
+ * A distributed mutual-exclusion lock, obtained from {@link Lease#lock}. The lock is fair: waiters
+ * acquire it in the order they queued. It is not reentrant, so a holder that locks it again blocks
+ * until the timeout. Instances are thread-safe.
  */
 public interface Lock {
-  /** Returns its name. */
+  /** Returns the name of this lock. */
   String name();
 
   /**
-   * Waits for the lock.
+   * Acquires the lock, waiting up to {@code timeout} for it. Transient failures are retried within
+   * that time.
    *
-   * @throws KvException DEADLINE_EXCEEDED if others had it all the time; CANCELLED if the thread is
-   *     interrupted; CLOSED if the lease ends
+   * @return the hold; close it to release the lock
+   * @throws KvException with {@link ErrorCode#DEADLINE_EXCEEDED} if the lock does not become free
+   *     in time, {@link ErrorCode#CANCELLED} if the thread is interrupted, or {@link
+   *     ErrorCode#CLOSED} if the lease ends
    */
   Hold lock(Duration timeout);
 
-  /** Takes the lock if nobody has it or waits for it. */
+  /**
+   * Acquires the lock if it has no holder and no waiters, and otherwise returns empty.
+   *
+   * @throws KvException with {@link ErrorCode#CLOSED} if the lease has ended
+   */
   Optional<Hold> tryLock();
 }

@@ -1,11 +1,14 @@
 package dev.quoin.kv;
 
-/** What a failed call may have done. Every {@link KvException} carries one. */
+/** Whether a failed call may have changed data. Every {@link KvException} has an outcome. */
 public enum Outcome {
-  /** Nothing was changed, and nothing will be: repeating the call is safe. */
+  /** The call had no effect and never will, so it is safe to retry. */
   NOT_APPLIED,
-  /** The change may have happened, may still happen, or may never: read before repeating it. */
+  /**
+   * The write may or may not have taken effect, and may still take effect later. Unless the write
+   * is idempotent, read the data before retrying.
+   */
   IN_DOUBT,
-  /** Some of the parts of a call over several shards or batches happened, the rest did not. */
+  /** A multi-step call such as {@link Keyspace#deleteRange} completed only some of its steps. */
   PARTIAL
 }

@@ -4,13 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a scan: entries in order, all read from one point in time, and how to go on.
+ * One page of a scan. Its entries are read from a single point in time (in a cluster, one for each
+ * shard), but different pages are read at different times.
  *
- * @param entries what was read
- * @param next the scan that reads on where this page ends, or {@code null} if this page is the last
+ * @param entries the entries, in scan order
+ * @param next the scan to pass to {@link Keyspace#scan} for the next page, or {@code null} if this
+ *     is the last page
  */
 public record Page(List<Entry> entries, @Nullable Scan next) {
-  /** Makes a page; the list is taken as it is if it is already immutable, else copied. */
+  /** Creates a page with an unmodifiable copy of the entries. */
   public Page {
     entries = List.copyOf(entries);
   }

@@ -5,9 +5,12 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Under which condition a put is to happen, and when the entry expires. Immutable. */
+/**
+ * Immutable options for a put: its condition, expiry and acknowledgement level. For example, {@code
+ * PutOptions.ifAbsent().expiresAfter(Duration.ofMinutes(5))}.
+ */
 public final class PutOptions {
-  /** Put, whatever is there; the entry stays. */
+  /** Options for an unconditional put of an entry that never expires. */
   public static final PutOptions ALWAYS = new PutOptions(null, false, Expiry.NEVER, null);
 
   private static final PutOptions IF_ABSENT = new PutOptions(null, true, Expiry.NEVER, null);
@@ -28,53 +31,57 @@ public final class PutOptions {
     this.acknowledgement = acknowledgement;
   }
 
-  /** Returns options under which a put happens only if the entry still has this version. */
+  /** Returns options that write only if the entry exists and has the given version. */
   public static PutOptions ifVersion(Version version) {
     return new PutOptions(Objects.requireNonNull(version, "version"), false, Expiry.NEVER, null);
   }
 
-  /** Returns options under which a put happens only if the key has no value. */
+  /** Returns options that write only if the key is absent. */
   public static PutOptions ifAbsent() {
     return IF_ABSENT;
   }
 
-  /** Returns the same condition, for an entry that is absent so long after the put. */
+  /**
+   * Returns a copy of these options with the given time to live.
+   *
+   * @throws IllegalArgumentException if {@code time} is zero or negative
+   */
   public PutOptions expiresAfter(Duration time) {
     return expires(Expiry.after(time));
   }
 
-  /** Returns the same condition, for an entry that is absent from this moment on. */
+  /** Returns a copy of these options that expires the entry at the given instant. */
   public PutOptions expiresAt(Instant moment) {
     return expires(Expiry.at(moment));
   }
 
-  /** Returns the same condition, for an entry with this expiry. */
-  public PutOptions expires(Expiry other) {
+  /** Returns a copy of these options with the given expiry. */
+  public PutOptions expires(Expiry newExpiry) {
     return new PutOptions(
-        ifVersion, ifAbsent, Objects.requireNonNull(other, "expiry"), acknowledgement);
+        ifVersion, ifAbsent, Objects.requireNonNull(newExpiry, "expiry"), acknowledgement);
   }
 
-  /** Returns the same options for a put that so many replicas have when it is acknowledged. */
-  public PutOptions acknowledged(Acknowledgement by) {
-    return new PutOptions(ifVersion, ifAbsent, expiry, Objects.requireNonNull(by, "by"));
+  /** Returns a copy of these options with the given acknowledgement level. */
+  public PutOptions acknowledged(Acknowledgement level) {
+    return new PutOptions(ifVersion, ifAbsent, expiry, Objects.requireNonNull(level, "level"));
   }
 
-  /** Returns who must have the write when it is acknowledged, or null for the pool's default. */
+  /** Returns the acknowledgement level, or {@code null} for the pool's default. */
   public @Nullable Acknowledgement acknowledgement() {
     return acknowledgement;
   }
 
-  /** Returns the version the entry must have, or {@code null} if none is asked for. */
+  /** Returns the version that the entry must have, or {@code null} if none is required. */
   public @Nullable Version expectedVersion() {
     return ifVersion;
   }
 
-  /** Returns whether the key must have no value. */
+  /** Returns whether the put requires the key to be absent. */
   public boolean mustBeAbsent() {
     return ifAbsent;
   }
 
-  /** Returns when the entry expires. */
+  /** Returns the expiry of the written entry, which is {@link Expiry#NEVER} by default. */
   public Expiry expiry() {
     return expiry;
   }

@@ -3,9 +3,9 @@ package dev.quoin.kv;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How a read is to be done. Immutable. */
+/** Immutable options for a read. */
 public final class ReadOptions {
-  /** The pool's own default consistency. */
+  /** Options that use the default {@link Consistency} of the keyspace's pool. */
   public static final ReadOptions DEFAULT = new ReadOptions(null);
 
   private final @Nullable Consistency consistency;
@@ -14,12 +14,12 @@ public final class ReadOptions {
     this.consistency = consistency;
   }
 
-  /** Returns options that ask for {@code consistency}. */
+  /** Returns options that read at the given consistency level. */
   public static ReadOptions of(Consistency consistency) {
     return new ReadOptions(Objects.requireNonNull(consistency, "consistency"));
   }
 
-  /** Returns the consistency asked for, or {@code null} for the pool's default. */
+  /** Returns the consistency level, or {@code null} for the pool's default. */
   public @Nullable Consistency consistency() {
     return consistency;
   }

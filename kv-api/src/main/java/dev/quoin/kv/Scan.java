@@ -3,12 +3,13 @@ package dev.quoin.kv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a scan is to read: a range of keys, in which direction, how much of it, and in pages of what
- * size. Immutable; the {@code with…} forms are read as {@code
- * Scan.prefix(utf8("user:")).reversed().limit(10)}.
+ * An immutable description of a range scan: its keys, direction, limit and page size. Methods that
+ * change a property return a new scan, so calls can be chained: {@code
+ * Scan.prefix(utf8("user:")).reversed().limit(10)}. Run a scan with {@link Keyspace#scan} or a
+ * {@link ScanIterator}.
  */
 public final class Scan {
-  /** The size of a page unless told otherwise: 1 MiB of keys and values. */
+  /** The default page size: 1 MiB of keys and values. */
   public static final int DEFAULT_PAGE_BYTES = 1 << 20;
 
   private static final Scan ALL =
@@ -37,33 +38,33 @@ public final class Scan {
     this.readOptions = readOptions;
   }
 
-  /** Returns a scan of all keys in ascending order. */
+  /** Returns an ascending scan of all keys. */
   public static Scan all() {
     return ALL;
   }
 
-  /** Returns a scan of the keys in {@code range} in ascending order. */
+  /** Returns an ascending scan of the keys in {@code range}. */
   public static Scan range(KeyRange range) {
     return ALL.within(range);
   }
 
-  /** Returns a scan of the keys that start with {@code prefix} in ascending order. */
+  /** Returns an ascending scan of the keys that start with {@code prefix}. */
   public static Scan prefix(Bytes prefix) {
     return ALL.within(KeyRange.prefix(prefix));
   }
 
-  /** Returns the same scan over another range. */
+  /** Returns a copy of this scan with its range replaced. */
   public Scan within(KeyRange newRange) {
     return new Scan(newRange, reverse, limit, pageBytes, keysOnly, readOptions);
   }
 
-  /** Returns the same scan in the opposite order. */
+  /** Returns a copy of this scan that runs in the opposite direction. */
   public Scan reversed() {
     return new Scan(range, !reverse, limit, pageBytes, keysOnly, readOptions);
   }
 
   /**
-   * Returns the same scan that ends after {@code entries} entries, over all its pages.
+   * Returns a copy of this scan that reads at most the given number of entries across all pages.
    *
    * @throws IllegalArgumentException if {@code entries} is negative
    */
@@ -75,8 +76,8 @@ public final class Scan {
   }
 
   /**
-   * Returns the same scan in pages of about {@code bytes} of keys and values. A page holds at least
-   * one entry, however large.
+   * Returns a copy of this scan with pages of about the given size, counting keys and values. A
+   * server may return smaller pages. An entry larger than the page size is still returned whole.
    *
    * @throws IllegalArgumentException if {@code bytes} is not positive
    */
@@ -87,49 +88,50 @@ public final class Scan {
     return new Scan(range, reverse, limit, bytes, keysOnly, readOptions);
   }
 
-  /** Returns the same scan without values: every {@link Entry#value} will be empty. */
+  /** Returns a copy of this scan that omits values, so every {@link Entry#value} is empty. */
   public Scan keysOnly() {
     return new Scan(range, reverse, limit, pageBytes, true, readOptions);
   }
 
-  /** Returns the same scan read with {@code options}. */
+  /** Returns a copy of this scan with the given read options. */
   public Scan with(ReadOptions options) {
     return new Scan(range, reverse, limit, pageBytes, keysOnly, options);
   }
 
-  /** Returns the keys to be read. */
+  /** Returns the range of keys to scan. */
   public KeyRange range() {
     return range;
   }
 
-  /** Returns whether the order is descending. */
+  /** Returns whether the scan runs in descending key order. */
   public boolean isReverse() {
     return reverse;
   }
 
-  /** Returns how many entries are read at most. */
+  /** Returns the maximum number of entries, or {@code Long.MAX_VALUE} if there is no limit. */
   public long limit() {
     return limit;
   }
 
-  /** Returns the size of a page in bytes of keys and values. */
+  /** Returns the approximate page size, in bytes of keys and values. */
   public int pageBytes() {
     return pageBytes;
   }
 
-  /** Returns whether values are left out. */
+  /** Returns whether values are omitted. */
   public boolean isKeysOnly() {
     return keysOnly;
   }
 
-  /** Returns how the entries are to be read. */
+  /** Returns the read options. */
   public ReadOptions readOptions() {
     return readOptions;
   }
 
   /**
-   * Returns the rest of this scan after a page of {@code count} entries that ended with {@code
-   * last}, for implementations of this API; {@code null} if the limit is reached.
+   * Returns the remainder of this scan after a page of {@code count} entries whose final key is
+   * {@code last}, or {@code null} if the limit is reached. This method is for implementations of
+   * the API; applications use {@link Page#next}.
    */
   public @Nullable Scan after(Bytes last, long count) {
     long left = limit == Long.MAX_VALUE ? limit : limit - count;

@@ -6,8 +6,10 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through all entries of a scan, page by page. Holds no resource, so there is nothing to
- * close; every page is read when it is needed and is its own point in time. For one thread.
+ * An iterator over all entries of a scan. It fetches pages on demand, so {@link #hasNext} and
+ * {@link #next} may block and may throw {@link KvException}. Each page is read at a different point
+ * in time, so the iteration is not a snapshot. The iterator holds no resources and is not
+ * thread-safe.
  */
 public final class ScanIterator implements Iterator<Entry> {
   private final Keyspace keyspace;
@@ -15,7 +17,7 @@ public final class ScanIterator implements Iterator<Entry> {
   private List<Entry> page = List.of();
   private int position;
 
-  /** Makes an iterator at the beginning of {@code scan}; nothing is read yet. */
+  /** Creates an iterator at the start of {@code scan}, without reading anything yet. */
   public ScanIterator(Keyspace keyspace, Scan scan) {
     this.keyspace = keyspace;
     this.next = scan;
@@ -35,7 +37,7 @@ public final class ScanIterator implements Iterator<Entry> {
   @Override
   public Entry next() {
     if (!hasNext()) {
-      throw new NoSuchElementException("the scan has ended");
+      throw new NoSuchElementException("the scan has no more entries");
     }
     return page.get(position++);
   }

@@ -4,19 +4,29 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a number of holders have at a time. Who waits has a permit in the order in which they came;
- * that of a holder who dies is free again within {@link Lease#time}. Thread-safe.
+ * A distributed counting semaphore, obtained from {@link Lease#semaphore}. Waiters receive permits
+ * in the order they queued. If a holder crashes, its permit becomes free within its {@linkplain
+ * Lease#time lease time}. Instances are thread-safe.
  */
 public interface Semaphore {
-  /** Returns its name. */
+  /** Returns the name of this semaphore. */
   String name();
 
-  /** Returns how many may hold it at once. */
+  /** Returns the total number of permits, including those that are currently held. */
   int permits();
 
-  /** Waits for a permit; fails as {@link Lock#lock}. */
+  /**
+   * Acquires one permit, waiting up to {@code timeout} for it.
+   *
+   * @return the permit; close it to release it
+   * @throws KvException for the same reasons as {@link Lock#lock}
+   */
   Hold acquire(Duration timeout);
 
-  /** Takes a permit if there is one for which nobody waits. */
+  /**
+   * Acquires a permit if one is free and not claimed by a waiter, and otherwise returns empty.
+   *
+   * @throws KvException with {@link ErrorCode#CLOSED} if the lease has ended
+   */
   Optional<Hold> tryAcquire();
 }

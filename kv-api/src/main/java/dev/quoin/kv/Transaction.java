@@ -5,35 +5,43 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a function given to {@link Kv#transact} reads and writes: entries of any keyspaces. Writes
- * are kept until the function has ended, and happen together then, if nothing that it has read was
- * changed meanwhile. It sees its own writes; an entry that it has written has the version 0.0 until
- * then. For the one thread that runs the function, and only until it ends.
+ * The handle through which a function passed to {@link Kv#transact(java.util.function.Function)}
+ * reads and writes entries in any keyspace.
+ *
+ * <p>Writes are buffered until the function returns, so an invalid key or value is reported only at
+ * commit. Reads see the transaction's own writes; an uncommitted entry has the placeholder version
+ * 0.0. Until the commit validates them, separate reads may be inconsistent with each other.
+ *
+ * <p>A transaction is not thread-safe. Using it after its function has returned throws {@link
+ * IllegalStateException}.
  */
 public interface Transaction {
-  /** Returns the entry of a key, or empty if there is none. */
+  /** Returns the entry for a key, or empty if it is absent. */
   Optional<Entry> get(String keyspace, Bytes key);
 
-  /** Returns the entries of those keys that have one, in the order of the keys. */
+  /** Returns the entries that exist for the given keys, in the iteration order of the keys. */
   Map<Bytes, Entry> getAll(String keyspace, Collection<Bytes> keys);
 
-  /** Reads a page of a range, as {@link Keyspace#scan}; keys that appear in it are a change too. */
+  /**
+   * Reads one page of a scan, ignoring the scan's read options. Any concurrent change within the
+   * range that the page covers, including an insert, conflicts with this transaction.
+   */
   Page scan(String keyspace, Scan scan);
 
-  /** Writes a value. */
+  /** Writes a value that never expires. */
   default void put(String keyspace, Bytes key, Bytes value) {
     put(keyspace, key, value, Expiry.NEVER);
   }
 
-  /** Writes a value that expires. */
+  /** Writes a value with the given expiry. */
   void put(String keyspace, Bytes key, Bytes value, Expiry expiry);
 
-  /** Removes an entry, if there is one. */
+  /** Deletes an entry if it exists. */
   void delete(String keyspace, Bytes key);
 
   /**
-   * Adds to the number that a value is, or to 0, as {@link Keyspace#increment}. Other transactions
-   * may do so at the same time, as this does not read the sum: {@link #get} does.
+   * Adds {@code delta} to a counter, like {@link Keyspace#increment}. This does not read the
+   * counter, so concurrent increments do not conflict unless the transaction also reads the key.
    */
   void increment(String keyspace, Bytes key, long delta);
 }

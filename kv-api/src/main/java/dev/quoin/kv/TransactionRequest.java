@@ -6,8 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that says beforehand all that it does: if every comparison holds, some operations,
- * else others. Immutable.
+ * An immutable compare-then-else transaction for {@link Kv#transact(TransactionRequest)}. If all
+ * its comparisons are true, the store executes one list of operations, and otherwise the
+ * alternative list.
  *
  * <pre>{@code
  * TransactionRequest.builder()
@@ -28,83 +29,83 @@ public final class TransactionRequest {
     this.alternative = List.copyOf(builder.alternative);
   }
 
-  /** Returns an empty builder. */
+  /** Returns a new, empty builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Returns what must hold. */
+  /** Returns the comparisons that decide which operations are executed. */
   public List<Comparison> comparisons() {
     return comparisons;
   }
 
-  /** Returns what is done if all comparisons hold, in this order. */
+  /** Returns the operations that are executed, in order, if all comparisons are true. */
   public List<Operation> operations() {
     return operations;
   }
 
-  /** Returns what is done otherwise. */
+  /** Returns the operations that are executed, in order, if any comparison is false. */
   public List<Operation> alternative() {
     return alternative;
   }
 
   /**
-   * What must hold of an entry.
+   * A condition on the version of one entry.
    *
-   * @param keyspace the keyspace
+   * @param keyspace the name of the keyspace
    * @param key the key
-   * @param version the version that it must have, or null if there must be none
+   * @param version the version that the entry must have, or {@code null} if the key must be absent
    */
   public record Comparison(String keyspace, Bytes key, @Nullable Version version) {
-    /** Refuses null where it arises. */
+    /** Creates a comparison, throwing {@link NullPointerException} for a null keyspace or key. */
     public Comparison {
       Objects.requireNonNull(keyspace, "keyspace");
       Objects.requireNonNull(key, "key");
     }
   }
 
-  /** One thing that is done. */
+  /** A read or write of one key. A read sees the writes of earlier operations in the list. */
   public sealed interface Operation {
-    /** Returns the keyspace. */
+    /** Returns the name of the keyspace. */
     String keyspace();
 
     /** Returns the key. */
     Bytes key();
 
-    /** Returns the read of an entry. */
+    /** Returns an operation that reads an entry into {@link TransactionResult#entries}. */
     static Operation get(String keyspace, Bytes key) {
       return new Get(keyspace, key);
     }
 
-    /** Returns the write of a value. */
+    /** Returns an operation that writes a value that never expires. See {@link Put} for expiry. */
     static Operation put(String keyspace, Bytes key, Bytes value) {
       return new Put(keyspace, key, value, Expiry.NEVER);
     }
 
-    /** Returns the removal of an entry, if there is one. */
+    /** Returns an operation that deletes an entry if it exists. */
     static Operation delete(String keyspace, Bytes key) {
       return new Delete(keyspace, key);
     }
 
-    /** Returns the addition to the number that a value is, or to 0. */
+    /** Returns an operation that adds to a counter, like {@link Keyspace#increment}. */
     static Operation increment(String keyspace, Bytes key, long delta) {
       return new Increment(keyspace, key, delta);
     }
   }
 
-  /** See {@link Operation#get}. */
+  /** An operation that reads an entry. */
   public record Get(String keyspace, Bytes key) implements Operation {}
 
-  /** See {@link Operation#put}; the value expires if it is told when. */
+  /** An operation that writes a value with the given expiry. */
   public record Put(String keyspace, Bytes key, Bytes value, Expiry expiry) implements Operation {}
 
-  /** See {@link Operation#delete}. */
+  /** An operation that deletes an entry if it exists. */
   public record Delete(String keyspace, Bytes key) implements Operation {}
 
-  /** See {@link Operation#increment}. */
+  /** An operation that adds {@code delta} to a counter, like {@link Keyspace#increment}. */
   public record Increment(String keyspace, Bytes key, long delta) implements Operation {}
 
-  /** Collects the parts. Not safe for use by several threads. */
+  /** A builder of transaction requests. Not thread-safe. */
   public static final class Builder {
     private final List<Comparison> comparisons = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
@@ -112,31 +113,31 @@ public final class TransactionRequest {
 
     private Builder() {}
 
-    /** Demands that an entry has this version. */
+    /** Adds a comparison that is true if the entry exists and has the given version. */
     public Builder ifVersion(String keyspace, Bytes key, Version version) {
       comparisons.add(new Comparison(keyspace, key, Objects.requireNonNull(version, "version")));
       return this;
     }
 
-    /** Demands that there is no such entry. */
+    /** Adds a comparison that is true if the key is absent. */
     public Builder ifAbsent(String keyspace, Bytes key) {
       comparisons.add(new Comparison(keyspace, key, null));
       return this;
     }
 
-    /** Adds what is done if all comparisons hold. */
+    /** Adds operations to execute if all comparisons are true. */
     public Builder then(Operation... added) {
       operations.addAll(List.of(added));
       return this;
     }
 
-    /** Adds what is done otherwise. */
+    /** Adds operations to execute if any comparison is false. */
     public Builder otherwise(Operation... added) {
       alternative.addAll(List.of(added));
       return this;
     }
 
-    /** Returns the transaction of what was added so far. */
+    /** Returns a request with the comparisons and operations added so far. */
     public TransactionRequest build() {
       return new TransactionRequest(this);
     }

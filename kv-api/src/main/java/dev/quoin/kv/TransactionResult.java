@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of a {@link TransactionRequest}.
+ * The result of a {@link TransactionRequest}.
  *
- * @param succeeded whether all comparisons held
- * @param entries for each operation that was done, in order: what a get has found, and empty for
- *     what writes
+ * @param succeeded true if all comparisons were true, or false if the alternative was executed
+ * @param entries one element for each executed operation, in order: the entry that a get found, or
+ *     empty for an absent key and for every write
  */
 public record TransactionResult(boolean succeeded, List<Optional<Entry>> entries) {
-  /** Keeps a copy. */
+  /** Creates a result with an unmodifiable copy of the entries. */
   public TransactionResult {
     entries = List.copyOf(entries);
   }

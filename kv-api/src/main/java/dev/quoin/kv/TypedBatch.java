@@ -1,6 +1,6 @@
 package dev.quoin.kv;
 
-/** Collects the writes of {@link TypedKeyspace#batch}. For one thread. */
+/** Collects the writes for {@link TypedKeyspace#batch}. Not thread-safe. */
 public final class TypedBatch<K, V> {
   private final TypedCodecs<K, V> codecs;
   private final Batch.Builder writes = Batch.builder();
@@ -9,13 +9,13 @@ public final class TypedBatch<K, V> {
     this.codecs = codecs;
   }
 
-  /** Adds the write of a value. */
+  /** Adds a put of {@code value} under {@code key}. */
   public TypedBatch<K, V> put(K key, V value) {
     writes.put(codecs.key(key), codecs.value(value));
     return this;
   }
 
-  /** Adds the removal of a key. */
+  /** Adds a delete of {@code key}. */
   public TypedBatch<K, V> delete(K key) {
     writes.delete(codecs.key(key));
     return this;

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Both codecs of a typed keyspace, and its name for the message when one of them cannot read. */
+/** The key and value codecs of a typed keyspace, with the keyspace's name for error messages. */
 record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
   TypedCodecs {
     Objects.requireNonNull(keys, "keyCodec");
@@ -43,7 +43,7 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
     return all.stream().map(this::key).toList();
   }
 
-  /** Returns what was found in the same order. */
+  /** Decodes the entries, preserving their order. */
   Map<K, TypedEntry<K, V>> entries(Map<Bytes, Entry> found) {
     Map<K, TypedEntry<K, V>> entries = new LinkedHashMap<>();
     found.values().forEach(entry -> entries.put(key(entry), entry(entry)));
@@ -56,14 +56,14 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
     return batch.build();
   }
 
-  /** Without its values a scan has nothing that the codec could read. */
+  /** Rejects a keys-only scan, whose empty values the value codec could not decode. */
   Scan withValues(Scan scan) {
     if (scan.isKeysOnly()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "keyspace "
               + keyspace
-              + ": a scan of keys only (expected: one with values; keys(scan) reads keys alone)");
+              + ": cannot decode the entries of a keys-only scan; use keys(scan) instead");
     }
     return scan;
   }
@@ -84,7 +84,8 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
   private KvException unreadable(Bytes key, Bytes bytes, String what, RuntimeException cause) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        "keyspace %s, key %s: %s of %s bytes that its codec cannot read (expected: one it wrote)"
+        ("keyspace %s, key %s: %s of %s bytes that its codec cannot read;"
+                + " check that the entry was written with the same codec")
             .formatted(keyspace, key, what, bytes.length()),
         cause);
   }

@@ -1,10 +1,10 @@
 package dev.quoin.kv;
 
 /**
- * An {@link Entry} of a {@link TypedKeyspace}.
+ * An {@link Entry} with a decoded key and value.
  *
  * @param key the key
  * @param value the value
- * @param version the state that was read, to be handed back in a conditional write
+ * @param version the version, for use in a conditional write
  */
 public record TypedEntry<K, V>(K key, V value, Version version) {}

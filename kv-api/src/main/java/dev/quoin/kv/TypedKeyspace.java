@@ -13,15 +13,16 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A {@link Keyspace} whose keys and values are of types of the application, by a {@link Codec} for
- * each. The verbs are those of the keyspace, and promise the same.
+ * A view of a {@link Keyspace} that converts keys and values with a {@link Codec} for each. Obtain
+ * one from {@link Keyspace#typed}. Its operations give the same guarantees as those of the
+ * underlying keyspace, and instances are thread-safe.
  *
- * <p>An entry that a codec cannot read fails the call with {@link ErrorCode#INVALID_ARGUMENT} and a
- * message that names keyspace and key. Other programs may see the same entries through other codecs
- * or as bytes. Safe for use by any number of threads.
+ * <p>The store does not record which codecs were used, so other programs may access the same
+ * entries with different codecs or as bytes. Reading an entry that cannot be decoded fails with
+ * {@link ErrorCode#INVALID_ARGUMENT} and a message that names the keyspace and the key.
  *
- * @param <K> the type of the keys
- * @param <V> the type of the values
+ * @param <K> the type of keys
+ * @param <V> the type of values
  */
 public final class TypedKeyspace<K, V> {
   private final Keyspace keyspace;
@@ -32,142 +33,156 @@ public final class TypedKeyspace<K, V> {
     this.codecs = codecs;
   }
 
-  /** Returns the same entries as bytes. */
+  /** Returns the underlying keyspace, which exposes the same entries as bytes. */
   public Keyspace keyspace() {
     return keyspace;
   }
 
-  /** As {@link Keyspace#withTimeout}. */
+  /** Returns a view with a different time limit; see {@link Keyspace#withTimeout}. */
   public TypedKeyspace<K, V> withTimeout(Duration timeout) {
     return new TypedKeyspace<>(keyspace.withTimeout(timeout), codecs);
   }
 
-  /** Returns the same keyspace, with the same deadline, through calls that do not block. */
+  /** Returns an asynchronous view of this keyspace, with the same codecs and time limit. */
   public AsyncTypedKeyspace<K, V> async() {
     return new AsyncTypedKeyspace<>(keyspace.async(), codecs);
   }
 
-  /** As {@link Keyspace#get(Bytes)}. */
+  /** Returns the entry for a key, or empty if it is absent; see {@link Keyspace#get(Bytes)}. */
   public Optional<TypedEntry<K, V>> get(K key) {
     return get(key, ReadOptions.DEFAULT);
   }
 
-  /** As {@link Keyspace#get(Bytes, ReadOptions)}. */
+  /** Reads an entry with the given options; see {@link Keyspace#get(Bytes, ReadOptions)}. */
   public Optional<TypedEntry<K, V>> get(K key, ReadOptions options) {
     return keyspace.get(codecs.key(key), options).map(codecs::entry);
   }
 
-  /** Returns whether there is an entry, of which the codec need not be able to read the value. */
+  /** Returns whether the key exists, without decoding its value. */
   boolean contains(K key) {
     return keyspace.get(codecs.key(key)).isPresent();
   }
 
-  /** As {@link Keyspace#getAll(Collection)}. */
+  /** Reads several entries; see {@link Keyspace#getAll(Collection)}. */
   public Map<K, TypedEntry<K, V>> getAll(Collection<? extends K> keys) {
     return getAll(keys, ReadOptions.DEFAULT);
   }
 
-  /** As {@link Keyspace#getAll(Collection, ReadOptions)}. */
+  /** Reads several entries; see {@link Keyspace#getAll(Collection, ReadOptions)}. */
   public Map<K, TypedEntry<K, V>> getAll(Collection<? extends K> keys, ReadOptions options) {
     return codecs.entries(keyspace.getAll(codecs.keys(keys), options));
   }
 
-  /** As {@link Keyspace#put(Bytes, Bytes)}. */
+  /** Writes a value unconditionally; see {@link Keyspace#put(Bytes, Bytes)}. */
   public Version put(K key, V value) {
     return put(key, value, PutOptions.ALWAYS);
   }
 
-  /** As {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
+  /** Writes a value with the given options; see {@link Keyspace#put(Bytes, Bytes, PutOptions)}. */
   public Version put(K key, V value, PutOptions options) {
     return keyspace.put(codecs.key(key), codecs.value(value), options);
   }
 
-  /** As {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
+  /** Writes if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
   public Optional<Version> putIfAbsent(K key, V value, Expiry expiry) {
     return keyspace.putIfAbsent(codecs.key(key), codecs.value(value), expiry);
   }
 
-  /** As {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
+  /** Writes a value if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */
   public Optional<Version> putIfAbsent(K key, V value) {
     return keyspace.putIfAbsent(codecs.key(key), codecs.value(value));
   }
 
-  /** As {@link Keyspace#compareAndSet}. */
+  /** Writes a value if the entry has the expected version; see {@link Keyspace#compareAndSet}. */
   public Optional<Version> compareAndSet(K key, Version expected, V value) {
     return keyspace.compareAndSet(codecs.key(key), expected, codecs.value(value));
   }
 
-  /** As {@link Keyspace#delete(Bytes)}. */
+  /** Deletes an entry, and returns whether it existed; see {@link Keyspace#delete(Bytes)}. */
   public boolean delete(K key) {
     return delete(key, DeleteOptions.ALWAYS);
   }
 
-  /** As {@link Keyspace#delete(Bytes, DeleteOptions)}. */
+  /** Deletes an entry with the given options; see {@link Keyspace#delete(Bytes, DeleteOptions)}. */
   public boolean delete(K key, DeleteOptions options) {
     return keyspace.delete(codecs.key(key), options);
   }
 
-  /** As {@link Keyspace#expiry}. */
+  /** Returns when an entry expires; see {@link Keyspace#expiry}. */
   public Optional<Instant> expiry(K key) {
     return keyspace.expiry(codecs.key(key));
   }
 
-  /** As {@link Keyspace#expire}. */
+  /** Sets or clears the expiration time of an entry; see {@link Keyspace#expire}. */
   public boolean expire(K key, Expiry expiry) {
     return keyspace.expire(codecs.key(key), expiry);
   }
 
-  /** As {@link Keyspace#increment}; the value is one that {@link Codec#int64} reads. */
+  /**
+   * Atomically adds to a counter; see {@link Keyspace#increment}. This bypasses the value codec:
+   * the counter is always stored in the format of {@link Codec#int64}.
+   */
   public long increment(K key, long delta) {
     return keyspace.increment(codecs.key(key), delta);
   }
 
-  /** As {@link Keyspace#deleteRange}. */
+  /** Deletes all entries in a range; see {@link Keyspace#deleteRange} and {@link #range}. */
   public long deleteRange(KeyRange range) {
     return keyspace.deleteRange(range);
   }
 
   /**
-   * As {@link Keyspace#batch}, of the writes that {@code writes} adds: {@code batch(b -> b.put(k1,
-   * v1).delete(k2))}.
+   * Atomically applies the writes that {@code writes} adds to a batch, for example {@code batch(b
+   * -> b.put(k1, v1).delete(k2))}. See {@link Keyspace#batch}.
    */
   public Version batch(Consumer<? super TypedBatch<K, V>> writes) {
     return keyspace.batch(codecs.batch(writes));
   }
 
   /**
-   * Returns the range from {@code from} (inclusive) to {@code to} (exclusive), in the order of the
-   * bytes that the codec writes.
+   * Returns the range from {@code from} (inclusive) to {@code to} (exclusive). Keys are compared by
+   * their encoded bytes.
    */
   public KeyRange range(K from, K to) {
     return KeyRange.of(codecs.key(from), codecs.key(to));
   }
 
-  /** As {@link Keyspace#count}. */
+  /** Returns the number of entries in a range; see {@link Keyspace#count}. */
   public long count(KeyRange range) {
     return keyspace.count(range);
   }
 
-  /** As {@link Keyspace#scan}; {@link #stream(Scan)} walks through all pages. */
+  /**
+   * Reads the first page of a scan; see {@link Keyspace#scan}. Use {@link #stream(Scan)} to read
+   * all pages.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} for a keys-only scan; use {@link
+   *     #keys}
+   */
   public TypedPage<K, V> scan(Scan scan) {
     return codecs.page(keyspace.scan(codecs.withValues(scan)));
   }
 
-  /** Returns all entries in the order of their keys, as {@link #stream(Scan)} does. */
+  /** Returns a stream of all entries in key order; see {@link #stream(Scan)}. */
   public Stream<TypedEntry<K, V>> stream() {
     return stream(Scan.all());
   }
 
   /**
-   * Returns the entries of a scan. Its pages are read as the stream comes to them. Each is its own
-   * point in time: what is written meanwhile behind the place that was reached is seen, and what
-   * was there all the time is seen once. The stream holds nothing, so that it need not be closed.
+   * Returns a stream of the entries of a scan. It fetches pages lazily and need not be closed.
+   *
+   * <p>The stream is weakly consistent, because each page is read at a different time. An entry
+   * that exists throughout the scan appears exactly once, and a concurrent write is visible if it
+   * affects a page that has not been fetched yet.
+   *
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} for a keys-only scan; use {@link
+   *     #keys}
    */
   public Stream<TypedEntry<K, V>> stream(Scan scan) {
     return entries(codecs.withValues(scan)).map(codecs::entry);
   }
 
-  /** Returns the keys of a scan, as {@link #stream(Scan)} does; no value is read. */
+  /** Returns a stream of the keys of a scan, without fetching values; see {@link #stream(Scan)}. */
   public Stream<K> keys(Scan scan) {
     return entries(scan.keysOnly()).map(codecs::key);
   }
@@ -178,34 +193,34 @@ public final class TypedKeyspace<K, V> {
         Spliterators.spliteratorUnknownSize(new ScanIterator(keyspace, scan), order), false);
   }
 
-  /**
-   * Returns this keyspace as a map whose entries keep the expiry they have, as {@link
-   * #asMap(Expiry)} does.
-   */
+  /** Returns a map view whose writes keep existing expiration times; see {@link #asMap(Expiry)}. */
   public ConcurrentMap<K, V> asMap() {
     return asMap(Expiry.KEPT);
   }
 
   /**
-   * Returns this keyspace as a map, for code that knows no other. Whatever changes one entry is
-   * atomic, by the version of what it read: {@code compute} and its like call their function again
-   * if somebody else wrote meanwhile. What it costs:
+   * Returns a view of this keyspace as a {@link ConcurrentMap}, for code that expects a map. The
+   * map does not permit null keys or values, and any of its methods may block or throw {@link
+   * KvException}.
+   *
+   * <p>Each update of a single entry is atomic. It reads the entry and then writes on the condition
+   * that the version is unchanged, retrying after a concurrent write. The function passed to {@code
+   * compute}, {@code merge} and similar methods may therefore run more than once. The costs are:
    *
    * <ul>
-   *   <li>{@code get} and {@code containsKey}: one read.
-   *   <li>{@code put}, {@code remove}, {@code replace}, {@code compute}, {@code merge} and the
-   *       like: a read and a write, as they tell what was there before; again for each time that
-   *       somebody was faster. {@link #put(Object, Object)} and {@link #delete(Object)} are one
-   *       write, and so is each entry of {@code putAll}.
-   *   <li>{@code size}: counts the entries one by one. {@code isEmpty} reads one.
-   *   <li>Iterators read page by page, as {@link #stream(Scan)} does; {@code containsValue}, {@code
-   *       equals} and {@code hashCode} read everything.
+   *   <li>{@code get}, {@code containsKey} and {@code isEmpty}: one read.
+   *   <li>{@code put}, {@code remove}, {@code replace}, {@code compute}, {@code merge} and similar:
+   *       one read and one write per attempt. If you do not need the previous value, {@link
+   *       #put(Object, Object)} and {@link #delete(Object)} on this keyspace need only the write.
+   *   <li>{@code putAll}: one write per entry.
+   *   <li>{@code size}, {@code containsValue}, {@code equals} and {@code hashCode}: a scan of the
+   *       whole keyspace. Iterators fetch pages lazily, like {@link #stream(Scan)}.
    * </ul>
    *
-   * <p>The entries of the map cannot be set. Removing one by an iterator leaves it where it is if
-   * it was written since.
+   * <p>Map entries do not support {@code setValue}. Removing an entry or a value through an
+   * iterator has no effect if the entry has been written since the iterator read it.
    *
-   * @param expiry of every entry that is written through the map
+   * @param expiry the expiry of every entry written through the map
    */
   public ConcurrentMap<K, V> asMap(Expiry expiry) {
     return new TypedMap<>(this, expiry);

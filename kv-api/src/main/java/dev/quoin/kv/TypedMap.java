@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link TypedKeyspace#asMap} returns. */
+/** The map view returned by {@link TypedKeyspace#asMap}. */
 final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private final TypedKeyspace<K, V> keyspace;
   private volatile Expiry expiry;
@@ -30,12 +30,12 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     this.expiry = expiry;
   }
 
-  /** What was there before a change, and what after it; null for no entry. */
+  /** The value of an entry before and after an update; null means absent. */
   private record Change<V>(@Nullable V before, @Nullable V after) {}
 
   /**
-   * Changes an entry to what {@code next} makes of it, if it is as {@code when} says, and begins
-   * anew if it was written since it was read.
+   * If the current value satisfies {@code when}, replaces it with the result of {@code next}.
+   * Retries if the entry is written concurrently.
    */
   private Change<V> change(
       K key, Predicate<@Nullable V> when, Function<@Nullable V, @Nullable V> next) {
@@ -52,14 +52,14 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     }
   }
 
-  /** Returns false if the entry was written since {@code found} was read. */
+  /** Writes the value, or deletes on null. Returns false if {@code found} is out of date. */
   private boolean replace(K key, @Nullable TypedEntry<K, V> found, @Nullable V value) {
     if (value == null) {
       return found == null || removeUnchanged(found);
     }
     PutOptions condition =
         found == null ? PutOptions.ifAbsent() : PutOptions.ifVersion(found.version());
-    return unlessOvertaken(
+    return tryConditionalWrite(
         () -> {
           put(key, value, condition);
           return true;
@@ -73,18 +73,18 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       if (e.code() != ErrorCode.UNSUPPORTED || !expiry.equals(Expiry.KEPT)) {
         throw e;
       }
-      // Where no entry can expire, there is nothing to keep.
+      // This store does not support Expiry.KEPT, so write without an expiry from now on.
       expiry = Expiry.NEVER;
       keyspace.put(key, value, condition);
     }
   }
 
   private boolean removeUnchanged(TypedEntry<K, V> found) {
-    return unlessOvertaken(
+    return tryConditionalWrite(
         () -> keyspace.delete(found.key(), DeleteOptions.ifVersion(found.version())));
   }
 
-  private static boolean unlessOvertaken(BooleanSupplier write) {
+  private static boolean tryConditionalWrite(BooleanSupplier write) {
     try {
       return write.getAsBoolean();
     } catch (KvException e) {
@@ -95,7 +95,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     }
   }
 
-  /** A map is asked for any object; one of another type fails as in a {@code TreeMap}. */
+  /** Casts without checking. A key of the wrong type throws ClassCastException, as in TreeMap. */
   @SuppressWarnings("unchecked")
   private K cast(Object key) {
     return (K) key;
@@ -260,21 +260,21 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     };
   }
 
-  /** What debuggers and logs show: not everything the store holds. */
+  /** Omits the entries, so that logging the map does not scan the whole keyspace. */
   @Override
   public String toString() {
     return keyspace + ".asMap()";
   }
 
-  /** The map as a set of {@code T}, read as {@code S}. */
+  /** A set view of the map that reads elements of type {@code S} and exposes them as {@code T}. */
   private abstract class View<S, T> extends AbstractSet<T> {
     private final Supplier<Stream<S>> source;
-    private final Function<S, T> shown;
+    private final Function<S, T> mapper;
     private final Consumer<S> remover;
 
-    View(Supplier<Stream<S>> source, Function<S, T> shown, Consumer<S> remover) {
+    View(Supplier<Stream<S>> source, Function<S, T> mapper, Consumer<S> remover) {
       this.source = source;
-      this.shown = shown;
+      this.mapper = mapper;
       this.remover = remover;
     }
 
@@ -293,13 +293,13 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         public T next() {
           S next = all.next();
           last = next;
-          return shown.apply(next);
+          return mapper.apply(next);
         }
 
         @Override
         public void remove() {
           if (last == null) {
-            throw new IllegalStateException("remove without next");
+            throw new IllegalStateException("next() must be called before each remove()");
           }
           remover.accept(last);
           last = null;
@@ -307,7 +307,7 @@ final class TypedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       };
     }
 
-    /** Others write meanwhile, so that nobody knows how many there will be. */
+    /** Reports an unknown size, because concurrent writes can change the number of elements. */
     @Override
     public Spliterator<T> spliterator() {
       return Spliterators.spliteratorUnknownSize(

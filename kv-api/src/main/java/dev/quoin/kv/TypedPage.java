@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Page} of a {@link TypedKeyspace}.
+ * A {@link Page} with decoded keys and values.
  *
- * @param entries what was read, from one point in time
- * @param next the scan that reads on where this page ends, or {@code null} if this page is the last
+ * @param entries the entries, in scan order
+ * @param next the scan for the next page, or {@code null} if this is the last page
  */
 public record TypedPage<K, V>(List<TypedEntry<K, V>> entries, @Nullable Scan next) {
-  /** Makes a page; the list is taken as it is if it is already immutable, else copied. */
+  /** Creates a page with an unmodifiable copy of the entries. */
   public TypedPage {
     entries = List.copyOf(entries);
   }

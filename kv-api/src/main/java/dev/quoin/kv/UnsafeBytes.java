@@ -3,42 +3,44 @@ package dev.quoin.kv;
 import java.util.Objects;
 
 /**
- * The door to the array inside a {@link Bytes}, for engines and transports on their hot paths.
+ * Zero-copy access to the array behind a {@link Bytes}, for the hot paths of engines and
+ * transports. Applications should use {@link Bytes#copyOf} and {@link Bytes#toByteArray} instead.
  *
- * <p>Immutability then rests on the caller: an array that went in through {@link #wrap} or came out
- * through {@link #array} is never written again by anyone. Applications want {@link Bytes#copyOf}.
+ * <p>The caller is responsible for immutability: an array passed to {@link #wrap} or returned by
+ * this class must never be modified afterwards.
  */
 public final class UnsafeBytes {
   private UnsafeBytes() {}
 
-  /** Returns a byte string over the whole of {@code array}, which now belongs to it. */
+  /** Wraps {@code array} without copying it. The caller must not modify the array afterwards. */
   public static Bytes wrap(byte[] array) {
     return new Bytes(array, 0, array.length);
   }
 
   /**
-   * Returns a byte string over a part of {@code array}, which now belongs to it.
+   * Wraps part of {@code array} without copying it. The caller must not modify the array
+   * afterwards.
    *
-   * @throws IndexOutOfBoundsException if the range does not lie within {@code array}
+   * @throws IndexOutOfBoundsException if the range is not within {@code array}
    */
   public static Bytes wrap(byte[] array, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, array.length);
     return new Bytes(array, offset, length);
   }
 
-  /** Returns the array itself: to be read only, from {@link #offset} for {@code length()} bytes. */
+  /** Returns the backing array, which must not be modified. The data starts at {@link #offset}. */
   public static byte[] array(Bytes bytes) {
     return bytes.array;
   }
 
-  /** Returns where in {@link #array} the bytes begin. */
+  /** Returns the index in the {@linkplain #array backing array} at which the bytes start. */
   public static int offset(Bytes bytes) {
     return bytes.offset;
   }
 
   /**
-   * Returns an array that holds exactly these bytes, to be read only: the inner one if it fits,
-   * else a copy.
+   * Returns an array of exactly these bytes, which must not be modified. This is the backing array
+   * if the byte string spans all of it, and otherwise a copy.
    */
   public static byte[] exactArray(Bytes bytes) {
     return bytes.offset == 0 && bytes.array.length == bytes.length()

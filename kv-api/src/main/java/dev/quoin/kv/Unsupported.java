@@ -1,11 +1,11 @@
 package dev.quoin.kv;
 
-/** What a keyspace says of verbs that came after it was written. */
+/** Creates the exception that default methods throw for operations an implementation lacks. */
 final class Unsupported {
   private Unsupported() {}
 
-  static KvException verb(String verb) {
+  static KvException operation(String operation) {
     return KvException.notApplied(
-        ErrorCode.UNSUPPORTED, verb + " (expected: a verb that this keyspace has)");
+        ErrorCode.UNSUPPORTED, "this store does not support " + operation);
   }
 }

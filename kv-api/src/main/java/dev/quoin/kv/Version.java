@@ -1,12 +1,14 @@
 package dev.quoin.kv;
 
 /**
- * What tells one state of an entry from another: changes with every write of the key. Opaque: it is
- * only compared. Of two versions of the same key the greater one was written later; versions of
- * different keys say nothing about each other.
+ * The version of an entry, which changes on every write of its key. Use it for conditional writes
+ * such as {@link Keyspace#compareAndSet}.
  *
- * @param index for implementations of this API only: the position of the write in its log
- * @param ordinal for implementations of this API only: the place of the write within that position
+ * <p>Applications should treat versions as opaque and only compare them. Of two versions of the
+ * same key, the greater one was written later. Comparing versions of different keys is meaningless.
+ *
+ * @param index the position of the write in its log; for implementations of this API only
+ * @param ordinal the order of the write within that position; for implementations of this API only
  */
 public record Version(long index, int ordinal) implements Comparable<Version> {
   @Override

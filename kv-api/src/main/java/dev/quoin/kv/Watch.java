@@ -6,8 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.Flow;
 
 /**
- * Every change of a range of keys, each once. Changes of keys with one route come in the order in
- * which they happened, and those of one key with growing versions; see {@link Keyspace#watch}.
+ * A stream of the changes to a key range, opened by {@link Keyspace#watch}. Each change is
+ * delivered exactly once. Changes to one key, and to all keys that share a {@linkplain
+ * Keyspace#batch route}, arrive in the order they occurred. Changes in different shards may arrive
+ * in any order.
  *
  * <pre>{@code
  * try (Watch watch = kv.keyspace("orders").watch(KeyRange.all())) {
@@ -17,40 +19,54 @@ import java.util.concurrent.Flow;
  * }
  * }</pre>
  *
- * <p>Nothing piles up for a slow reader: the store keeps some history, and the watch reads from it
- * when there is room. It goes on by itself when a node fails. Whoever is so late that what comes
- * next is not kept any more gets {@link ErrorCode#HISTORY_GONE}: he reads the range anew, and
- * watches from then on.
+ * <p>The store retains a bounded history of changes, from which the watch fetches at the consumer's
+ * pace. The watch resumes automatically after a node failure. A consumer that falls behind the
+ * retained history gets {@link ErrorCode#HISTORY_GONE}. To recover without missing a change, first
+ * open a new watch and then scan the range again.
  *
- * <p>For one reader: a thread that blocks, or one subscriber. {@link #close} is for any thread.
+ * <p>A watch supports one consumer: either one thread that calls {@link #next} or iterates, or one
+ * subscriber. Any thread may call {@link #close}.
  */
 public interface Watch extends Iterable<Change>, Flow.Publisher<Change>, AutoCloseable {
   /**
-   * Waits for the next change.
+   * Waits up to {@code timeout} for the next change.
    *
-   * @return the change, or empty if none came in time, and once the watch is closed
-   * @throws KvException UNAVAILABLE, DEADLINE_EXCEEDED if nobody could be asked for all that time:
-   *     the watch goes on, and may be asked again; HISTORY_GONE; FORBIDDEN; NOT_FOUND if the
-   *     keyspace was dropped; CANCELLED on an interrupt, whose status is kept
+   * @return the change, or empty if the timeout elapses or the watch is closed
+   * @throws KvException with a {@linkplain ErrorCode#isRetryable retryable} code if the store is
+   *     still unreachable when the timeout elapses, in which case the watch remains usable; with
+   *     {@link ErrorCode#HISTORY_GONE} if the watch has fallen too far behind; with {@link
+   *     ErrorCode#NOT_FOUND} if the keyspace was dropped; with {@link ErrorCode#FORBIDDEN} if the
+   *     caller may no longer read the range; or with {@link ErrorCode#CANCELLED} if the thread is
+   *     interrupted, in which case its interrupt status stays set
    */
-  Optional<Change> next(Duration time);
+  Optional<Change> next(Duration timeout);
 
-  /** Returns from where a watch goes on after the last change that was handed over by this one. */
+  /**
+   * Returns a token for {@link WatchOptions#from} that resumes just after the last change this
+   * watch has delivered, or at the start of this watch if it has delivered none.
+   */
   String token();
 
-  /** Returns the changes that are to come; it waits for each, and ends when the watch is closed. */
+  /**
+   * Returns a blocking iterator over the changes, which ends when the watch is closed. It retries
+   * transient failures indefinitely and throws the other exceptions of {@link #next}.
+   */
   @Override
   Iterator<Change> iterator();
 
   /**
-   * Hands changes to a subscriber, as many as he asks for. He is told of a failure as of {@link
-   * #next}, and of the end when the watch is closed. There is one, and he may block; further ones
-   * are told an IllegalStateException.
+   * Delivers changes to a subscriber as it requests them, on a background thread where it may
+   * block. Transient failures are retried, and the other failures of {@link #next} go to {@code
+   * onError}. Closing the watch signals {@code onComplete}, and cancelling the subscription closes
+   * the watch.
+   *
+   * <p>Only one subscriber is allowed. Any other receives {@code onError} with an {@link
+   * IllegalStateException}.
    */
   @Override
   void subscribe(Flow.Subscriber<? super Change> subscriber);
 
-  /** Ends the watch, and the waiting for it. May be called twice. */
+  /** Closes this watch and unblocks its consumer. Calling this again has no effect. */
   @Override
   void close();
 }

@@ -2,9 +2,9 @@ package dev.quoin.kv;
 
 import java.util.Objects;
 
-/** From where a watch begins, and what it tells. Immutable. */
+/** Immutable options for a watch: where it starts and whether it includes previous values. */
 public final class WatchOptions {
-  /** What changes from now on, without previous values. */
+  /** Options that start at the current time and omit previous values. */
   public static final WatchOptions DEFAULT = new WatchOptions("", false);
 
   private final String token;
@@ -15,22 +15,25 @@ public final class WatchOptions {
     this.previous = previous;
   }
 
-  /** Returns options of a watch that goes on where another one was: see {@link Change#token}. */
-  public WatchOptions from(String other) {
-    return new WatchOptions(Objects.requireNonNull(other, "token"), previous);
+  /**
+   * Returns a copy of these options that resumes just after a {@link Change#token} or {@link
+   * Watch#token}. A token is valid on every node of the cluster and for any range of its keyspace.
+   */
+  public WatchOptions from(String resumeToken) {
+    return new WatchOptions(Objects.requireNonNull(resumeToken, "token"), previous);
   }
 
-  /** Returns options of a watch whose changes have the value that was there before. */
+  /** Returns a copy of these options that requests {@link Change#previous} values. */
   public WatchOptions withPrevious() {
     return new WatchOptions(token, true);
   }
 
-  /** Returns the token after which the watch begins, or an empty text if it begins now. */
+  /** Returns the token to resume after, or an empty string to start at the current time. */
   public String token() {
     return token;
   }
 
-  /** Returns whether changes are to have the value that was there before. */
+  /** Returns whether previous values are requested. */
   public boolean isWithPrevious() {
     return previous;
   }

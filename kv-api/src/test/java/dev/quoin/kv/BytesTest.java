@@ -42,7 +42,7 @@ class BytesTest {
     for (String cut : new String[] {"a\ud83d", "a\udc4d", "a\udc4d\ud83d?"}) {
       assertThatThrownBy(() -> utf8(cut))
           .isInstanceOf(KvException.class)
-          .hasMessageContaining("half of a surrogate pair behind 1 characters");
+          .hasMessageContaining("unpaired surrogate after 1 characters");
     }
   }
 

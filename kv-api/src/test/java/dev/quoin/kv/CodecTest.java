@@ -16,7 +16,7 @@ class CodecTest {
       assertThat(Codec.utf8().decode(Codec.utf8().encode(text))).isEqualTo(text);
     }
     assertThatThrownBy(() -> Codec.utf8().decode(Bytes.copyOf(new byte[] {'a', (byte) 0xC3})))
-        .hasMessage("not UTF-8");
+        .hasMessage("the bytes are not valid UTF-8");
   }
 
   @Test
@@ -37,7 +37,7 @@ class CodecTest {
     List<Bytes> keys = numbers.stream().map(codec::encode).toList();
     assertThat(keys).isSorted();
     assertThat(keys.stream().map(codec::decode)).isEqualTo(numbers);
-    assertThatThrownBy(() -> codec.decode(utf8("7"))).hasMessage("1 bytes (expected: 8)");
+    assertThatThrownBy(() -> codec.decode(utf8("7"))).hasMessage("length: 1 bytes (expected: 8)");
   }
 
   @Test

@@ -12,11 +12,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A counter that programs on several machines share, on the nodes of {@code kv dev}. */
+/** Increments a shared counter in a cluster, such as the one that {@code kv dev} starts. */
 public final class ClientExample {
   private ClientExample() {}
 
-  /** Runs the example on the nodes that are named, such as {@code localhost:7400}. */
+  /** Runs the example against the given endpoints, such as {@code localhost:7400}. */
   public static void main(String[] endpoints) {
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     try (Kv kv =
@@ -24,8 +24,9 @@ public final class ClientExample {
       Keyspace visits = kv.keyspace("visits").withTimeout(Duration.ofSeconds(5));
       out.println("visit " + count(visits));
     } catch (KvException e) {
-      boolean nothingHappened = e.code() == ErrorCode.UNAVAILABLE;
-      out.println(nothingHappened ? "no node answers: start ./kv dev" : e.getMessage());
+      boolean isUnreachable = e.code() == ErrorCode.UNAVAILABLE;
+      out.println(
+          isUnreachable ? "no node is reachable; start a cluster with ./kv dev" : e.getMessage());
     }
   }
 

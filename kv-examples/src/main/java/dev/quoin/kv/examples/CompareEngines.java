@@ -22,14 +22,15 @@ import java.util.Random;
 import java.util.ServiceLoader;
 
 /**
- * Which engine fits one's own data: loads a file of {@code key<TAB>value} lines into each engine on
- * the class path, reads it back in another order, and tells how long that took and what it takes on
- * the disk. One thread, warm memory; {@code kv bench engines} measures more.
+ * Compares the storage engines on your own data. Loads a file of {@code key<TAB>value} lines into
+ * each engine on the class path, reads it back in a different order, and prints the throughput and
+ * the size on disk. This uses one thread and a warm cache; {@code kv bench engines} is more
+ * thorough.
  */
 public final class CompareEngines {
   private CompareEngines() {}
 
-  /** Compares with the file and in the new directory that are the arguments. */
+  /** Runs the comparison. The arguments are the input file and a new directory for the stores. */
   public static void main(String[] arguments) throws IOException {
     run(Path.of(arguments[0]), Path.of(arguments[1]), System.out);
   }

@@ -19,14 +19,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Users in a directory: writes, a conditional write that loses, a batch, a scan, and a call that
- * does not block. Everything but the line that opens the engine stays as it is with another engine,
- * and later with a server or a cluster.
+ * Shows the basics on an embedded store: writes, a failed conditional write, a batch, a scan and an
+ * asynchronous call. Only the line that opens the store changes for another engine, a server or a
+ * cluster.
  */
 public final class EmbeddedExample {
   private EmbeddedExample() {}
 
-  /** Runs the example in the directory that is the first argument. */
+  /** Runs the example. The argument is the data directory. */
   public static void main(String[] arguments) {
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     try (Kv kv = EmbeddedKv.open(MmapEngine.open(MmapOptions.at(Path.of(arguments[0]))))) {
@@ -47,7 +47,7 @@ public final class EmbeddedExample {
       if (e.code() != ErrorCode.CONDITION_FAILED) {
         throw e;
       }
-      out.println("somebody was faster: " + e.outcome());
+      out.println("version conflict: " + e.outcome());
     }
 
     users.batch(

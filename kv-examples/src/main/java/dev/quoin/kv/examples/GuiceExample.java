@@ -13,11 +13,11 @@ import dev.quoin.kv.storage.mmap.MmapOptions;
 import dev.quoin.kv.storage.mmap.MmapStorageModule;
 import java.nio.file.Path;
 
-/** An application whose parts ask for what they use, and do not know on what it stands. */
+/** Injects keyspaces with Guice, so that application classes do not depend on the store type. */
 public final class GuiceExample {
   private GuiceExample() {}
 
-  /** A part of the application. */
+  /** An application class that receives its keyspace by injection. */
   static final class Greeter {
     private final TypedKeyspace<String, String> users;
 
@@ -31,7 +31,7 @@ public final class GuiceExample {
     }
   }
 
-  /** Binds the keyspaces of the application, on whatever store there is. */
+  /** Binds the application's keyspaces, using whichever {@code Kv} is bound. */
   static final class KeyspacesModule extends AbstractModule {
     @Provides
     TypedKeyspace<String, String> users(Kv kv) {
@@ -39,7 +39,7 @@ public final class GuiceExample {
     }
   }
 
-  /** Runs the example in the directory that is the first argument. */
+  /** Runs the example. The argument is the data directory. */
   public static void main(String[] arguments) {
     Injector injector =
         Guice.createInjector(

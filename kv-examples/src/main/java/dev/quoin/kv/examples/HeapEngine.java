@@ -26,9 +26,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine of one's own: sorted maps on the heap, for tests and small caches. Nothing outlives the
- * process. One that keeps data extends {@code StorageEngineTck} and {@code CrashTck} of kv-tck,
- * which prove the whole contract.
+ * A minimal custom storage engine, which keeps sorted maps on the heap and persists nothing. It
+ * suits tests and small caches. Test a persistent engine by extending {@code StorageEngineTck} and
+ * {@code CrashTck} from kv-tck, which cover the whole contract.
  */
 public final class HeapEngine implements StorageEngine {
   private final Map<String, HeapTable> tables = new TreeMap<>();
@@ -80,7 +80,7 @@ public final class HeapEngine implements StorageEngine {
     open(table).remove(key);
   }
 
-  /** A batch remembers what to do; nobody reads while it is done. */
+  /** A list of pending writes. It is atomic because it is applied under the engine's lock. */
   private final class HeapBatch implements WriteBatch {
     private final List<Runnable> writes = new ArrayList<>();
     private long bytes;
@@ -129,7 +129,7 @@ public final class HeapEngine implements StorageEngine {
     ((HeapBatch) batch).writes.forEach(Runnable::run);
   }
 
-  /** Copies what is asked for, so that later writes do not disturb whoever reads. */
+  /** Copies the range, so that later writes do not affect the cursor. */
   @Override
   public synchronized Cursor scan(Table table, ScanRange range) {
     return new HeapCursor(part(open(table), range));
@@ -172,7 +172,7 @@ public final class HeapEngine implements StorageEngine {
 
     private Map.Entry<Bytes, Bytes> current() {
       if (current == null) {
-        throw new IllegalStateException("there is no entry here (expected: after next() was true)");
+        throw new IllegalStateException("no current entry; call next() first");
       }
       return current;
     }
@@ -219,7 +219,8 @@ public final class HeapEngine implements StorageEngine {
 
   @Override
   public void checkpoint(Path target) {
-    throw KvException.notApplied(ErrorCode.UNSUPPORTED, "a heap engine has no files to copy");
+    throw KvException.notApplied(
+        ErrorCode.UNSUPPORTED, "the heap engine does not support checkpoints");
   }
 
   @Override

@@ -31,8 +31,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A wire of one's own: entries by HTTP, for a node that is handed this factory. {@code curl -T file
- * localhost:8080/users/alice} writes one, {@code curl localhost:8080/users/alice} reads it.
+ * A minimal custom transport that serves entries over HTTP. Once a node is given this factory,
+ * {@code curl -T file localhost:8080/users/alice} writes an entry and {@code curl
+ * localhost:8080/users/alice} reads it.
  */
 public final class HttpTransport implements ServerTransportFactory {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -87,7 +88,7 @@ public final class HttpTransport implements ServerTransportFactory {
 
     @Override
     public boolean drain(Duration timeout) {
-      // HttpServer.stop waits out its whole delay if no request is under way.
+      // Wait on the executor: HttpServer.stop sleeps for its whole delay even when idle.
       threads.shutdown();
       try {
         return threads.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -115,7 +116,7 @@ public final class HttpTransport implements ServerTransportFactory {
         exchange.sendResponseHeaders(400, -1);
         return;
       }
-      OneAnswer answer = new OneAnswer();
+      SingleResponse answer = new SingleResponse();
       handler.handle(RequestContext.until(clock.nanos() + TIMEOUT.toNanos()), request, answer);
       send(exchange, answer.end.join());
     } catch (CompletionException e) {
@@ -146,8 +147,8 @@ public final class HttpTransport implements ServerTransportFactory {
     }
   }
 
-  /** Waits for the end of a call that has one answer. */
-  private static final class OneAnswer implements Responder {
+  /** Completes a future with the result of a call that has a single response. */
+  private static final class SingleResponse implements Responder {
     final CompletableFuture<Response> end = new CompletableFuture<>();
 
     @Override

@@ -17,23 +17,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Who is logged in: objects stored as JSON, which are gone by themselves after half an hour. */
+/** Stores login sessions as JSON objects that expire after 30 minutes. */
 public final class LoginsExample {
   private static final PutOptions FOR_HALF_AN_HOUR =
       PutOptions.ALWAYS.expiresAfter(Duration.ofMinutes(30));
 
   /**
-   * What is stored.
+   * A login session.
    *
-   * @param user who it is
-   * @param roles what he may do
-   * @param since when he came
+   * @param user the user's name
+   * @param roles the user's roles
+   * @param since when the user logged in
    */
   public record Login(String user, List<String> roles, Instant since) {}
 
   private final TypedKeyspace<String, Login> logins;
 
-  /** Keeps logins in any store. */
   LoginsExample(Kv kv) {
     logins = kv.keyspace("logins").typed(Codec.utf8(), JsonCodec.of(Login.class));
   }
@@ -50,7 +49,7 @@ public final class LoginsExample {
     return logins.expiry(token);
   }
 
-  /** Runs the example in this process, or on the nodes that are named. */
+  /** Runs the example against the given endpoints, or on an embedded store if there are none. */
   public static void main(String[] endpoints) {
     try (Kv kv =
         endpoints.length == 0

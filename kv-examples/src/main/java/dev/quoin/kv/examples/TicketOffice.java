@@ -4,23 +4,23 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 
-/** Sells tickets, of which the store says how many are left, from any number of counters. */
+/** Sells a limited number of tickets from concurrent sellers, to show a race and its fix. */
 public final class TicketOffice {
   private static final Bytes LEFT = Bytes.utf8("tickets-left");
 
   private final Keyspace keyspace;
 
-  /** Makes a counter of the office. */
+  /** Creates a seller that keeps the number of remaining tickets in {@code keyspace}. */
   public TicketOffice(Keyspace keyspace) {
     this.keyspace = keyspace;
   }
 
-  /** Begins the sale. */
+  /** Sets the number of tickets for sale. */
   public void open(int tickets) {
     keyspace.put(LEFT, Bytes.utf8(Integer.toString(tickets)));
   }
 
-  /** Sells a ticket; false if there are none. What is left is written only if nobody sold since. */
+  /** Sells a ticket, or returns false if sold out. Compare-and-set prevents overselling. */
   public boolean sell() {
     while (true) {
       Entry entry = keyspace.get(LEFT).orElseThrow();
@@ -35,8 +35,8 @@ public final class TicketOffice {
     }
   }
 
-  /** Sells a ticket as one does before one has thought of the other counters. */
-  public boolean sellHastily() {
+  /** Sells a ticket with an unconditional write. This is deliberately racy and can oversell. */
+  public boolean sellWithRace() {
     int left = Integer.parseInt(keyspace.get(LEFT).orElseThrow().value().toUtf8());
     if (left == 0) {
       return false;

@@ -1,9 +1,8 @@
 /**
- * Short programs to copy from: {@code EmbeddedExample}, {@code ClientExample}, {@code
- * GuiceExample}, {@code LoginsExample} (objects as JSON, with an expiry), {@code HeapEngine} (an
- * engine of one's own), {@code HttpTransport} (a wire of one's own), {@code CompareEngines} (with
- * one's own data) and {@code TicketOffice} (a race that a simulated cluster finds). Each is run by
- * its test.
+ * Short example programs, each of which is run by a test: {@code EmbeddedExample}, {@code
+ * ClientExample}, {@code GuiceExample}, {@code LoginsExample} (JSON values with an expiry), {@code
+ * HeapEngine} (a custom engine), {@code HttpTransport} (a custom transport), {@code CompareEngines}
+ * (a benchmark on your own data) and {@code TicketOffice} (a race that a simulated cluster finds).
  */
 @NullMarked
 package dev.quoin.kv.examples;

@@ -42,6 +42,6 @@ class EmbeddedExampleTest {
       EmbeddedExample.run(kv, new PrintStream(out, true, UTF_8));
     }
     assertThat(out.toString(UTF_8))
-        .isEqualTo("somebody was faster: NOT_APPLIED\nuser:3 = Carol\nuser:2 = Bob\nlater: Bob\n");
+        .isEqualTo("version conflict: NOT_APPLIED\nuser:3 = Carol\nuser:2 = Bob\nlater: Bob\n");
   }
 }

@@ -60,7 +60,7 @@ class TicketOfficeTest {
 
   private static int soldHastily(long seed) {
     try (VirtualCluster cluster = VirtualCluster.start(SimulationOptions.usual(), seed)) {
-      return sold(cluster, TicketOffice::sellHastily);
+      return sold(cluster, TicketOffice::sellWithRace);
     }
   }
 }

@@ -20,18 +20,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Writes objects as JSON in UTF-8 and reads them back: {@code keyspace.typed(Codec.utf8(),
- * JsonCodec.of(User.class))}.
+ * A codec that stores objects as UTF-8 JSON, using Jackson: {@code keyspace.typed(Codec.utf8(),
+ * JsonCodec.of(User.class))}. Thread-safe.
  *
- * <p>Records and beans are written by their properties, types of {@code java.time} as ISO text.
- * What is in the JSON and not in the class is ignored, so that classes may lose properties; those
- * that they gain are null, 0 or false in what was written before. An {@link ObjectMapper} of the
- * application's own says otherwise.
+ * <p>By default, records and beans are written property by property, and {@code java.time} values
+ * as ISO-8601 text. Classes may evolve: an unknown JSON property is ignored, and a missing one is
+ * read as null, 0 or false. Pass your own {@link ObjectMapper} to change this behavior.
  *
  * @param <T> the type of the objects
  */
 public final class JsonCodec<T> implements Codec<T> {
-  private static final ObjectMapper USUAL =
+  private static final ObjectMapper DEFAULT_MAPPER =
       JsonMapper.builder()
           .addModule(new Jdk8Module())
           .addModule(new JavaTimeModule())
@@ -53,30 +52,30 @@ public final class JsonCodec<T> implements Codec<T> {
     this.reader = mapper.readerFor(type);
   }
 
-  /** Returns the codec of a class. */
+  /** Returns a codec for a class. */
   public static <T> JsonCodec<T> of(Class<T> type) {
-    return of(type, USUAL);
+    return of(type, DEFAULT_MAPPER);
   }
 
-  /** Returns the codec of a class, by a mapper of the application's own. */
+  /** Returns a codec for a class that uses the given mapper. */
   public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
     return new JsonCodec<>(mapper.constructType(type), mapper);
   }
 
-  /** Returns the codec of a generic type: {@code of(new TypeReference<List<User>>() {})}. */
+  /** Returns a codec for a generic type: {@code of(new TypeReference<List<User>>() {})}. */
   public static <T> JsonCodec<T> of(TypeReference<T> type) {
-    return of(type, USUAL);
+    return of(type, DEFAULT_MAPPER);
   }
 
-  /** Returns the codec of a generic type, by a mapper of the application's own. */
+  /** Returns a codec for a generic type that uses the given mapper. */
   public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
     return new JsonCodec<>(mapper.constructType(type), mapper);
   }
 
   /**
-   * Returns the JSON of a value.
+   * Serializes a value to JSON.
    *
-   * @throws KvException INVALID_ARGUMENT if Jackson cannot write it
+   * @throws KvException with {@link ErrorCode#INVALID_ARGUMENT} if Jackson cannot serialize it
    */
   @Override
   public Bytes encode(T value) {
@@ -85,7 +84,7 @@ public final class JsonCodec<T> implements Codec<T> {
     } catch (JsonProcessingException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "a value of type %s that cannot be written as JSON: %s"
+          "cannot write a value of type %s as JSON: %s"
               .formatted(type.toCanonical(), e.getOriginalMessage()),
           e);
     }

@@ -1,6 +1,6 @@
 /**
- * Objects of an application stored as JSON, by Jackson: {@link dev.quoin.kv.json.JsonCodec}.
- * Depends on kv-api and Jackson.
+ * Stores application objects as JSON; see {@link dev.quoin.kv.json.JsonCodec}. Depends on kv-api
+ * and Jackson.
  */
 @NullMarked
 package dev.quoin.kv.json;

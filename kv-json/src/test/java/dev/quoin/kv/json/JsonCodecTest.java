@@ -98,6 +98,6 @@ class JsonCodecTest {
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
         .hasMessageStartingWith(
-            "a value of type java.lang.Object that cannot be written as JSON: No serializer");
+            "cannot write a value of type java.lang.Object as JSON: No serializer");
   }
 }

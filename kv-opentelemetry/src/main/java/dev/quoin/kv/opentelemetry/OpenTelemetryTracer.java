@@ -14,8 +14,8 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records spans by OpenTelemetry: {@code
- * KvClient.builder().tracer(OpenTelemetryTracer.of(openTelemetry))}, and for a node {@code
+ * A tracer that records spans with OpenTelemetry. Install it in a client with {@code
+ * KvClient.builder().tracer(OpenTelemetryTracer.of(openTelemetry))}, or in a node with {@code
  * NodeParts.discovered().tracer(…)}.
  */
 public final class OpenTelemetryTracer implements Tracer {
@@ -42,15 +42,16 @@ public final class OpenTelemetryTracer implements Tracer {
     this.tracer = tracer;
   }
 
-  /** Returns a tracer that records where this does; {@link Tracer#NONE} if that is nowhere. */
+  /** Returns a tracer backed by the given instance, or {@link Tracer#NONE} if that is a no-op. */
   public static Tracer of(OpenTelemetry openTelemetry) {
     TracerProvider provider = openTelemetry.getTracerProvider();
     return provider == TracerProvider.noop() ? NONE : new OpenTelemetryTracer(provider.get(SCOPE));
   }
 
   /**
-   * Returns a tracer that records where the process does: by the Java agent, or an SDK that was set
-   * up for all of it. Without one it is {@link Tracer#NONE}, and none can be set up any more.
+   * Returns a tracer backed by {@link GlobalOpenTelemetry}, as set up by the Java agent or a
+   * globally registered SDK. Call this after that setup: if there is no global instance yet, the
+   * result is {@link Tracer#NONE} and none can be registered later.
    */
   public static Tracer ofProcess() {
     return of(GlobalOpenTelemetry.get());

@@ -12,11 +12,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A span of OpenTelemetry. Messages of failures are left out, as they may name keys. */
+/** Adapts an OpenTelemetry span. Error messages are not recorded, as they may contain keys. */
 final class RecordedSpan implements Span {
   private static final AttributeKey<String> ERROR_TYPE = AttributeKey.stringKey("error.type");
 
-  /** What tracing systems pass on at least; a longer state need not be. */
+  /** The tracestate length that W3C Trace Context asks systems to propagate; more is dropped. */
   private static final int MAX_STATE_CHARS = 512;
 
   private final io.opentelemetry.api.trace.Span span;

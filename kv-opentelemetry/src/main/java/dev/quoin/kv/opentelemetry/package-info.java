@@ -1,6 +1,7 @@
 /**
- * Hands the spans of clients and nodes to OpenTelemetry: start at {@link
- * dev.quoin.kv.opentelemetry.OpenTelemetryTracer}. Needs its API alone; the SDK is the user's.
+ * Exports the spans of clients and nodes to OpenTelemetry; see {@link
+ * dev.quoin.kv.opentelemetry.OpenTelemetryTracer}. Depends only on the OpenTelemetry API, so the
+ * application supplies the SDK.
  */
 @NullMarked
 package dev.quoin.kv.opentelemetry;

@@ -2,11 +2,11 @@ package dev.quoin.kv.spi.backup;
 
 import dev.quoin.kv.Bytes;
 
-/** A client through which the store of its nodes can be backed up. */
+/** A client that can back up the standalone node or cluster it is connected to. */
 public interface BackupSource {
   /**
-   * Sends a {@link dev.quoin.kv.spi.message.Request.Export} and returns the answer. Blocks.
-   * Applications call {@code Backup.of(kv)} of kv-backup instead.
+   * Sends an encoded {@link dev.quoin.kv.spi.message.Request.Export} call and blocks for its
+   * response. Applications should use {@code Backup.of(kv)} from kv-backup instead.
    */
   Bytes export(Bytes call);
 }

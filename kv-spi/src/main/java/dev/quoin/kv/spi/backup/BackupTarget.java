@@ -5,34 +5,36 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place for the files of backups, such as a directory or a bucket. Thread-safe; every method
- * blocks, for a bounded time. {@code toString} names the place for people, without secrets.
+ * Storage for backup files, such as a directory or an S3 bucket. Implementations must be
+ * thread-safe. Every method may block, but only for a bounded time. {@code toString} should
+ * describe the location without revealing secrets.
  *
- * <p>A file is named by a folder and a name, both made of {@code A-Z a-z 0-9 . _ -}. Folders do not
- * nest, and need not be created. Most files have a few MiB at most, and none more than 64 MiB.
+ * <p>A file is identified by a folder and a name, both made of {@code A-Z a-z 0-9 . _ -}. Folders
+ * do not nest and need not be created. Most files are a few MiB at most, and none exceeds 64 MiB.
  *
- * <p>Every failure is a {@link dev.quoin.kv.KvException}. The caller retries UNAVAILABLE,
- * DEADLINE_EXCEEDED, OVERLOADED, IO_ERROR and NO_SPACE, so a target need not. All other codes, such
- * as FORBIDDEN and NOT_FOUND for a missing bucket, are final.
+ * <p>Report every failure as a {@link dev.quoin.kv.KvException}. The caller retries {@code
+ * UNAVAILABLE}, {@code DEADLINE_EXCEEDED}, {@code OVERLOADED}, {@code IO_ERROR} and {@code
+ * NO_SPACE}, so a target need not retry. All other codes are permanent, such as {@code FORBIDDEN},
+ * or {@code NOT_FOUND} for a missing bucket.
  */
 public interface BackupTarget extends AutoCloseable {
 
   /**
-   * Writes a file, replacing one of the same name. It is durable on return. After a failure it is
-   * there whole or not at all.
+   * Atomically writes a file, replacing any file of the same name. The file is durable on return. A
+   * failed write must never leave a partial file.
    */
   void write(String folder, String name, Bytes content);
 
-  /** Returns the content of a file, or null if there is no such file. */
+  /** Returns the contents of a file, or null if it does not exist. */
   @Nullable Bytes read(String folder, String name);
 
-  /** Returns the names of all files in a folder, with their lengths in bytes. */
+  /** Returns the name and the length in bytes of every file in a folder. */
   SortedMap<String, Long> list(String folder);
 
-  /** Removes a file; does nothing if there is none. */
+  /** Deletes a file if it exists. */
   void delete(String folder, String name);
 
-  /** Releases connections and threads. May be called twice. */
+  /** Releases connections and threads. Idempotent. */
   @Override
   default void close() {}
 }

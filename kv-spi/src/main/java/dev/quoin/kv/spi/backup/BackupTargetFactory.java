@@ -3,18 +3,20 @@ package dev.quoin.kv.spi.backup;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Map;
 
-/** Opens the backup targets of one URI scheme. Found by {@link java.util.ServiceLoader}. */
+/** Opens backup targets for one URI scheme. Discovered through {@link java.util.ServiceLoader}. */
 public interface BackupTargetFactory {
 
-  /** Returns the scheme in lower case, such as {@code s3}. */
+  /** Returns the URI scheme in lower case, such as {@code s3}. */
   String scheme();
 
   /**
-   * Checks a location and returns its target, without contacting it.
+   * Validates a location and returns a target for it, without contacting the storage.
    *
-   * @param location what the user wrote, such as {@code s3://bucket/prefix}
-   * @param environment variables by name, as {@link System#getenv()}: credentials and the like
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT with what was found and what was expected
+   * @param location the location as the user gave it, such as {@code s3://bucket/prefix}
+   * @param environment environment variables for credentials and similar settings, in the form of
+   *     {@link System#getenv()}
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if the location or a variable is
+   *     invalid
    */
   BackupTarget open(String location, Map<String, String> environment, Platform platform);
 }

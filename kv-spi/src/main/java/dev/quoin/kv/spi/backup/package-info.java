@@ -1,6 +1,6 @@
 /**
- * Where backups are kept. Depends on kv-api and {@code spi.runtime}. Start at {@link
- * dev.quoin.kv.spi.backup.BackupTarget}.
+ * The SPI for backup storage. Start with {@link dev.quoin.kv.spi.backup.BackupTarget}. Depends on
+ * kv-api and {@code spi.runtime}.
  */
 @NullMarked
 package dev.quoin.kv.spi.backup;

@@ -10,51 +10,54 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes fields apart as {@link BinaryWriter} puts them. Byte strings are views. Whatever the input,
- * the answer is a field or INVALID_ARGUMENT with the place, and nothing is allocated on the word of
- * a length that the input does not bear out. Not safe for use by several threads.
+ * Decodes the fields that a {@link BinaryWriter} has written. Byte strings are returned as views of
+ * the input, without copying. Not thread-safe.
+ *
+ * <p>The reader is safe for untrusted input: every method either returns a valid field or throws
+ * {@code INVALID_ARGUMENT} with the byte offset, and lengths are checked against the input before
+ * anything is allocated. A {@code name} parameter identifies the field in error messages.
  */
 public final class BinaryReader {
   private final Bytes input;
-  private final String what;
+  private final String description;
   private int position;
 
   /**
-   * Makes a reader that stands before the first field.
+   * Creates a reader positioned at the first field.
    *
-   * @param what what the input is meant to be, for messages
+   * @param description a description of the input for error messages, such as "shard map"
    */
-  public BinaryReader(Bytes input, String what) {
+  public BinaryReader(Bytes input, String description) {
     this.input = input;
-    this.what = what;
+    this.description = description;
   }
 
   /**
-   * Reads the byte of format with which a form begins, from 1 to {@code newest}.
+   * Reads the leading format byte and checks that it is between 1 and {@code newest}.
    *
-   * @throws KvException FORMAT_TOO_NEW if it was written by a newer version of this software
+   * @throws KvException {@code FORMAT_TOO_NEW} if a newer version of Quoin wrote the input
    */
   public void format(int newest) {
     int format = octet();
     if (format > newest) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
-          what + " of format " + format + " (expected: <= " + newest + ")");
+          description + " has format " + format + " (expected: <= " + newest + ")");
     }
     if (format == 0) {
       throw malformed("format: 0 (expected: 1 to " + newest + ")");
     }
   }
 
-  /** Returns the next byte, from 0 to 255. */
+  /** Reads one unsigned byte, from 0 to 255. */
   public int octet() {
     if (position == input.length()) {
-      throw malformed("it ends here");
+      throw malformed("unexpected end of input");
     }
     return input.byteAt(position++) & 0xFF;
   }
 
-  /** Returns a number of 64 bits. */
+  /** Reads a 64-bit varint. */
   public long number() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
@@ -65,42 +68,42 @@ public final class BinaryReader {
       value |= (long) (next & 0x7F) << shift;
       if (next < 0x80) {
         if (next == 0 && shift > 0) {
-          throw malformed("a number is longer than it need be");
+          throw malformed("a varint is not in its shortest form");
         }
         return value;
       }
     }
-    throw malformed("a number is longer than 64 bits");
+    throw malformed("a varint is longer than 64 bits");
   }
 
-  /** Returns a number from {@code least} to {@code most}. */
-  public int number(String name, int least, int most) {
+  /** Reads a varint that must be between {@code min} and {@code max}, inclusive. */
+  public int number(String name, int min, int max) {
     long value = number();
-    if (value < least || value > most) {
-      throw malformed(name + ": " + value + " (expected: " + least + " to " + most + ")");
+    if (value < min || value > max) {
+      throw malformed(name + ": " + value + " (expected: " + min + " to " + max + ")");
     }
     return (int) value;
   }
 
-  /** Returns whether the number is 1; it is 0 otherwise. */
+  /** Reads a boolean, which must be encoded as 0 or 1. */
   public boolean flag(String name) {
     return number(name, 0, 1) == 1;
   }
 
-  /** Returns a byte string of at most {@code most} bytes. */
-  public Bytes bytes(String name, int most) {
-    return raw(name, number(), most);
+  /** Reads a byte string of at most {@code max} bytes. */
+  public Bytes bytes(String name, int max) {
+    return raw(name, number(), max);
   }
 
-  /** Returns a byte string of at most {@code most} bytes, or null if none was put. */
-  public @Nullable Bytes optional(String name, int most) {
+  /** Reads an optional byte string of at most {@code max} bytes; returns null if it is absent. */
+  public @Nullable Bytes optional(String name, int max) {
     long length = number();
-    return length == 0 ? null : raw(name, length - 1, most);
+    return length == 0 ? null : raw(name, length - 1, max);
   }
 
-  /** Returns a text of at most {@code most} bytes, which are UTF-8. */
-  public String text(String name, int most) {
-    Bytes encoded = bytes(name, most);
+  /** Reads a string that must be valid UTF-8 of at most {@code max} bytes. */
+  public String text(String name, int max) {
+    Bytes encoded = bytes(name, max);
     String text = encoded.toUtf8();
     if (!Bytes.utf8(text).equals(encoded)) {
       throw malformed(name + ": " + encoded + " (expected: UTF-8)");
@@ -108,7 +111,7 @@ public final class BinaryReader {
     return text;
   }
 
-  /** Returns a list, each element of which takes at least a byte. */
+  /** Reads a count followed by that many elements. Each element must occupy at least one byte. */
   public <T> List<T> list(String name, Function<BinaryReader, T> element) {
     int count = number(name, 0, remaining());
     List<T> elements = new ArrayList<>(count);
@@ -118,7 +121,7 @@ public final class BinaryReader {
     return elements;
   }
 
-  /** Returns a version. */
+  /** Reads an entry version. */
   public Version version() {
     long index = number();
     long ordinal = number();
@@ -128,32 +131,33 @@ public final class BinaryReader {
     return new Version(index, (int) ordinal);
   }
 
-  /** Returns how many bytes follow. */
+  /** Returns the number of unread bytes. */
   public int remaining() {
     return input.length() - position;
   }
 
-  /** Refuses an input that goes on behind its last field. */
+  /** Checks that the whole input has been read. */
   public void end() {
     if (position != input.length()) {
-      throw malformed(remaining() + " bytes follow its end");
+      throw malformed(remaining() + " unexpected trailing bytes");
     }
   }
 
-  /** Returns INVALID_ARGUMENT that says what the input was to be, the place, and why it is not. */
-  public KvException malformed(String why) {
+  /** Returns an {@code INVALID_ARGUMENT} exception with the current offset and the given reason. */
+  public KvException malformed(String reason) {
     return KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT, "malformed " + what + " at byte " + position + ": " + why);
+        ErrorCode.INVALID_ARGUMENT,
+        "malformed " + description + " at byte " + position + ": " + reason);
   }
 
-  private Bytes raw(String name, long length, int most) {
-    if (length < 0 || length > most) {
+  private Bytes raw(String name, long length, int max) {
+    if (length < 0 || length > max) {
       throw malformed(
-          "%s of %s bytes (expected: <= %s)".formatted(name, Long.toUnsignedString(length), most));
+          "%s of %s bytes (expected: <= %s)".formatted(name, Long.toUnsignedString(length), max));
     }
     if (length > remaining()) {
       throw malformed(
-          "%s of %s bytes (expected: <= %s, the rest)".formatted(name, length, remaining()));
+          "%s of %s bytes is truncated: only %s bytes remain".formatted(name, length, remaining()));
     }
     position += (int) length;
     return input.slice(position - (int) length, position);

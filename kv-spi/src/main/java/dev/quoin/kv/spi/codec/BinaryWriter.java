@@ -9,18 +9,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts fields one after another: numbers as base-128 varints, lowest group first, byte strings
- * after their length, optional ones after their length plus one, with 0 for none. A field has one
- * form only. Not safe for use by several threads; what is put in is copied.
+ * Encodes a sequence of fields for {@link BinaryReader}. Numbers are base-128 varints, least
+ * significant group first. A byte string is prefixed with its length. An optional byte string is
+ * prefixed with its length plus one, and 0 means absent. Every value has exactly one encoding. The
+ * writer copies its input and is not thread-safe.
  */
 public final class BinaryWriter {
   private byte[] buffer = new byte[64];
   private int length;
 
-  /** Makes a writer in which nothing is yet. */
+  /** Creates an empty writer. */
   public BinaryWriter() {}
 
-  /** Makes room for so many more bytes at once, which saves copying as a long message grows. */
+  /** Ensures capacity for the given number of additional bytes, to avoid repeated resizing. */
   public BinaryWriter reserve(int bytes) {
     int needed = Math.addExact(length, bytes);
     if (needed > buffer.length) {
@@ -29,16 +30,16 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** Puts the lowest eight bits of a number. */
+  /** Writes the low eight bits of {@code value} as one byte. */
   public BinaryWriter octet(int value) {
-    room(1);
+    ensureCapacity(1);
     buffer[length++] = (byte) value;
     return this;
   }
 
-  /** Puts a number, taken as unsigned: one byte below 128, ten for a negative one. */
+  /** Writes an unsigned varint. Values below 128 take one byte, and negative values take ten. */
   public BinaryWriter number(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       buffer[length++] = (byte) (rest | 0x80);
@@ -48,13 +49,13 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** Puts a byte string. */
+  /** Writes a byte string. */
   public BinaryWriter bytes(Bytes value) {
     number(value.length());
     return raw(value);
   }
 
-  /** Puts a byte string or nothing. */
+  /** Writes a byte string that may be null. */
   public BinaryWriter optional(@Nullable Bytes value) {
     if (value == null) {
       return number(0);
@@ -63,41 +64,41 @@ public final class BinaryWriter {
     return raw(value);
   }
 
-  /** Puts a text in UTF-8, as a byte string. */
+  /** Writes a string as a UTF-8 byte string. */
   public BinaryWriter text(String value) {
     return bytes(Bytes.utf8(value));
   }
 
-  /** Puts 1 for true, 0 for false. */
+  /** Writes 1 for true or 0 for false. */
   public BinaryWriter flag(boolean value) {
     return number(value ? 1 : 0);
   }
 
-  /** Puts how many elements there are, and has {@code writer} put each. */
+  /** Writes the number of elements, then calls {@code writer} to write each one. */
   public <T> BinaryWriter list(Collection<T> elements, Consumer<T> writer) {
     number(elements.size());
     elements.forEach(writer);
     return this;
   }
 
-  /** Puts a version. */
+  /** Writes an entry version. */
   public BinaryWriter version(Version version) {
     return number(version.index()).number(Integer.toUnsignedLong(version.ordinal()));
   }
 
-  /** Returns a copy of what was put so far. */
+  /** Returns a copy of the bytes written so far. */
   public Bytes finish() {
     return UnsafeBytes.wrap(Arrays.copyOf(buffer, length));
   }
 
   private BinaryWriter raw(Bytes value) {
-    room(value.length());
+    ensureCapacity(value.length());
     value.copyTo(buffer, length);
     length += value.length();
     return this;
   }
 
-  private void room(int bytes) {
+  private void ensureCapacity(int bytes) {
     int needed = Math.addExact(length, bytes);
     if (needed > buffer.length) {
       buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, needed * 2L));

@@ -1,9 +1,9 @@
 /**
- * How fields are put one after another in our own binary forms, which are many: commands, log
- * entries, shard maps, messages between nodes.
+ * The field encoding shared by Quoin's binary formats, such as commands, log entries, shard maps
+ * and messages between nodes.
  *
- * <p>Start at {@link dev.quoin.kv.spi.codec.BinaryWriter}, which says the form. May use {@code
- * dev.quoin.kv} only.
+ * <p>{@link dev.quoin.kv.spi.codec.BinaryWriter} defines the encoding. May depend only on {@code
+ * dev.quoin.kv}.
  */
 @NullMarked
 package dev.quoin.kv.spi.codec;

@@ -3,7 +3,7 @@ package dev.quoin.kv.spi.event;
 import dev.quoin.kv.KvException;
 import java.nio.file.Path;
 
-/** Tells two listeners. */
+/** Forwards each event to two listeners, in order. */
 record BothStorageListeners(StorageListener first, StorageListener second)
     implements StorageListener {
   @Override

@@ -3,7 +3,7 @@ package dev.quoin.kv.spi.event;
 import dev.quoin.kv.KvException;
 import java.nio.file.Path;
 
-/** Tells a listener whose failures are nobody else's. */
+/** Forwards each event to a listener through a {@link ListenerGuard}. */
 record GuardedStorageListener(StorageListener listener, ListenerGuard guard)
     implements StorageListener {
   @Override

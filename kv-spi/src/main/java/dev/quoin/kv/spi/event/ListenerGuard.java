@@ -3,21 +3,22 @@ package dev.quoin.kv.spi.event;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stands between the product and a listener that is not its own. What the listener throws, errors
- * of linking included, is logged and goes no further: nobody's call, sync or election depends on
- * it. Thread-safe.
+ * Isolates Quoin from a listener that the application supplies. Anything the listener throws,
+ * including a linkage error, is logged and suppressed, so it cannot fail a call, a sync or an
+ * election. Thread-safe.
  */
 public final class ListenerGuard {
   private final Object listener;
   private final AtomicLong failures = new AtomicLong();
 
-  /** Makes the guard of one listener. */
+  /** Creates a guard for one listener, whose class name appears in log messages. */
   public ListenerGuard(Object listener) {
     this.listener = listener;
   }
 
   /**
-   * Tells the listener something. Of many failures the first, second, fourth and so on is logged.
+   * Runs a listener callback on the calling thread and suppresses anything it throws. To limit log
+   * volume, only failures 1, 2, 4, 8 and so on are logged.
    */
   public void tell(Runnable event) {
     try {
@@ -28,11 +29,11 @@ public final class ListenerGuard {
         System.getLogger(ListenerGuard.class.getName())
             .log(
                 System.Logger.Level.ERROR,
-                "the listener "
+                "ignoring an exception from listener "
                     + listener.getClass().getName()
-                    + " threw (failure "
+                    + " (failure "
                     + number
-                    + " of it), which has changed nothing else",
+                    + ")",
                 e);
       }
     }

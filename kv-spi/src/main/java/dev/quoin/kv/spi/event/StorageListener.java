@@ -4,25 +4,25 @@ import dev.quoin.kv.KvException;
 import java.nio.file.Path;
 
 /**
- * Is told what a storage engine does besides answering calls. Called on the thread that did it, so
- * an implementation is fast, never blocks and never throws. All methods do nothing unless
- * overridden.
+ * Receives events from a storage engine or a log, such as syncs, compactions and failures. Methods
+ * are called on the thread that did the work, so they must be fast and must not block or throw.
+ * Every method does nothing by default.
  */
 public interface StorageListener {
-  /** Listens to nothing. */
+  /** A listener that ignores all events. */
   StorageListener NONE = new StorageListener() {};
 
   /**
-   * Returns one that tells everything to {@code first}, and then to {@code second}, whatever the
-   * first one throws.
+   * Returns a listener that passes each event to {@code first} and then to {@code second}, even if
+   * the first one throws.
    */
   static StorageListener both(StorageListener first, StorageListener second) {
     return new BothStorageListeners(guarded(first), guarded(second));
   }
 
   /**
-   * Returns one that tells everything to {@code listener}, and logs what that throws. Engines and
-   * logs tell nobody otherwise: a sync that has succeeded has, whatever is thrown about it.
+   * Returns a listener that forwards to {@code listener} and logs anything it throws. Engines and
+   * logs wrap their listeners this way, so that a faulty listener cannot fail a successful sync.
    */
   static StorageListener guarded(StorageListener listener) {
     return listener == NONE || listener instanceof GuardedStorageListener
@@ -31,55 +31,55 @@ public interface StorageListener {
   }
 
   /**
-   * A sync ended well.
+   * Called after a successful sync.
    *
    * @param nanos how long the device took
-   * @param writes how many writes waited for it, or 0 if the engine cannot tell
+   * @param writes the number of writes that waited for this sync, or 0 if unknown
    */
   default void synced(long nanos, long writes) {}
 
-  /** Compaction has begun to rewrite {@code bytes} bytes. */
+  /** Called when a compaction starts to rewrite {@code bytes} bytes. */
   default void compactionStarted(long bytes) {}
 
   /**
-   * Compaction has ended.
+   * Called when a compaction ends.
    *
    * @param nanos how long it took
-   * @param bytesRead how much it read
-   * @param bytesWritten how much it kept
+   * @param bytesRead the number of bytes it read
+   * @param bytesWritten the number of bytes it kept and rewrote
    */
   default void compactionEnded(long nanos, long bytesRead, long bytesWritten) {}
 
-  /** A writer had to wait {@code nanos} because background work had fallen behind. */
+  /** Called when a writer was stalled for {@code nanos} because background work fell behind. */
   default void stalled(long nanos) {}
 
-  /** Damage was found at {@code place}, a file and a position. */
+  /** Called when corruption is detected; {@code place} describes the file and the offset. */
   default void damaged(String place) {}
 
-  /** On opening, {@code bytes} of a torn, never acknowledged tail of {@code file} were cut. */
+  /** Called when recovery truncates a torn, unacknowledged tail of {@code bytes} from a file. */
   default void tailCut(String file, long bytes) {}
 
   /**
-   * Memory for the index is running out.
+   * Called when the index is running out of memory.
    *
-   * @param indexBytes what the index takes now
-   * @param limitBytes what it may take
+   * @param indexBytes the current size of the index
+   * @param limitBytes the maximum size of the index
    */
   default void indexMemoryLow(long indexBytes, long limitBytes) {}
 
-  /** Background work failed. If that is the end of all writes, {@link #deviceFailed} says so. */
+  /** Called when background work fails. See {@link #deviceFailed} for fatal failures. */
   default void backgroundFailed(Throwable error) {}
 
   /**
-   * The device failed where nothing can be made good: a sync, or a write that left something behind
-   * that is not known. What was written last is not certain to be durable, and the engine takes no
-   * write until it is opened again. Told once; a node stops.
+   * Called once after an unrecoverable device error: a failed sync, or a failed write that left a
+   * file in an unknown state. Recent writes may not be durable, and the engine rejects all writes
+   * until it is reopened. A node shuts down on this event.
    *
-   * @param directory where the engine is
-   * @param failure what the device said
+   * @param directory the engine's directory
+   * @param failure the error that the device reported
    */
   default void deviceFailed(Path directory, KvException failure) {}
 
-  /** Something a user should know that is not an error, in one sentence: a hint at start-up. */
+  /** Called with one sentence of advice for the user, typically at startup. Not an error. */
   default void hint(String message) {}
 }

@@ -1,7 +1,6 @@
 /**
- * What engines and logs tell whoever listens: the hooks that metrics and tests hang on.
- *
- * <p>Depends on nothing but the JDK.
+ * Listeners for the events of storage engines and logs, used by metrics and tests. Start with
+ * {@link dev.quoin.kv.spi.event.StorageListener}. May depend only on {@code dev.quoin.kv}.
  */
 @NullMarked
 package dev.quoin.kv.spi.event;

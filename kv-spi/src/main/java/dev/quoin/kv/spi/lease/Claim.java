@@ -4,26 +4,26 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import java.util.List;
 
-/** A ticket in the queue of a lock, semaphore or election, kept alive by a lease. Thread-safe. */
+/** A ticket in a {@link TicketQueue} that this process keeps alive with a lease. Thread-safe. */
 interface Claim {
   Bytes key();
 
-  /** Returns the fencing token that its holder gets. */
+  /** Returns the fencing token for this ticket. */
   long token();
 
-  /** Returns whether the ticket says that it holds, and the lease depends on it. */
+  /** Returns whether the ticket is marked as a holder, in which case losing it ends the lease. */
   boolean isHeld();
 
-  /** Returns whether the lease still keeps it alive. */
-  boolean isKept();
+  /** Returns whether the lease still renews this ticket. */
+  boolean isTracked();
 
   /**
-   * Writes that it is this ticket's turn, if it still is.
+   * Marks the ticket as a holder, provided that it is still at the front of the queue.
    *
-   * @param ahead the ticket's own entry and all before it, as just read
+   * @param ahead this ticket's entry and all entries before it, as just read
    */
   void confirm(List<Entry> ahead);
 
-  /** Removes the ticket, unless that was done. Blocks. */
+  /** Deletes the ticket if that has not been done yet. Blocks. */
   void release();
 }

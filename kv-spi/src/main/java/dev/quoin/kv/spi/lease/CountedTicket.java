@@ -14,58 +14,58 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ticket for stores that keep no leases: an entry with an expiry of its own, numbered by a
- * counter that stays when the queue is empty. The number is the fencing token. Earlier releases use
- * the same entries.
+ * A ticket for stores without server-side leases. The entry has its own expiry and is numbered from
+ * a counter that remains after the queue empties. That number is the fencing token. Clients of
+ * earlier releases use the same entries.
  */
 final class CountedTicket implements Claim {
-  private record Drawn(long number, Ticket ticket, long sentNanos) {}
+  private record Enqueued(long number, Ticket ticket, long sentNanos) {}
 
   private final TicketQueue queue;
   private final RunningLease lease;
-  private final Drawn drawn;
+  private final Enqueued enqueued;
   private final LeasedEntry entry;
 
-  private CountedTicket(TicketQueue queue, Drawn drawn) {
+  private CountedTicket(TicketQueue queue, Enqueued enqueued) {
     this.queue = queue;
     this.lease = queue.lease();
-    this.drawn = drawn;
+    this.enqueued = enqueued;
     this.entry =
         new LeasedEntry(
-            lease, queue.keyspace(), key(), drawn.ticket()::is, null, drawn.sentNanos());
+            lease, queue.keyspace(), key(), enqueued.ticket()::is, null, enqueued.sentNanos());
   }
 
   /**
-   * Joins a queue, as a holder if a place is free.
+   * Joins a queue, directly as a holder if a permit is free.
    *
-   * @return null if none is free and the caller does not wait
+   * @return the ticket, or null if no permit is free and {@code waits} is false
    */
-  static @Nullable CountedTicket draw(TicketQueue queue, Ticket ticket, boolean waits) {
-    Drawn drawn;
+  static @Nullable CountedTicket enqueue(TicketQueue queue, Ticket ticket, boolean waits) {
+    Enqueued enqueued;
     try {
-      drawn = queue.lease().kv().transact(tx -> draw(queue, tx, ticket, waits));
+      enqueued = queue.lease().kv().transact(tx -> enqueue(queue, tx, ticket, waits));
     } catch (KvException e) {
-      // A ticket that arrives later than this is not renewed, and expires.
-      drawn = e.outcome() == Outcome.NOT_APPLIED ? null : find(queue, ticket, e);
-      if (drawn == null) {
+      // If the write lands after this search, the ticket is never renewed and simply expires.
+      enqueued = e.outcome() == Outcome.NOT_APPLIED ? null : find(queue, ticket, e);
+      if (enqueued == null) {
         throw e;
       }
     }
-    if (drawn == null) {
+    if (enqueued == null) {
       return null;
     }
-    CountedTicket counted = new CountedTicket(queue, drawn);
-    if (drawn.ticket().isHolder()) {
-      counted.entry.held(drawn.sentNanos());
+    CountedTicket counted = new CountedTicket(queue, enqueued);
+    if (enqueued.ticket().isHolder()) {
+      counted.entry.markHeld(enqueued.sentNanos());
     }
     queue.lease().add(counted.entry);
     return counted;
   }
 
-  private static @Nullable Drawn draw(
+  private static @Nullable Enqueued enqueue(
       TicketQueue queue, Transaction tx, Ticket ticket, boolean waits) {
     long sent = queue.lease().nanos();
-    boolean isFree = hasPlace(queue, tx, KeyRange.prefix(queue.prefix()));
+    boolean isFree = hasFreePermit(queue, tx, KeyRange.prefix(queue.prefix()));
     if (!isFree && !waits) {
       return null;
     }
@@ -74,27 +74,29 @@ final class CountedTicket implements Claim {
                 .map(it -> Long.parseLong(it.value().toUtf8()))
                 .orElse(0L)
             + 1;
-    Ticket drawn = isFree ? ticket.holding() : ticket;
+    Ticket enqueued = isFree ? ticket.holding() : ticket;
     tx.put(Leases.KEYSPACE, queue.counter(), Bytes.utf8(Long.toString(number)));
-    tx.put(Leases.KEYSPACE, queue.key(number), drawn.value(), Expiry.after(queue.lease().time()));
-    return new Drawn(number, drawn, sent);
+    tx.put(
+        Leases.KEYSPACE, queue.key(number), enqueued.value(), Expiry.after(queue.lease().time()));
+    return new Enqueued(number, enqueued, sent);
   }
 
-  /** Looks for a ticket whose write is in doubt. */
-  private static @Nullable Drawn find(TicketQueue queue, Ticket ticket, KvException doubt) {
-    // An interrupt may be why it is in doubt, and must not keep the ticket from being found.
+  /** Searches the queue for a ticket whose write had an unknown outcome. */
+  private static @Nullable Enqueued find(
+      TicketQueue queue, Ticket ticket, KvException writeFailure) {
+    // Clear the interrupt that may have failed the write, or it would fail this scan too.
     boolean wasInterrupted = Thread.interrupted();
     try {
       ScanIterator all = new ScanIterator(queue.keyspace(), Scan.prefix(queue.prefix()).reversed());
       while (all.hasNext()) {
         Entry found = all.next();
         if (ticket.is(found.value())) {
-          // Not as a holder: its expiry is known only after another write.
-          return new Drawn(queue.number(found.key()), ticket, queue.lease().nanos());
+          // Treat it as waiting: its expiration time is unknown until it is written again.
+          return new Enqueued(queue.number(found.key()), ticket, queue.lease().nanos());
         }
       }
     } catch (KvException e) {
-      doubt.addSuppressed(e);
+      writeFailure.addSuppressed(e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -103,24 +105,24 @@ final class CountedTicket implements Claim {
     return null;
   }
 
-  private static boolean hasPlace(TicketQueue queue, Transaction tx, KeyRange range) {
+  private static boolean hasFreePermit(TicketQueue queue, Transaction tx, KeyRange range) {
     long count = 0;
-    for (Scan next = Scan.range(range).limit(queue.places()).keysOnly(); next != null; ) {
+    for (Scan next = Scan.range(range).limit(queue.permits()).keysOnly(); next != null; ) {
       Page page = tx.scan(Leases.KEYSPACE, next);
       count += page.entries().size();
       next = page.next();
     }
-    return count < queue.places();
+    return count < queue.permits();
   }
 
   @Override
   public Bytes key() {
-    return queue.key(drawn.number());
+    return queue.key(enqueued.number());
   }
 
   @Override
   public long token() {
-    return drawn.number();
+    return enqueued.number();
   }
 
   @Override
@@ -129,7 +131,7 @@ final class CountedTicket implements Claim {
   }
 
   @Override
-  public boolean isKept() {
+  public boolean isTracked() {
     return lease.has(entry);
   }
 
@@ -141,24 +143,24 @@ final class CountedTicket implements Claim {
             .transact(
                 tx -> {
                   long now = lease.nanos();
-                  if (!hasPlace(queue, tx, KeyRange.of(queue.prefix(), key()))
+                  if (!hasFreePermit(queue, tx, KeyRange.of(queue.prefix(), key()))
                       || tx.get(Leases.KEYSPACE, key()).isEmpty()) {
                     return null;
                   }
                   tx.put(
                       Leases.KEYSPACE,
                       key(),
-                      drawn.ticket().holding().value(),
+                      enqueued.ticket().holding().value(),
                       Expiry.after(lease.time()));
                   return now;
                 });
     if (sent != null) {
-      entry.held(sent);
+      entry.markHeld(sent);
     }
   }
 
   @Override
   public void release() {
-    lease.release(entry.place(), entry);
+    lease.release(entry.renewalKey(), entry);
   }
 }

@@ -17,17 +17,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry with an expiry of its own, for stores that keep no leases. It is renewed by being
- * written again, on the condition that nobody else has written it. Thread-safe.
+ * An entry with its own expiry, for stores without server-side leases. A renewal rewrites the entry
+ * on the condition that no other client has written it. Thread-safe.
  */
 final class LeasedEntry extends Renewable {
-  /** What it is for its lease. */
-  enum Part {
-    /** A ticket that waits: if it is gone, its owner queues again. */
+  /** The role of the entry, which determines what happens if it disappears. */
+  enum Role {
+    /** A waiting ticket. If it disappears, its owner queues again. */
     WAITING,
-    /** A value of the application, which others may take over. */
+    /** An application value. Other clients may overwrite it without ending the lease. */
     VALUE,
-    /** A ticket that holds: without it the lease is lost. */
+    /** The ticket of a holder. If it disappears, the lease is lost. */
     HOLD
   }
 
@@ -35,12 +35,12 @@ final class LeasedEntry extends Renewable {
   private final Keyspace keyspace;
   private final Bytes key;
 
-  /** Recognizes the value while its version is unknown. */
+  /** Identifies this lease's entry by its value while the version is unknown. */
   private final Predicate<Bytes> isOurValue;
 
-  private volatile Part part;
+  private volatile Role role;
 
-  /** The version of the last write of a VALUE; null for a ticket, and while a write is in doubt. */
+  /** The last written version of a VALUE. Null for tickets and while a write is in doubt. */
   private volatile @Nullable Version version;
 
   LeasedEntry(
@@ -56,12 +56,12 @@ final class LeasedEntry extends Renewable {
     this.key = key;
     this.isOurValue = isOurValue;
     this.version = version;
-    this.part = version == null ? Part.WAITING : Part.VALUE;
+    this.role = version == null ? Role.WAITING : Role.VALUE;
   }
 
   /**
-   * Writes a value under a lease. It reads and writes conditionally as a renewal does, so that a
-   * value that could never be renewed is rejected.
+   * Writes a value under a lease. Like a renewal, this reads and then writes conditionally, so it
+   * fails right away in a keyspace where renewals could never succeed.
    */
   static LeasedEntry put(RunningLease lease, Keyspace keyspace, Bytes key, Bytes value) {
     while (true) {
@@ -82,28 +82,26 @@ final class LeasedEntry extends Renewable {
     }
   }
 
-  /** Returns what identifies it among the things that a lease renews. */
-  Object place() {
+  /** Returns the key of this entry in the lease's map of renewables. */
+  Object renewalKey() {
     return List.of(keyspace.name(), key);
   }
 
   @Override
   boolean isEssential() {
-    return part != Part.WAITING;
+    return role != Role.WAITING;
   }
 
   @Override
   boolean isHeld() {
-    return part == Part.HOLD;
+    return role == Role.HOLD;
   }
 
-  /**
-   * Records a write that made the ticket a holder, unless the answer took longer than the lease.
-   */
-  synchronized void held(long sentNanos) {
+  /** Records that the ticket became a holder, unless the write took longer than the lease time. */
+  synchronized void markHeld(long sentNanos) {
     if (lease.nanos() - sentNanos < lease.time().toNanos()) {
-      written(sentNanos);
-      part = Part.HOLD;
+      markRenewed(sentNanos);
+      role = Role.HOLD;
     }
   }
 
@@ -116,7 +114,7 @@ final class LeasedEntry extends Renewable {
   }
 
   @Override
-  CompletableFuture<Found> renew(Duration timeout) {
+  CompletableFuture<RenewalResult> renew(Duration timeout) {
     return CompletableFuture.completedFuture(keyspace.withTimeout(timeout))
         .thenCompose(
             blocking -> {
@@ -125,9 +123,9 @@ final class LeasedEntry extends Renewable {
             });
   }
 
-  private CompletableFuture<Found> renew(AsyncKeyspace calls, Optional<Entry> found) {
+  private CompletableFuture<RenewalResult> renew(AsyncKeyspace calls, Optional<Entry> found) {
     if (!isOurs(found)) {
-      return CompletableFuture.completedFuture(isHeld() ? Found.LOST : Found.GONE);
+      return CompletableFuture.completedFuture(isHeld() ? RenewalResult.LOST : RenewalResult.GONE);
     }
     Entry entry = found.orElseThrow();
     version = null;
@@ -135,16 +133,16 @@ final class LeasedEntry extends Renewable {
         .put(key, entry.value(), PutOptions.ifVersion(entry.version()).expiresAfter(lease.time()))
         .whenComplete(
             (written, failure) -> {
-              if (part == Part.VALUE && (failure == null || RunningLease.isCertain(failure))) {
+              if (role == Role.VALUE && (failure == null || RunningLease.isNotApplied(failure))) {
                 version = failure == null ? written : entry.version();
               }
             })
-        .thenApply(written -> Found.RENEWED);
+        .thenApply(written -> RenewalResult.RENEWED);
   }
 
   @Override
-  String loss() {
-    return "somebody has removed " + key + " from keyspace " + keyspace.name();
+  String lossReason() {
+    return "another client deleted " + key + " from keyspace " + keyspace.name();
   }
 
   @Override
@@ -159,7 +157,7 @@ final class LeasedEntry extends Renewable {
         calls.delete(key, DeleteOptions.ifVersion(found.orElseThrow().version()));
         return;
       } catch (KvException e) {
-        // The last renewal was still in flight.
+        // CONDITION_FAILED means that a renewal was still in flight, so read again and retry.
         if (e.code() != ErrorCode.CONDITION_FAILED) {
           throw e;
         }

@@ -10,37 +10,37 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Begins leases on any store that has transactions. */
+/** Implements {@link Kv#lease} for any store that supports transactions. */
 public final class Leases {
-  /** The keyspace of locks, elections and semaphores. */
+  /** The name of the keyspace that stores locks, elections and semaphores. */
   public static final String KEYSPACE = "locks";
 
-  /** Three renewals have to fit in, on machines that are busy. */
-  private static final Duration SHORTEST = Duration.ofMillis(100);
+  /** The minimum lease time, which must allow three renewals even on a busy machine. */
+  private static final Duration MIN_TIME = Duration.ofMillis(100);
 
-  /** It is renewed, so that whoever dies should not be waited for longer. */
-  private static final Duration LONGEST = Duration.ofDays(30);
+  /** The maximum lease time. A longer one would only delay recovery from a crashed holder. */
+  private static final Duration MAX_TIME = Duration.ofDays(30);
 
   private Leases() {}
 
   /**
-   * As {@link Kv#lease}, for a store that does not know {@link
-   * dev.quoin.kv.spi.message.Edit.Lease}. Each entry has an expiry of its own and is written again
-   * to renew it.
+   * Creates a lease for a store without server-side leases ({@link
+   * dev.quoin.kv.spi.message.Edit.Lease}). Each entry has its own expiry and is rewritten to renew
+   * it.
    *
-   * @param platform the time by which it is renewed, and the threads on which
-   * @param pause has the calling thread wait so long, or less if it is interrupted or the store is
-   *     closed
+   * @param platform supplies the clock and the threads for renewals
+   * @param pause sleeps for the given time, returning early on an interrupt or when the store
+   *     closes
    */
   public static Lease begin(Kv kv, Platform platform, Consumer<Duration> pause, Duration time) {
     return begin(kv, null, platform, pause, time);
   }
 
   /**
-   * As {@link Kv#lease}. The store keeps the lease, so renewing costs the same for any number of
-   * entries. Where it answers UNSUPPORTED, entries are renewed one by one.
+   * Creates a server-side lease, whose renewal cost does not depend on the number of entries. If
+   * the store responds with {@code UNSUPPORTED}, the lease renews each entry individually.
    *
-   * @param store the transactions of {@code kv}
+   * @param store the transactional view of {@code kv}
    */
   public static Lease begin(Kv kv, TransactionalStore store, Platform platform, Duration time) {
     return begin(kv, store, platform, store::pause, time);
@@ -52,10 +52,10 @@ public final class Leases {
       Platform platform,
       Consumer<Duration> pause,
       Duration time) {
-    if (time.compareTo(SHORTEST) < 0 || time.compareTo(LONGEST) > 0) {
+    if (time.compareTo(MIN_TIME) < 0 || time.compareTo(MAX_TIME) > 0) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "lease: %s (expected: %s to %s)".formatted(time, SHORTEST, LONGEST));
+          "lease: %s (expected: %s to %s)".formatted(time, MIN_TIME, MAX_TIME));
     }
     RunningLease lease = new RunningLease(kv, store, platform, pause, time);
     lease.renew();

@@ -16,12 +16,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ticket that a lease owns in the store.
+ * A ticket that is owned by a server-side lease.
  *
- * <p>Its token comes from the store's time, so a queue that is empty leaves nothing behind and
- * tokens keep growing after a restore. Its key starts with {@code +}, and so sorts before the
- * tickets of {@link CountedTicket}, which wait for it. Once such a client has left a counter,
- * tickets are numbered from that counter too, so that the queue stays fair.
+ * <p>Its fencing token comes from the store's clock, so an empty queue leaves no entries behind and
+ * tokens keep increasing after a restore. Its key starts with {@code +} and therefore sorts before
+ * any {@link CountedTicket}, so clients of that kind wait for it. Once such a client has created a
+ * counter, these tickets are numbered from the counter too, which keeps the queue fair.
  */
 final class OwnedTicket implements Claim {
   private static final char UNCOUNTED = '+';
@@ -51,34 +51,36 @@ final class OwnedTicket implements Claim {
   }
 
   /**
-   * Joins a queue, as a holder if a place is free.
+   * Joins a queue, directly as a holder if a permit is free.
    *
-   * @return null if none is free and the caller does not wait
+   * @return the ticket, or null if no permit is free and {@code waits} is false
    */
-  static @Nullable OwnedTicket draw(
+  static @Nullable OwnedTicket enqueue(
       TicketQueue queue, StoreLeases store, Ticket ticket, boolean waits) {
-    // Most locks are free, and then one request is enough.
-    OwnedTicket drawn = queue.isCounted() ? null : tryDraw(queue, store, ticket, null, List.of());
-    while (drawn == null) {
+    // Optimistically assume an empty queue: an uncontended lock then takes one request.
+    OwnedTicket enqueued =
+        queue.isCounted() ? null : tryEnqueue(queue, store, ticket, null, List.of());
+    while (enqueued == null) {
       queue.lease().checkValid();
-      List<Entry> tail = queue.read(KeyRange.prefix(queue.prefix()), queue.places());
-      if (tail.size() == queue.places() && !waits) {
+      List<Entry> tail = queue.read(KeyRange.prefix(queue.prefix()), queue.permits());
+      if (tail.size() == queue.permits() && !waits) {
         return null;
       }
-      drawn =
-          tryDraw(queue, store, ticket, queue.keyspace().get(queue.counter()).orElse(null), tail);
+      enqueued =
+          tryEnqueue(
+              queue, store, ticket, queue.keyspace().get(queue.counter()).orElse(null), tail);
     }
-    return drawn;
+    return enqueued;
   }
 
-  /** Returns null if the counter or the last tickets are no longer as given. */
-  private static @Nullable OwnedTicket tryDraw(
+  /** Tries once to join the queue. Returns null if the counter or the tail has changed. */
+  private static @Nullable OwnedTicket tryEnqueue(
       TicketQueue queue,
       StoreLeases store,
       Ticket ticket,
       @Nullable Entry counter,
       List<Entry> tail) {
-    boolean isFree = tail.size() < queue.places();
+    boolean isFree = tail.size() < queue.permits();
     KeyRange whole = KeyRange.prefix(queue.prefix());
     KeyRange seen = isFree ? whole : new KeyRange(tail.get(tail.size() - 1).key(), whole.to());
     List<Check> checks =
@@ -137,16 +139,16 @@ final class OwnedTicket implements Claim {
       return null;
     }
     long token = number != 0 ? number : ((Response.Updated) attached.responses().get(0)).number();
-    OwnedTicket drawn = new OwnedTicket(queue, store, attached.shard(), key, ticket, token);
-    drawn.isHeld = isFree && drawn.isAlive();
-    attached.shard().tickets().add(drawn);
+    OwnedTicket enqueued = new OwnedTicket(queue, store, attached.shard(), key, ticket, token);
+    enqueued.isHeld = isFree && enqueued.isAlive();
+    attached.shard().tickets().add(enqueued);
     queue.lease().removeIfEnded(attached.shard());
-    return drawn;
+    return enqueued;
   }
 
-  /** A ticket in doubt must not block the queue, least of all for its own client's next attempt. */
+  /** Deletes a ticket whose write is in doubt, so that it cannot block the queue or a retry. */
   private static void abandon(
-      TicketQueue queue, StoreLeases store, Bytes key, long id, KvException doubt) {
+      TicketQueue queue, StoreLeases store, Bytes key, long id, KvException writeFailure) {
     store.abandon(key, id);
     try {
       RunningLease.uninterrupted(
@@ -157,7 +159,7 @@ final class OwnedTicket implements Claim {
                   new Edit.Lease(Action.RELEASE, id, 0),
                   queue.lease().renewalTimeout()));
     } catch (KvException e) {
-      doubt.addSuppressed(e);
+      writeFailure.addSuppressed(e);
     }
   }
 
@@ -166,7 +168,7 @@ final class OwnedTicket implements Claim {
         Leases.KEYSPACE, range, entries.size(), entries.stream().mapToLong(Check::digest).sum());
   }
 
-  /** An answer may have taken so long that others hold the lock by now. */
+  /** Returns whether the lease is still valid in this shard, for example after a slow response. */
   private boolean isAlive() {
     return shard.leftNanos(queue.lease().nanos()) > 0;
   }
@@ -187,7 +189,7 @@ final class OwnedTicket implements Claim {
   }
 
   @Override
-  public boolean isKept() {
+  public boolean isTracked() {
     return shard.tickets().contains(this);
   }
 
@@ -196,7 +198,7 @@ final class OwnedTicket implements Claim {
     Check check = unchanged(KeyRange.of(queue.prefix(), KeyRange.after(key)), ahead);
     StoreLeases.Attached attached =
         store.attach(
-            shard.place().id(),
+            shard.recordId().id(),
             queue.keyspace(),
             key,
             ticket.holding().value(),
@@ -205,16 +207,16 @@ final class OwnedTicket implements Claim {
     isHeld = attached != null && isAlive();
   }
 
-  /** Stops keeping the ticket and wakes its waiter; returns whether it was kept until now. */
-  boolean forget() {
-    boolean wasKept = shard.tickets().remove(this);
+  /** Stops tracking the ticket and wakes its waiter. Returns false if it was already untracked. */
+  boolean untrack() {
+    boolean wasTracked = shard.tickets().remove(this);
     queue.lease().wake(this);
-    return wasKept;
+    return wasTracked;
   }
 
   @Override
   public void release() {
-    if (!forget()) {
+    if (!untrack()) {
       return;
     }
     boolean isRemoved = false;
@@ -223,7 +225,7 @@ final class OwnedTicket implements Claim {
       isRemoved = isAlive();
     } finally {
       if (!isRemoved) {
-        store.abandon(key, shard.place().id());
+        store.abandon(key, shard.recordId().id());
       }
     }
   }

@@ -3,15 +3,15 @@ package dev.quoin.kv.spi.lease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Something in the store that expires unless a lease renews it. Thread-safe. */
+/** A record in the store that expires unless a lease renews it. Thread-safe. */
 abstract class Renewable {
-  /** What a renewal found. */
-  enum Found {
-    /** It was there, and is renewed. */
+  /** The result of a renewal. */
+  enum RenewalResult {
+    /** The record exists and was renewed. */
     RENEWED,
-    /** It is gone, and the lease goes on without it. */
+    /** The record no longer exists, but the lease remains valid. */
     GONE,
-    /** It is gone, and so is the lease. */
+    /** The record no longer exists, and the lease is lost as a result. */
     LOST
   }
 
@@ -19,37 +19,37 @@ abstract class Renewable {
   private long endNanos;
 
   /**
-   * Creates it after a successful write.
+   * Creates an instance after the record was successfully written.
    *
-   * @param sentNanos when that write was sent; the store starts counting later
+   * @param sentNanos when that write was sent, which is before the store starts counting the expiry
    */
   Renewable(Duration time, long sentNanos) {
     this.timeNanos = time.toNanos();
     this.endNanos = sentNanos + timeNanos;
   }
 
-  /** Returns for how long it certainly exists, unless it is removed; negative once that is over. */
+  /** Returns how long the record is guaranteed not to expire; negative once that time is over. */
   final synchronized long leftNanos(long now) {
     return endNanos - now;
   }
 
   /** Records a successful renewal that was sent at {@code sentNanos}. */
-  final synchronized void written(long sentNanos) {
+  final synchronized void markRenewed(long sentNanos) {
     endNanos = Math.max(endNanos - sentNanos, timeNanos) + sentNanos;
   }
 
-  /** Returns whether the lease is valid only as long as this exists. */
+  /** Returns whether the lease becomes invalid if this record expires. */
   abstract boolean isEssential();
 
-  /** Returns whether a lock, permit or leadership is held through this. */
+  /** Returns whether this record backs a held lock, permit or leadership. */
   abstract boolean isHeld();
 
-  /** Renews it. The future fails if the outcome is unknown. */
-  abstract CompletableFuture<Found> renew(Duration timeout);
+  /** Renews the record. The future fails if the outcome is unknown. */
+  abstract CompletableFuture<RenewalResult> renew(Duration timeout);
 
-  /** Returns why the lease is lost, after {@link Found#LOST}. */
-  abstract String loss();
+  /** Returns why the lease was lost, after a renewal has returned {@code LOST}. */
+  abstract String lossReason();
 
-  /** Removes it from the store. Blocks. */
+  /** Deletes the record from the store. Blocks. */
   abstract void remove();
 }

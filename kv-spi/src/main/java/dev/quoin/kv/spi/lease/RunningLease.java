@@ -3,6 +3,7 @@ package dev.quoin.kv.spi.lease;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Election;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Hold;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
@@ -20,6 +21,7 @@ import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,22 +34,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease and everything that it renews. It is valid for as long as the first essential thing would
- * last without renewal, counted on this process's monotonic clock from before the last renewal was
- * sent. A process that was paused therefore sees that the lease is over without asking the store.
+ * The implementation of {@link Lease}, which periodically renews a set of {@link Renewable}s.
+ *
+ * <p>The lease is valid until its first essential record could expire. That time is measured on the
+ * local monotonic clock from just before the last renewal was sent, so a process that was paused
+ * can see that its lease has ended without contacting the store.
  */
 final class RunningLease implements Lease {
-  /** Renewals per lease time, so that one may fail and the next be slow. */
-  private static final int RENEWALS = 3;
+  /** Renewals per lease time. Three allow one renewal to fail and the next to be slow. */
+  private static final int RENEWALS_PER_LEASE = 3;
 
-  /** A failed renewal is retried after this fraction of the lease time. */
-  private static final int RETRIES = 20;
+  /** A failed renewal is retried after the lease time divided by this number. */
+  private static final int RETRY_DIVISOR = 20;
 
-  /** Renewals in flight at once. More could fill the client's bulkhead. */
-  private static final int LANES = 16;
+  /** Limits the renewals in flight, so that they do not fill the client's bulkhead. */
+  private static final int MAX_CONCURRENT_RENEWALS = 16;
 
-  /** Failures that no later renewal would overcome. */
-  private static final Set<ErrorCode> PERMANENT =
+  /** Error codes for which retrying a renewal is pointless. */
+  private static final Set<ErrorCode> PERMANENT_ERRORS =
       EnumSet.of(ErrorCode.FORBIDDEN, ErrorCode.NOT_FOUND, ErrorCode.UNSUPPORTED);
 
   private static final System.Logger LOG = System.getLogger(RunningLease.class.getName());
@@ -57,15 +61,15 @@ final class RunningLease implements Lease {
   private final Platform platform;
   private final Consumer<Duration> pause;
   private final Duration time;
-  private final Map<Object, Renewable> byPlace = new ConcurrentHashMap<>();
+  private final Map<Object, Renewable> renewables = new ConcurrentHashMap<>();
   private final Map<Claim, Watch> waiters = new ConcurrentHashMap<>();
 
-  /** Why it has ended; null while it has not. */
+  /** Why the lease ended, or null while it is active. */
   private final AtomicReference<@Nullable KvException> end = new AtomicReference<>();
 
   private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
   private volatile Scheduler.Cancellable next = () -> {};
-  private volatile @Nullable Throwable setback;
+  private volatile @Nullable Throwable lastFailure;
 
   RunningLease(
       Kv kv,
@@ -84,7 +88,7 @@ final class RunningLease implements Lease {
     return kv;
   }
 
-  /** Returns null if the store is known not to keep leases. */
+  /** Returns the server-side lease operations, or null if the store is known to lack them. */
   @Nullable StoreLeases store() {
     return store;
   }
@@ -97,12 +101,12 @@ final class RunningLease implements Lease {
     return platform.clock().nanos();
   }
 
-  Waiting waiting(Duration timeout) {
-    return new Waiting(platform, pause, timeout);
+  WaitDeadline newDeadline(Duration timeout) {
+    return new WaitDeadline(platform, pause, timeout);
   }
 
   Duration renewalTimeout() {
-    return time.dividedBy(RENEWALS);
+    return time.dividedBy(RENEWALS_PER_LEASE);
   }
 
   @Override
@@ -123,39 +127,40 @@ final class RunningLease implements Lease {
   private long leftNanos() {
     long now = nanos();
     long left = time.toNanos();
-    for (Renewable each : byPlace.values()) {
-      long its = each.leftNanos(now);
-      if (its < left && each.isEssential()) {
-        left = its;
+    for (Renewable each : renewables.values()) {
+      long eachLeft = each.leftNanos(now);
+      if (eachLeft < left && each.isEssential()) {
+        left = eachLeft;
       }
     }
     return Math.max(0, left);
   }
 
-  /** Returns whether it was closed or lost. */
+  /** Returns whether the lease was closed or lost. */
   boolean hasEnded() {
     return end.get() != null;
   }
 
-  /** Throws CLOSED if it is over. */
+  /** Throws {@code CLOSED} if the lease was closed, was lost or has just expired. */
   void checkValid() {
     if (leftNanos() == 0) {
-      lose("it was not renewed for " + time, setback);
+      lose("it was not renewed within " + time, lastFailure);
     }
-    KvException why = end.get();
-    if (why != null) {
-      throw new KvException(why.code(), why.outcome(), String.valueOf(why.getMessage()), why);
+    KvException error = end.get();
+    if (error != null) {
+      throw new KvException(
+          error.code(), error.outcome(), String.valueOf(error.getMessage()), error);
     }
   }
 
-  /** Renews everything, and schedules the next renewal. */
+  /** Renews all records and schedules the next round. */
   void renew() {
     if (hasEnded()) {
       return;
     }
     long left = leftNanos();
     if (left == 0) {
-      lose("it was not renewed for " + time, setback);
+      lose("it was not renewed within " + time, lastFailure);
       return;
     }
     Duration timeout = Duration.ofNanos(Math.min(left, renewalTimeout().toNanos()));
@@ -165,11 +170,11 @@ final class RunningLease implements Lease {
     new Round(timeout).start();
   }
 
-  /** One renewal of everything. */
+  /** One pass that renews every record of the lease. */
   private final class Round {
     private final Queue<Map.Entry<Object, Renewable>> todo =
-        new ConcurrentLinkedQueue<>(byPlace.entrySet());
-    private final AtomicInteger lanes = new AtomicInteger(LANES);
+        new ConcurrentLinkedQueue<>(renewables.entrySet());
+    private final AtomicInteger activeWorkers = new AtomicInteger(MAX_CONCURRENT_RENEWALS);
     private final long beganNanos = nanos();
     private final Duration timeout;
     private volatile boolean hasFailed;
@@ -179,7 +184,7 @@ final class RunningLease implements Lease {
     }
 
     void start() {
-      for (int i = 0; i < LANES; i++) {
+      for (int i = 0; i < MAX_CONCURRENT_RENEWALS; i++) {
         work();
       }
     }
@@ -192,10 +197,10 @@ final class RunningLease implements Lease {
           return;
         }
       }
-      if (lanes.decrementAndGet() == 0 && !hasEnded()) {
+      if (activeWorkers.decrementAndGet() == 0 && !hasEnded()) {
         long wait =
             hasFailed
-                ? time.toNanos() / RETRIES
+                ? time.toNanos() / RETRY_DIVISOR
                 : renewalTimeout().toNanos() - (nanos() - beganNanos);
         next =
             platform
@@ -206,32 +211,32 @@ final class RunningLease implements Lease {
       }
     }
 
-    private CompletableFuture<?> renew(Object place, Renewable each) {
+    private CompletableFuture<?> renew(Object renewalKey, Renewable each) {
       long sent = nanos();
       return CompletableFuture.completedFuture(timeout)
           .thenCompose(each::renew)
           .handle(
               (found, failure) -> {
-                if (found == Renewable.Found.RENEWED) {
+                if (found == Renewable.RenewalResult.RENEWED) {
                   renewed(each, sent);
-                } else if (found == Renewable.Found.GONE) {
-                  byPlace.remove(place, each);
-                } else if (found == Renewable.Found.LOST) {
-                  if (each.equals(byPlace.get(place))) {
-                    lose(each.loss(), null);
+                } else if (found == Renewable.RenewalResult.GONE) {
+                  renewables.remove(renewalKey, each);
+                } else if (found == Renewable.RenewalResult.LOST) {
+                  if (each.equals(renewables.get(renewalKey))) {
+                    lose(each.lossReason(), null);
                   }
                 } else if (failure != null
-                    && Futures.unwrap(failure) instanceof KvException why
-                    && PERMANENT.contains(why.code())
+                    && Futures.unwrap(failure) instanceof KvException error
+                    && PERMANENT_ERRORS.contains(error.code())
                     && !each.isHeld()) {
                   LOG.log(
                       System.Logger.Level.WARNING,
-                      "entries of a lease cannot be renewed and will expire; the lease goes on"
-                          + " without them",
-                      why);
-                  byPlace.remove(place, each);
+                      "cannot renew some entries of a lease, so they will expire; the lease itself"
+                          + " remains valid",
+                      error);
+                  renewables.remove(renewalKey, each);
                 } else {
-                  setback = failure;
+                  lastFailure = failure;
                   hasFailed = true;
                 }
                 return found;
@@ -239,29 +244,29 @@ final class RunningLease implements Lease {
     }
   }
 
-  /** Returns whether a failed write certainly had no effect. */
-  static boolean isCertain(Throwable failure) {
-    return Futures.unwrap(failure) instanceof KvException why
-        && why.outcome() == Outcome.NOT_APPLIED;
+  /** Returns whether a failed write is known to have had no effect. */
+  static boolean isNotApplied(Throwable failure) {
+    return Futures.unwrap(failure) instanceof KvException error
+        && error.outcome() == Outcome.NOT_APPLIED;
   }
 
-  /** Records a renewal, unless its answer came so late that callers were told the lease is over. */
+  /** Records a renewal, unless it completed after the lease may have been reported as invalid. */
   void renewed(Renewable each, long sentNanos) {
     if (!each.isEssential() || each.leftNanos(nanos()) > 0) {
-      each.written(sentNanos);
+      each.markRenewed(sentNanos);
     }
   }
 
   private void lose(String reason, @Nullable Throwable cause) {
     if (end(
         new KvException(
-            ErrorCode.CLOSED, Outcome.NOT_APPLIED, "the lease is lost: " + reason, cause))) {
+            ErrorCode.CLOSED, Outcome.NOT_APPLIED, "the lease was lost: " + reason, cause))) {
       lost.complete(true);
     }
   }
 
-  private boolean end(KvException why) {
-    boolean isFirst = end.compareAndSet(null, why);
+  private boolean end(KvException error) {
+    boolean isFirst = end.compareAndSet(null, error);
     next.cancel();
     waiters.keySet().forEach(this::wake);
     return isFirst;
@@ -285,21 +290,21 @@ final class RunningLease implements Lease {
     }
   }
 
-  /** Returns the record of this lease in one shard, and starts renewing it if it is new. */
-  ShardLease shard(ShardLease.Place place, Supplier<ShardLease> maker) {
-    return (ShardLease) byPlace.computeIfAbsent(place, same -> maker.get());
+  /** Returns this lease's record in one shard, and starts renewing the record if it is new. */
+  ShardLease shard(ShardLease.RecordId recordId, Supplier<ShardLease> factory) {
+    return (ShardLease) renewables.computeIfAbsent(recordId, id -> factory.get());
   }
 
-  /** Starts renewing an entry that was written. */
+  /** Starts renewing an entry that has just been written. */
   void add(LeasedEntry entry) {
-    byPlace.put(entry.place(), entry);
+    renewables.put(entry.renewalKey(), entry);
     if (hasEnded()) {
-      release(entry.place(), entry);
+      release(entry.renewalKey(), entry);
     }
     checkValid();
   }
 
-  /** Cleans up after a write that has raced with the end of the lease, and then throws CLOSED. */
+  /** If the lease ended while a write was in flight, undoes the write and throws {@code CLOSED}. */
   void removeIfEnded(ShardLease shard) {
     if (hasEnded()) {
       uninterrupted(shard::remove);
@@ -308,17 +313,17 @@ final class RunningLease implements Lease {
   }
 
   boolean has(LeasedEntry entry) {
-    return entry.equals(byPlace.get(entry.place()));
+    return entry.equals(renewables.get(entry.renewalKey()));
   }
 
-  /** Removes something from the store, unless that was done. */
-  void release(Object place, Renewable each) {
-    if (byPlace.remove(place, each)) {
+  /** Stops renewing a record and deletes it from the store, if that has not been done yet. */
+  void release(Object renewalKey, Renewable each) {
+    if (renewables.remove(renewalKey, each)) {
       uninterrupted(each::remove);
     }
   }
 
-  /** Runs a clean-up even if the thread is interrupted, and keeps the interrupt. */
+  /** Runs a cleanup task with the interrupt status cleared, and then restores the status. */
   static void uninterrupted(Runnable cleanUp) {
     boolean wasInterrupted = Thread.interrupted();
     try {
@@ -366,7 +371,31 @@ final class RunningLease implements Lease {
   public void close() {
     end(KvException.notApplied(ErrorCode.CLOSED, "the lease is closed"));
     try (Closers all = new Closers()) {
-      byPlace.forEach((place, each) -> all.add(() -> release(place, each)));
+      renewables.forEach((renewalKey, each) -> all.add(() -> release(renewalKey, each)));
+    }
+  }
+
+  private record TicketLock(String name, TicketQueue queue) implements Lock {
+    @Override
+    public Hold lock(Duration timeout) {
+      return queue.acquire("", timeout);
+    }
+
+    @Override
+    public Optional<Hold> tryLock() {
+      return queue.tryAcquire("");
+    }
+  }
+
+  private record TicketSemaphore(String name, int permits, TicketQueue queue) implements Semaphore {
+    @Override
+    public Hold acquire(Duration timeout) {
+      return queue.acquire("", timeout);
+    }
+
+    @Override
+    public Optional<Hold> tryAcquire() {
+      return queue.tryAcquire("");
     }
   }
 }

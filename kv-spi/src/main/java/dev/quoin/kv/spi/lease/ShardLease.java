@@ -11,42 +11,43 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The record that one shard keeps of a lease for one keyspace. One write renews it, and with it all
- * entries that it owns. Thread-safe.
+ * The server-side record of a lease in one keyspace and shard. A single write renews the record and
+ * all entries that it owns. Thread-safe.
  */
 final class ShardLease extends Renewable {
-  /** So many values are deleted one by one on close, which watches see at once. */
+  /** The number of values that close deletes explicitly, so that watches see them at once. */
   private static final int MAX_REMEMBERED_VALUES = 32;
 
   /**
-   * Identifies a record.
+   * Identifies a server-side lease record.
    *
-   * @param number what the store answered to attaching an entry
+   * @param number the number that the store assigned to the record when an entry was attached
    */
-  record Place(String keyspace, long id, long number) {}
+  record RecordId(String keyspace, long id, long number) {}
 
   private final RunningLease lease;
   private final StoreLeases store;
-  private final Place place;
+  private final RecordId recordId;
 
-  /** Any key of the shard, by which renewals are routed. */
+  /** An arbitrary key in the shard, used to route renewals to it. */
   private final Bytes route;
 
   private final Set<Bytes> values = ConcurrentHashMap.newKeySet();
   private final Set<OwnedTicket> tickets = ConcurrentHashMap.newKeySet();
-  private volatile String loss;
+  private volatile String lossReason;
 
-  ShardLease(RunningLease lease, StoreLeases store, Place place, Bytes route, long sentNanos) {
+  ShardLease(
+      RunningLease lease, StoreLeases store, RecordId recordId, Bytes route, long sentNanos) {
     super(lease.time(), sentNanos);
     this.lease = lease;
     this.store = store;
-    this.place = place;
+    this.recordId = recordId;
     this.route = route;
-    this.loss = "it has expired in keyspace " + place.keyspace();
+    this.lossReason = "it expired in keyspace " + recordId.keyspace();
   }
 
-  Place place() {
-    return place;
+  RecordId recordId() {
+    return recordId;
   }
 
   void addValue(Bytes key) {
@@ -70,72 +71,75 @@ final class ShardLease extends Renewable {
   }
 
   @Override
-  CompletableFuture<Found> renew(Duration timeout) {
+  CompletableFuture<RenewalResult> renew(Duration timeout) {
     return store
         .editAsync(
-            place.keyspace(),
+            recordId.keyspace(),
             route,
-            new Edit.Lease(Action.RENEW, place.id(), store.millis()),
+            new Edit.Lease(Action.RENEW, recordId.id(), store.millis()),
             timeout)
         .thenCompose(
             number ->
-                number == place.number()
+                number == recordId.number()
                     ? checkTickets(timeout)
                     : CompletableFuture.completedFuture(expired()));
   }
 
-  private Found expired() {
-    store.retire(place.id());
-    Found found = isEssential() ? Found.LOST : Found.GONE;
-    List.copyOf(tickets).forEach(OwnedTicket::forget);
+  private RenewalResult expired() {
+    store.retire(recordId.id());
+    RenewalResult found = isEssential() ? RenewalResult.LOST : RenewalResult.GONE;
+    List.copyOf(tickets).forEach(OwnedTicket::untrack);
     return found;
   }
 
-  /** An operator may take a lock from its holder by deleting the ticket. */
-  private CompletableFuture<Found> checkTickets(Duration timeout) {
-    List<OwnedTicket> asked = List.copyOf(tickets);
-    if (asked.isEmpty()) {
-      return CompletableFuture.completedFuture(Found.RENEWED);
+  /** Checks that the tickets still exist: an operator may break a lock by deleting its ticket. */
+  private CompletableFuture<RenewalResult> checkTickets(Duration timeout) {
+    List<OwnedTicket> expected = List.copyOf(tickets);
+    if (expected.isEmpty()) {
+      return CompletableFuture.completedFuture(RenewalResult.RENEWED);
     }
     return lease
         .kv()
-        .keyspace(place.keyspace())
+        .keyspace(recordId.keyspace())
         .withTimeout(timeout)
         .async()
-        .getAll(asked.stream().map(OwnedTicket::key).toList())
+        .getAll(expected.stream().map(OwnedTicket::key).toList())
         .thenApply(
             present -> {
-              for (OwnedTicket ticket : asked) {
-                if (!present.containsKey(ticket.key()) && ticket.forget() && ticket.isHeld()) {
-                  loss = "somebody has removed " + ticket.key();
-                  return Found.LOST;
+              for (OwnedTicket ticket : expected) {
+                if (!present.containsKey(ticket.key()) && ticket.untrack() && ticket.isHeld()) {
+                  lossReason = "another client deleted " + ticket.key();
+                  return RenewalResult.LOST;
                 }
               }
-              return Found.RENEWED;
+              return RenewalResult.RENEWED;
             });
   }
 
   @Override
-  String loss() {
-    return loss;
+  String lossReason() {
+    return lossReason;
   }
 
   @Override
   void remove() {
     try (Closers steps = new Closers()) {
-      // Run in reverse order: the lease ends last.
+      // Closers runs in reverse order, so this step, a zero-length renewal, ends the lease last.
       steps.add(() -> edit(route, Action.RENEW));
       values.forEach(key -> steps.add(() -> edit(key, Action.RELEASE)));
       tickets.forEach(ticket -> steps.add(ticket::release));
     }
   }
 
-  /** Makes an edit that ends something, unless the store has done so by now. */
+  /** Sends an edit that releases an entry or ends the lease, unless the lease has expired. */
   void edit(Bytes key, Action action) {
     long left = leftNanos(lease.nanos());
     if (left > 0) {
       store.edit(
-          place.keyspace(), key, new Edit.Lease(action, place.id(), 0), Duration.ofNanos(left));
+          recordId.keyspace(),
+          key,
+          new Edit.Lease(action, recordId.id(), 0),
+          Duration.ofNanos(left));
     }
   }
 }

@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A lease's requests to a store that keeps leases. See {@link Edit.Lease}. Thread-safe. */
+/** Sends the {@link Edit.Lease} requests of one lease to the store. Thread-safe. */
 final class StoreLeases {
-  /** For how long a ticket in doubt may still arrive at the store. */
+  /** How long a delayed write of a ticket may still reach the store. */
   private static final Duration LATE_ARRIVAL = Duration.ofMinutes(5);
 
-  /** A ticket that may exist, although no caller wants it. */
+  /** A ticket that may exist in the store although no caller is using it. */
   private record Orphan(Bytes key, long id, long untilNanos) {}
 
   private final RunningLease lease;
@@ -42,32 +42,34 @@ final class StoreLeases {
     return lease.platform().random().nextLong() >>> 1 | 1;
   }
 
-  /** Returns the id under which new entries are attached. */
+  /** Returns the lease ID to which new entries are attached. */
   long id() {
     return id.get();
   }
 
-  /** Stops using an id that has expired in some shard. Other shards keep renewing it. */
+  /** Switches to a new ID after this one expired in a shard. It is still renewed in the others. */
   void retire(long expired) {
     id.compareAndSet(expired, newId());
   }
 
-  /** Returns the lease's time, rounded up. */
+  /** Returns the lease time in milliseconds, rounded up. */
   long millis() {
     return lease.time().plusNanos(999_999).toMillis();
   }
 
   /**
-   * What a transaction that attached an entry came to.
+   * The result of a transaction that attached an entry to the lease.
    *
-   * @param responses those of the parts before the write
+   * @param responses the responses of the transaction, starting with those of the preceding
+   *     requests
    */
   record Attached(ShardLease shard, List<Response> responses) {}
 
   /**
-   * Writes an entry that lease {@code id} owns, in one transaction with checks and other parts.
+   * Writes an entry owned by lease {@code id}, in one transaction with {@code checks} and the
+   * requests in {@code before}.
    *
-   * @return null if a check failed, or if the id had expired and was retired
+   * @return the result, or null if a check failed or the ID had expired and is now retired
    */
   @Nullable Attached attach(
       long id,
@@ -92,8 +94,9 @@ final class StoreLeases {
       retire(id);
       return null;
     }
-    ShardLease.Place place = new ShardLease.Place(keyspace.name(), id, number);
-    ShardLease shard = lease.shard(place, () -> new ShardLease(lease, this, place, key, sent));
+    ShardLease.RecordId recordId = new ShardLease.RecordId(keyspace.name(), id, number);
+    ShardLease shard =
+        lease.shard(recordId, () -> new ShardLease(lease, this, recordId, key, sent));
     lease.renewed(shard, sent);
     return new Attached(shard, done.responses());
   }
@@ -128,14 +131,12 @@ final class StoreLeases {
     return ((Response.Updated) done.responses().get(done.responses().size() - 1)).number();
   }
 
-  /**
-   * Has a ticket removed in the background. Renewals would otherwise keep it in the queue for ever.
-   */
+  /** Schedules a ticket for deletion. Otherwise renewals would keep it in the queue forever. */
   void abandon(Bytes key, long owner) {
     orphans.add(new Orphan(key, owner, lease.nanos() + LATE_ARRIVAL.toNanos()));
   }
 
-  /** Tries once to remove each abandoned ticket. Does not block. */
+  /** Makes one attempt to delete each abandoned ticket. Does not block. */
   void releaseOrphans(Duration timeout) {
     for (int left = orphans.size(); left > 0; left--) {
       Orphan orphan = orphans.poll();

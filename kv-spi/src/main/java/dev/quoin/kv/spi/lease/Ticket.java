@@ -4,17 +4,17 @@ import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entry of a queue says: {@code holds 3f2a9c0011223344 10.0.0.7:80}. Immutable.
+ * The value of an entry in a {@link TicketQueue}: {@code holds 3f2a9c0011223344 10.0.0.7:80}.
  *
- * @param isHolder whether its owner has seen that it is his turn
- * @param id tells it from all others
- * @param text what its owner says of himself
+ * @param isHolder whether the owner has acquired the lock, as opposed to waiting for it
+ * @param id a random ID that distinguishes this ticket from all others
+ * @param text the value that an election candidate publishes; empty for locks and semaphores
  */
 record Ticket(boolean isHolder, String id, String text) {
   private static final String HOLDS = "holds";
   private static final String WAITS = "waits";
 
-  /** Returns the ticket that a value is, or null if somebody else has written it. */
+  /** Parses a stored value, or returns null if it is not a ticket. */
   static @Nullable Ticket parse(Bytes value) {
     String[] words = value.toUtf8().split(" ", 3);
     return words.length == 3 && (words[0].equals(HOLDS) || words[0].equals(WAITS))
@@ -26,12 +26,12 @@ record Ticket(boolean isHolder, String id, String text) {
     return Bytes.utf8((isHolder ? HOLDS : WAITS) + " " + id + " " + text);
   }
 
-  /** Returns the same when it is its owner's turn. */
+  /** Returns a copy of this ticket that is marked as a holder. */
   Ticket holding() {
     return new Ticket(true, id, text);
   }
 
-  /** Returns whether a value is this ticket. */
+  /** Returns whether a stored value is a ticket with the same ID. */
   boolean is(Bytes value) {
     Ticket other = parse(value);
     return other != null && other.id.equals(id);

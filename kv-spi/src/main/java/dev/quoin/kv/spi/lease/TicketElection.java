@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A queue with one place, of which others know who has it. */
+/** An election, implemented as a one-permit queue whose holder is the leader. */
 record TicketElection(String name, RunningLease lease, TicketQueue queue) implements Election {
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Override
   public Hold campaign(String value, Duration timeout) {
-    return queue.take(value, timeout);
+    return queue.acquire(value, timeout);
   }
 
   @Override
@@ -36,18 +36,18 @@ record TicketElection(String name, RunningLease lease, TicketQueue queue) implem
 
   @Override
   public void onChange(Consumer<Optional<Leader>> listener) {
-    look(listener, new ListenerGuard(listener), false, Optional.empty());
+    poll(listener, new ListenerGuard(listener), false, Optional.empty());
   }
 
   /**
-   * Reads who leads, and does so again and again.
+   * Reads the leader, notifies the listener of any change, and schedules the next poll.
    *
-   * @param isTold whether the listener was told {@code last}, or nothing yet
+   * @param hasNotified whether the listener has already received {@code last}
    */
-  private void look(
+  private void poll(
       Consumer<Optional<Leader>> listener,
       ListenerGuard guard,
-      boolean isTold,
+      boolean hasNotified,
       Optional<Leader> last) {
     if (lease.hasEnded()) {
       return;
@@ -57,16 +57,18 @@ record TicketElection(String name, RunningLease lease, TicketQueue queue) implem
             .thenCompose(first -> queue.keyspace().async().scan(first))
             .handle(
                 (page, failure) -> {
-                  // What could not be read is read the next time.
+                  // Ignore a failed read; the next poll tries again.
                   Optional<Leader> now = page == null ? last : leader(page);
-                  boolean isNews = page != null && !(isTold && now.equals(last));
-                  if (isNews) {
+                  boolean hasChanged = page != null && !(hasNotified && now.equals(last));
+                  if (hasChanged) {
                     guard.tell(() -> listener.accept(now));
                   }
                   return lease
                       .platform()
                       .scheduler()
-                      .schedule(() -> look(listener, guard, isTold || isNews, now), LOOK);
+                      .schedule(
+                          () -> poll(listener, guard, hasNotified || hasChanged, now),
+                          POLL_INTERVAL);
                 });
   }
 }

@@ -21,60 +21,55 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holders of a lock, semaphore or election and those that wait for it: one ticket each, in the
- * order of their arrival. The first few hold it.
+ * The FIFO queue behind a lock, semaphore or election. Each holder or waiter has one entry, called
+ * a ticket, and the first {@code permits} tickets are the holders.
  *
  * <pre>
  * lock:{billing}/+0000000000000001-3f2a9c0011223344    holds 3f2a9c0011223344
  * lock:{billing}/+0000000000000002-77ab01d4c5e6f708    waits 77ab01d4c5e6f708
  * </pre>
  *
- * <p>A waiter must write that it is its turn, in one transaction with a check of the tickets before
- * it. The order of the store's writes is therefore the order of the holders, whatever the clocks of
- * the nodes say. The braces keep a queue in one shard if the keyspace's route is {@code tag}.
+ * <p>A waiter becomes a holder by rewriting its ticket in a transaction that also checks the
+ * tickets before it. Holders are therefore ordered by the store's writes, independently of any
+ * clock. The braces keep a queue in one shard if the keyspace uses the {@code tag} route rule.
  */
 final class TicketQueue {
-  private static final int MAX_PLACES = 1_000;
+  private static final int MAX_PERMITS = 1_000;
   private static final int MAX_NAME_BYTES = 200;
 
   private final RunningLease lease;
   private final boolean isCounted;
   private final Keyspace keyspace;
-  private final String what;
-  private final int places;
+  private final String description;
+  private final int permits;
 
   private final Bytes counter;
 
   private final Bytes prefix;
 
-  /**
-   * Makes one.
-   *
-   * @param places how many hold it at once
-   */
-  TicketQueue(RunningLease lease, String kind, String name, int places) {
+  TicketQueue(RunningLease lease, String kind, String name, int permits) {
     int length = utf8(name).length();
     if (length < 1 || length > MAX_NAME_BYTES || name.contains("{") || name.contains("}")) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s: \"%s\" (expected: 1 to %s bytes, without braces)"
+          "%s name: \"%s\" (expected: 1 to %s bytes, without braces)"
               .formatted(kind, name, MAX_NAME_BYTES));
     }
-    if (places < 1 || places > MAX_PLACES) {
+    if (permits < 1 || permits > MAX_PERMITS) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s %s: %s permits (expected: 1 to %s)".formatted(kind, name, places, MAX_PLACES));
+          "%s %s: %s permits (expected: 1 to %s)".formatted(kind, name, permits, MAX_PERMITS));
     }
     this.lease = lease;
     this.isCounted = kind.equals("election");
     this.keyspace = lease.kv().keyspace(Leases.KEYSPACE);
-    this.what = kind + " " + name;
-    this.places = places;
+    this.description = kind + " " + name;
+    this.permits = permits;
     this.counter = utf8(kind + ":{" + name + "}");
     this.prefix = counter.concat(utf8("/"));
   }
 
-  /** Returns a scan that reads the first of the queue. */
+  /** Returns a scan that reads the first ticket in the queue. */
   Scan first() {
     return Scan.prefix(prefix).limit(1);
   }
@@ -87,30 +82,30 @@ final class TicketQueue {
     return lease;
   }
 
-  int places() {
-    return places;
+  int permits() {
+    return permits;
   }
 
   Bytes prefix() {
     return prefix;
   }
 
-  /** Returns the key that holds the last number given, if tickets are counted. */
+  /** Returns the key of the counter that holds the most recently issued ticket number. */
   Bytes counter() {
     return counter;
   }
 
-  /** Returns whether tickets are always counted: observers read a leader's token from its key. */
+  /** Returns whether tickets must be numbered. Elections derive the leader's token from its key. */
   boolean isCounted() {
     return isCounted;
   }
 
-  /** Returns the key of a counted ticket. */
+  /** Returns the key of the ticket with the given number. */
   Bytes key(long number) {
     return prefix.concat(utf8(String.format(Locale.ROOT, "%016d", number)));
   }
 
-  /** Returns the number of a counted ticket. */
+  /** Returns the number in the key of a numbered ticket. */
   long number(Bytes key) {
     return Long.parseLong(suffix(key));
   }
@@ -119,7 +114,7 @@ final class TicketQueue {
     return key.slice(prefix.length(), key.length()).toUtf8();
   }
 
-  /** Returns the keys and versions of the last tickets in a range, the last one first. */
+  /** Returns the keys and versions of the last {@code limit} tickets in a range, newest first. */
   List<Entry> read(KeyRange range, int limit) {
     List<Entry> entries = new ArrayList<>();
     new ScanIterator(keyspace, Scan.range(range).reversed().limit(limit).keysOnly())
@@ -127,63 +122,67 @@ final class TicketQueue {
     return entries;
   }
 
-  /** Takes a place if one is free. */
-  Optional<Hold> tryTake(String text) {
+  /** Acquires a permit if one is free, without waiting. */
+  Optional<Hold> tryAcquire(String text) {
     lease.checkValid();
-    Claim claim = draw(text, false);
+    Claim claim = enqueue(text, false);
     return claim == null
         ? Optional.empty()
-        : Optional.ofNullable(hold(claim, lease.waiting(Duration.ZERO)));
+        : Optional.ofNullable(hold(claim, lease.newDeadline(Duration.ZERO)));
   }
 
-  /** Waits for a place. */
-  Hold take(String text, Duration timeout) {
-    Waiting waiting = lease.waiting(timeout);
+  /** Acquires a permit, waiting up to {@code timeout}. */
+  Hold acquire(String text, Duration timeout) {
+    WaitDeadline deadline = lease.newDeadline(timeout);
     while (true) {
       lease.checkValid();
       Hold hold =
-          hold(waiting.insist(what, () -> Objects.requireNonNull(draw(text, true))), waiting);
+          hold(
+              deadline.retry(description, () -> Objects.requireNonNull(enqueue(text, true))),
+              deadline);
       if (hold != null) {
         return hold;
       }
     }
   }
 
-  private @Nullable Claim draw(String text, boolean waits) {
+  private @Nullable Claim enqueue(String text, boolean waits) {
     Ticket ticket =
         new Ticket(false, "%016x".formatted(lease.platform().random().nextLong()), text);
     StoreLeases store = lease.store();
     if (store != null) {
       try {
-        return OwnedTicket.draw(this, store, ticket, waits);
+        return OwnedTicket.enqueue(this, store, ticket, waits);
       } catch (KvException e) {
         if (e.code() != ErrorCode.UNSUPPORTED) {
           throw e;
         }
       }
     }
-    return CountedTicket.draw(this, ticket, waits);
+    return CountedTicket.enqueue(this, ticket, waits);
   }
 
-  /** Waits for a ticket's turn; returns null if it has left the queue. */
-  private @Nullable Hold hold(Claim claim, Waiting waiting) {
+  /** Waits until the ticket is a holder. Returns null if the ticket disappears from the queue. */
+  private @Nullable Hold hold(Claim claim, WaitDeadline deadline) {
     KeyRange upToOwn = KeyRange.of(prefix, KeyRange.after(claim.key()));
     try {
-      for (int looks = 0; !claim.isHeld(); looks++) {
+      for (int polls = 0; !claim.isHeld(); polls++) {
         lease.checkValid();
         List<Entry> ahead =
-            waiting.insist(what, () -> read(upToOwn, places + Waiting.MAX_BEFORE + 1));
-        if (ahead.isEmpty() || !ahead.get(0).key().equals(claim.key()) || !claim.isKept()) {
+            deadline.retry(
+                description, () -> read(upToOwn, permits + WaitDeadline.MAX_WAITERS_AHEAD + 1));
+        if (ahead.isEmpty() || !ahead.get(0).key().equals(claim.key()) || !claim.isTracked()) {
           claim.release();
           return null;
         }
-        int before = ahead.size() - 1;
-        if (before < places) {
-          waiting.insist(what, () -> confirm(claim, ahead));
+        int ticketsAhead = ahead.size() - 1;
+        if (ticketsAhead < permits) {
+          deadline.retry(description, () -> confirm(claim, ahead));
         } else if (claim instanceof OwnedTicket) {
-          waiting.insist(what, () -> awaitRemoval(claim, ahead.get(places).key(), waiting));
+          deadline.retry(
+              description, () -> awaitRemoval(claim, ahead.get(permits).key(), deadline));
         } else {
-          waiting.pause(what, looks, before - places);
+          deadline.pause(description, polls, ticketsAhead - permits);
         }
       }
       lease.checkValid();
@@ -191,8 +190,8 @@ final class TicketQueue {
     } catch (RuntimeException e) {
       try {
         claim.release();
-      } catch (KvException further) {
-        e.addSuppressed(further);
+      } catch (KvException releaseFailure) {
+        e.addSuppressed(releaseFailure);
       }
       throw e;
     }
@@ -204,21 +203,21 @@ final class TicketQueue {
   }
 
   /**
-   * Waits until one of the {@code places} tickets just before a claim is gone: it cannot be the
-   * claim's turn before that. Each release thus wakes few waiters.
+   * Waits until one of the {@code permits} tickets just before the claim is deleted, because the
+   * claim cannot become a holder any earlier. This way, each release wakes only a few waiters.
    *
-   * @param farthest the first of those tickets
-   * @return whether a removal was seen, as opposed to another reason to look again
+   * @param farthest the key of the first of those tickets
+   * @return true if a ticket was deleted, or false if the wait ended for another reason
    */
-  private boolean awaitRemoval(Claim claim, Bytes farthest, Waiting waiting) {
-    Duration left = waiting.left(what);
-    KeyRange range = places == 1 ? KeyRange.single(farthest) : KeyRange.of(farthest, claim.key());
+  private boolean awaitRemoval(Claim claim, Bytes farthest, WaitDeadline deadline) {
+    Duration left = deadline.left(description);
+    KeyRange range = permits == 1 ? KeyRange.single(farthest) : KeyRange.of(farthest, claim.key());
     try (Watch watch = keyspace.watch(range)) {
       lease.waitsOn(claim, watch);
-      if (read(range, places).size() < places) {
+      if (read(range, permits).size() < permits) {
         return true;
       }
-      for (; claim.isKept() && !lease.hasEnded(); left = waiting.left(what)) {
+      for (; claim.isTracked() && !lease.hasEnded(); left = deadline.left(description)) {
         if (watch.next(left).filter(change -> change.value().isEmpty()).isPresent()) {
           return true;
         }
@@ -231,5 +230,22 @@ final class TicketQueue {
       lease.wake(claim);
     }
     return false;
+  }
+
+  private record TicketHold(RunningLease lease, Claim claim) implements Hold {
+    @Override
+    public long token() {
+      return claim.token();
+    }
+
+    @Override
+    public boolean isValid() {
+      return claim.isTracked() && lease.isValid();
+    }
+
+    @Override
+    public void close() {
+      claim.release();
+    }
   }
 }

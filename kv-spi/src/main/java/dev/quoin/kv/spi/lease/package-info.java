@@ -1,7 +1,7 @@
 /**
- * Leases, and the locks, elections and semaphores on them, made of entries that expire. Start
- * reading at {@link dev.quoin.kv.spi.lease.Leases}, then at {@code TicketQueue}. Needs of a store
- * its public API alone, so that it is the same embedded, on a node and in a cluster.
+ * Leases, locks, semaphores and elections, built on transactions and expiring entries so that
+ * embedded stores and clients share one implementation. Start with {@link
+ * dev.quoin.kv.spi.lease.Leases}, then read {@code TicketQueue}.
  */
 @NullMarked
 package dev.quoin.kv.spi.lease;

@@ -2,22 +2,24 @@ package dev.quoin.kv.spi.log;
 
 import dev.quoin.kv.Bytes;
 
-/** A walk through the records of a log in the order in which they were appended. For one thread. */
+/** Iterates over the records of a log in append order. Not thread-safe. */
 public interface LogCursor extends AutoCloseable {
   /**
-   * Goes to the next record; false if there is none yet, and it may then be asked again.
+   * Advances to the next record. At the end of the log this returns false, and may be called again
+   * after more records have been appended.
    *
-   * @throws dev.quoin.kv.KvException DAMAGED, NOT_FOUND if the record was dropped, CLOSED
+   * @throws dev.quoin.kv.KvException {@code NOT_FOUND} if the record was dropped, {@code DAMAGED}
+   *     or {@code CLOSED}
    */
   boolean next();
 
-  /** Returns where the current record is. */
+  /** Returns the position of the current record. */
   long position();
 
-  /** Returns the current record; it belongs to the caller. */
+  /** Returns the current record, which stays valid after the cursor moves or is closed. */
   Bytes record();
 
-  /** Lets go of what the cursor holds. May be called twice. */
+  /** Releases the cursor's resources. Idempotent. */
   @Override
   void close();
 }

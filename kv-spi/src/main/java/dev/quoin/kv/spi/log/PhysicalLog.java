@@ -4,61 +4,63 @@ import dev.quoin.kv.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * An append-only sequence of records on disk, each found by its position. It knows nothing of what
- * the records mean: a cut of somebody's history is itself a record.
+ * An append-only sequence of opaque records on disk, addressed by position. The log never truncates
+ * its tail on request; a caller that needs to discard a suffix appends a record that says so.
  *
- * <p>Positions are opaque, positive and grow with every record; they stay what they are across a
- * reopening and after older records were dropped. All methods may be called by any thread; appends
- * are put in an order by the log. Failures are {@link dev.quoin.kv.KvException}s.
+ * <p>Positions are opaque, positive and increasing. They do not change when the log is reopened or
+ * older records are dropped. All methods are thread-safe, and the log serializes concurrent
+ * appends. Failures are reported as {@link dev.quoin.kv.KvException}.
  *
- * <p><b>Watermark.</b> The log remembers, durably, up to where it was synced. On opening, a damaged
- * record below that watermark is DAMAGED, by file and position; from the first record above it that
- * is torn on, the log is cut there, as nobody was promised what followed.
+ * <p><b>Recovery.</b> The log durably records a watermark up to which it has synced. On opening, a
+ * corrupt record below the watermark fails with {@code DAMAGED}, naming the file and position.
+ * Above the watermark, the log is truncated at the first torn record, because those records were
+ * never acknowledged as durable.
  *
- * <p><b>Errors.</b> After an append or a sync that failed with IO_ERROR nothing can be appended or
- * synced any more until the log is reopened: what the operating system holds is unknown. Reads go
- * on.
+ * <p><b>I/O errors.</b> After an append or sync fails with {@code IO_ERROR}, the state of the
+ * operating system's cache is unknown, so all later appends and syncs fail until the log is
+ * reopened. Reads continue to work.
  *
- * <p><b>A full disk</b> is not a failed one. An append for which there is no room is refused with
- * NO_SPACE (NOT_APPLIED), and later ones succeed once there is room, or where they are short enough
- * for what is left. Everything else works all the time, dropping and opening included. Who must not
- * begin what he cannot log asks {@link #roomBytes} first.
+ * <p><b>A full disk</b> is not a permanent failure. An append that does not fit fails with {@code
+ * NO_SPACE} and the outcome {@code NOT_APPLIED}; later appends succeed as soon as they fit. All
+ * other operations keep working, including dropping records and opening the log. A caller that must
+ * not start work it cannot log should check {@link #roomBytes} first.
  */
 public interface PhysicalLog extends AutoCloseable {
   /**
-   * Adds a record of all that remains in {@code record}, which is read before this returns and
-   * whose position is moved to its limit. On return the record survives the end of the process, and
-   * can be read.
+   * Appends the remaining bytes of {@code record} as one record. The buffer is consumed before this
+   * method returns. The record is then readable and survives a process crash, but it needs a {@link
+   * #sync} to survive a power loss.
    *
-   * @return where the record is
-   * @throws dev.quoin.kv.KvException TOO_LARGE beyond {@link #maxRecordBytes} and NO_SPACE, both
-   *     NOT_APPLIED; IO_ERROR, CLOSED
+   * @return the position of the record
+   * @throws dev.quoin.kv.KvException {@code TOO_LARGE} if the record exceeds {@link
+   *     #maxRecordBytes} or {@code NO_SPACE}, both with the outcome {@code NOT_APPLIED}; {@code
+   *     IO_ERROR}; or {@code CLOSED}
    */
   long append(ByteBuffer record);
 
   /**
-   * Makes durable every record whose append returned before this call. Callers at the same time
-   * share one sync of the device.
+   * Blocks until every record whose append returned before this call is durable. Concurrent callers
+   * share one device sync.
    */
   void sync();
 
   /**
    * Reads one record.
    *
-   * @param position where {@link #append} or a cursor said it is
-   * @throws dev.quoin.kv.KvException NOT_FOUND if the record was dropped, INVALID_ARGUMENT if no
-   *     record begins there, DAMAGED if its checksum does not hold
+   * @param position a position returned by {@link #append} or by a cursor
+   * @throws dev.quoin.kv.KvException {@code NOT_FOUND} if the record was dropped, {@code
+   *     INVALID_ARGUMENT} if no record starts there, or {@code DAMAGED} on a checksum mismatch
    */
   Bytes read(long position);
 
   /**
-   * Opens a cursor before the first record whose position is at least {@code from}. It sees the
-   * records that were appended before each step; where records are dropped under it, its next step
-   * fails with NOT_FOUND.
+   * Opens a cursor before the first record at or after position {@code from}. The cursor also sees
+   * records that are appended later. If its next record is dropped, it fails with {@code
+   * NOT_FOUND}.
    */
   LogCursor cursor(long from);
 
-  /** Returns the position of the oldest record, or {@link #endPosition} if there is none. */
+  /** Returns the position of the oldest record, or {@link #endPosition} if the log is empty. */
   long firstPosition();
 
   /** Returns a position greater than that of every record. */
@@ -68,27 +70,28 @@ public interface PhysicalLog extends AutoCloseable {
   long syncedPosition();
 
   /**
-   * Forgets the records before {@code position}, as far as whole files allow: some of them may stay
-   * readable. Their space is used again. Never touches a record at or after {@code position}.
+   * Drops records before {@code position} and reclaims their space. Only whole files are dropped,
+   * so some of those records may remain readable. Records at or after the position are never
+   * dropped.
    */
   void dropBefore(long position);
 
-  /** Returns the length of the longest record this log takes. */
+  /** Returns the maximum length of a record. */
   int maxRecordBytes();
 
   /**
-   * Returns about how many bytes of records can be appended for certain, however full the disk is
-   * by then. Cheap enough to be asked before each append. A log that puts no room by returns a huge
-   * number.
+   * Returns roughly how many bytes of records can still be appended even if the disk fills up. This
+   * must be cheap enough to call before every append. A log that reserves no space returns a very
+   * large number.
    */
   default long roomBytes() {
     return Long.MAX_VALUE;
   }
 
-  /** Returns the bytes of all files, those kept to be used again included. */
+  /** Returns the total size of the log's files, including those kept for reuse. */
   long diskBytes();
 
-  /** Syncs, and lets go of the directory. May be called twice; later calls are refused: CLOSED. */
+  /** Syncs the log and unlocks its directory. Idempotent; later calls fail with CLOSED. */
   @Override
   void close();
 }

@@ -4,14 +4,15 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.nio.file.Path;
 
 /**
- * Opens physical logs, for nodes that do not know at compile time whose they use. Found by {@link
- * java.util.ServiceLoader}, or handed in.
+ * Opens physical logs for a node, which does not depend on an implementation at compile time.
+ * Discovered through {@link java.util.ServiceLoader} or supplied explicitly.
  */
 public interface PhysicalLogFactory {
   /**
-   * Opens or makes a log in {@code directory}, which belongs to it until it is closed.
+   * Opens or creates a log in {@code directory}, which the log owns until it is closed.
    *
-   * @throws dev.quoin.kv.KvException IN_USE, DAMAGED, FORMAT_TOO_NEW, NO_SPACE, IO_ERROR
+   * @throws dev.quoin.kv.KvException {@code IN_USE}, {@code DAMAGED}, {@code FORMAT_TOO_NEW},
+   *     {@code NO_SPACE} or {@code IO_ERROR}
    */
   PhysicalLog open(Path directory, Platform platform);
 }

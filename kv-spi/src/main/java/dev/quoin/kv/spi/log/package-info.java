@@ -1,8 +1,8 @@
 /**
- * The contract of a physical append-only log: what replication keeps its write-ahead log on.
+ * The SPI for the append-only log in which replication stores its write-ahead log.
  *
- * <p>Start at {@link dev.quoin.kv.spi.log.PhysicalLog}. May use {@code dev.quoin.kv} only. {@code
- * LogTck} in kv-tck is this contract as tests.
+ * <p>Start with {@link dev.quoin.kv.spi.log.PhysicalLog}. {@code LogTck} in kv-tck tests an
+ * implementation. May depend on {@code dev.quoin.kv} and {@code spi.runtime}.
  */
 @NullMarked
 package dev.quoin.kv.spi.log;

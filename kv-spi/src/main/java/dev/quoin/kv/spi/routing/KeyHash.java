@@ -7,12 +7,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The hash that decides where keys live: XXH64 with seed 0, as its specification has it. Frozen: a
- * cluster whose nodes or clients disagreed about it would lose sight of its data.
+ * The hash function that assigns keys to shards: standard XXH64 with seed 0. It must never change,
+ * because nodes and clients that disagreed on it would look for data in the wrong shard.
  *
- * <p>XXH64 because a client in any language finds it in a library, its test vectors are public, and
- * it spreads short keys that differ in one digit evenly over all 64 bits, of which the highest
- * decide the shard.
+ * <p>XXH64 has libraries in every language and public test vectors. It also spreads short, similar
+ * keys evenly over all 64 bits, which matters because the highest bits select the shard.
  */
 public final class KeyHash {
   private static final VarHandle LONGS =
@@ -26,15 +25,15 @@ public final class KeyHash {
   private static final long PRIME_4 = 0x85EBCA77C2B2AE63L;
   private static final long PRIME_5 = 0x27D4EB2F165667C5L;
 
-  /** PRIME_1 + PRIME_2 in 64 bits, which the compiler may not add. */
+  /** PRIME_1 + PRIME_2 modulo 2⁶⁴, precomputed because the build rejects constant overflow. */
   private static final long SUM_1_2 = 0x60EA27EEADC0B5D6L;
 
-  /** 2⁶⁴ divided by the golden ratio: its multiples lie as far apart as any sequence's can. */
+  /** 2⁶⁴ divided by the golden ratio, whose multiples are spread evenly (Fibonacci hashing). */
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
   private KeyHash() {}
 
-  /** Returns the hash of a byte string, of which all 64 bits count. */
+  /** Returns the 64-bit hash of a byte string. */
   public static long of(Bytes input) {
     byte[] array = UnsafeBytes.array(input);
     int at = UnsafeBytes.offset(input);
@@ -64,14 +63,14 @@ public final class KeyHash {
   }
 
   /**
-   * Returns the hash of a keyspace that lies in one shard: keyspaces with consecutive numbers come
-   * to lie far apart, so that a few of them do not share a shard while others are empty.
+   * Returns the hash that places a single-shard keyspace. Consecutive keyspace numbers hash far
+   * apart, so that even a few keyspaces are spread over different shards.
    */
   public static long ofKeyspace(int number) {
     return number * GOLDEN;
   }
 
-  /** Returns which of {@code shards} ranges of equal size a hash lies in, from 0. */
+  /** Returns the zero-based shard of a hash, with the hash space split into equal ranges. */
   public static int shard(long hash, int shards) {
     // The high half of the unsigned product; multiplyHigh is signed.
     return (int) (Math.multiplyHigh(hash, shards) + (hash < 0 ? shards : 0));

@@ -4,16 +4,17 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.util.regex.Pattern;
 
-/** The form that the names of keyspaces, pools, nodes and wires have in common. */
+/** Validates the names of keyspaces, pools, nodes and transports, which share one syntax. */
 public final class Names {
   private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,63}");
 
   private Names() {}
 
   /**
-   * Throws INVALID_ARGUMENT if nothing can have this name.
+   * Throws {@code INVALID_ARGUMENT} unless the name has 1 to 64 characters from {@code A-Z a-z 0-9
+   * . _ -} and does not start with a dot or a hyphen.
    *
-   * @param what what it is the name of, for the message
+   * @param what the kind of name, such as "keyspace", for the error message
    */
   public static void check(String what, String name) {
     if (!FORM.matcher(name).matches()) {

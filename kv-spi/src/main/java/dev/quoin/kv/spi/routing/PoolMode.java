@@ -4,20 +4,20 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.util.Locale;
 
-/** How the replicas of a pool's shards agree. */
+/** The replication mode of a pool. */
 public enum PoolMode {
-  /** A majority has every write, in one order. */
+  /** Raft orders all writes of a shard and commits each on a majority of the replicas. */
   RAFT,
-  /** Each takes writes by itself, and of two writes of a key the later one stays. */
+  /** Any replica accepts writes, and conflicts are resolved by last write wins. */
   EVENTUAL;
 
-  /** What the name of the fact begins with by which a node tells of an eventual pool. */
+  /** The prefix of the key under which a node's description reports an eventual pool's status. */
   public static final String FACT = "eventual_";
 
   /**
-   * Returns the mode of a name in small letters.
+   * Returns the mode with the given lower-case name.
    *
-   * @throws KvException INVALID_ARGUMENT if there is none of this name
+   * @throws KvException {@code INVALID_ARGUMENT} if there is no such mode
    */
   public static PoolMode of(String name) {
     for (PoolMode mode : values()) {
@@ -29,7 +29,7 @@ public enum PoolMode {
         ErrorCode.INVALID_ARGUMENT, "mode: " + name + " (expected: raft or eventual)");
   }
 
-  /** Returns its name in small letters. */
+  /** Returns the name of this mode in lower case. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -8,36 +8,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How much of each group's log a session has seen: a replica that answers its SEQUENTIAL read has
- * applied at least as much, so that a session reads its own writes and never goes back in time.
- * Immutable. To a client it is an opaque byte string that only grows.
+ * The log positions that a session has observed. A replica serves a {@code SEQUENTIAL} read only
+ * after applying its log up to that position, which gives the session read-your-writes and
+ * monotonic reads. Immutable. Clients treat the token as opaque bytes.
  *
- * @param seen the highest log index seen, by the number of the group
+ * @param seen the highest log index observed, for each replica group
  */
 public record ReadToken(Map<Long, Long> seen) {
-  /** What a session has seen that has done nothing yet. */
+  /** The token of a session that has not observed anything yet. */
   public static final ReadToken NOTHING = new ReadToken(Map.of());
 
   private static final int FORMAT = 1;
 
-  /** Keeps an ordered copy; refuses groups below 0 and indexes below 1. */
+  /**
+   * Copies the map, throwing {@link IllegalArgumentException} for a negative group or an index
+   * below 1.
+   */
   public ReadToken {
     seen = Collections.unmodifiableSortedMap(new TreeMap<>(seen));
     seen.forEach(
         (group, index) -> {
           if (group < 0 || index < 1) {
             throw new IllegalArgumentException(
-                "group %s, index %s (expected: >= 0, >= 1)".formatted(group, index));
+                "group %s, index %s (expected: group >= 0 and index >= 1)".formatted(group, index));
           }
         });
   }
 
-  /** Returns how far a replica of a group must have come; 0 if nothing of it was seen. */
+  /** Returns the log index that a replica of the group must have applied, or 0 if there is none. */
   public long index(long group) {
     return seen.getOrDefault(group, 0L);
   }
 
-  /** Returns what has been seen after a group answered at an index, which never takes back. */
+  /** Returns this token advanced to {@code index} in one group. An index never decreases. */
   public ReadToken with(long group, long index) {
     if (index <= index(group)) {
       return this;
@@ -47,20 +50,23 @@ public record ReadToken(Map<Long, Long> seen) {
     return new ReadToken(more);
   }
 
-  /** Returns what has been seen by either of two. */
+  /** Returns a token with the higher index of the two tokens for each group. */
   public ReadToken merge(ReadToken other) {
     Map<Long, Long> both = new TreeMap<>(seen);
     other.seen.forEach((group, index) -> both.merge(group, index, Math::max));
     return new ReadToken(both);
   }
 
-  /** Returns the part that concerns one group: all that a request to it need carry. */
+  /** Returns this token restricted to one group, for use in a request to that group. */
   public ReadToken only(long group) {
     long index = index(group);
     return index == 0 ? NOTHING : new ReadToken(Map.of(group, index));
   }
 
-  /** Returns the binary form: a byte of format, then each group, as its distance, and its index. */
+  /**
+   * Returns the binary encoding: a format byte, a count, and then each group's delta-encoded number
+   * and its index.
+   */
   public Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(seen.size());
     long previous = -1;
@@ -72,10 +78,11 @@ public record ReadToken(Map<Long, Long> seen) {
   }
 
   /**
-   * Returns the token of a binary form. An empty one is {@link #NOTHING}, with which a client
-   * begins that knows no more than that tokens are bytes.
+   * Decodes the result of {@link #encode}. Empty input decodes to {@link #NOTHING}, so a client can
+   * start without knowing the format.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if it is not one, FORMAT_TOO_NEW
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if the input is malformed, or {@code
+   *     FORMAT_TOO_NEW}
    */
   public static ReadToken decode(Bytes input) {
     if (input.isEmpty()) {
@@ -89,7 +96,7 @@ public record ReadToken(Map<Long, Long> seen) {
     for (int i = 0; i < count; i++) {
       long distance = in.number();
       if (distance < 0 || distance > Long.MAX_VALUE - 1 - previous) {
-        throw in.malformed("group: more than 63 bits");
+        throw in.malformed("a group number exceeds 63 bits");
       }
       previous += distance + 1;
       long index = in.number();

@@ -7,54 +7,58 @@ import dev.quoin.kv.KvException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of a key is its route. Keys of one route are always together: they may be written in
- * one batch and are read from one point in time. Keys of different routes may lie in the same shard
- * or not; a batch over them is refused either way, so that what an application may do depends on
- * neither the count of shards nor on there being any. A keyspace's rule is fixed when it is made.
+ * The rule that extracts a key's <em>route</em>, the part of the key that determines its shard. A
+ * keyspace's rule is fixed when the keyspace is created.
  *
- * <p>As text, in configuration and on the command line: {@code whole}, {@code tag}, {@code
- * prefix:8}, {@code single}.
+ * <p>Keys with the same route are always in the same shard, so they can be written in one batch and
+ * read from one point in time. A batch with different routes is rejected even if its keys happen to
+ * share a shard. An application therefore behaves the same with any number of shards, and on an
+ * embedded store.
+ *
+ * <p>In configuration and on the command line, rules are written as {@code whole}, {@code tag},
+ * {@code prefix:8} and {@code single}.
  */
 public sealed interface RouteRule {
-  /** Returns the rule by which each key is its own route. */
+  /** Returns the rule that routes by the whole key; see {@link Whole}. */
   static RouteRule whole() {
     return new Whole();
   }
 
-  /** Returns the rule by which the tag of a key is its route. */
+  /** Returns the rule that routes by a hash tag in the key; see {@link Tag}. */
   static RouteRule tag() {
     return new Tag();
   }
 
   /**
-   * Returns the rule by which the first bytes of a key are its route.
+   * Returns the rule that routes by the first {@code bytes} bytes of the key.
    *
-   * @throws KvException INVALID_ARGUMENT if that many make no sense
+   * @throws KvException {@code INVALID_ARGUMENT} unless the length is from 1 to {@link
+   *     Prefix#MAX_BYTES}
    */
   static RouteRule prefix(int bytes) {
     return new Prefix(bytes);
   }
 
-  /** Returns the rule by which all keys are of one route. */
+  /** Returns the rule that gives all keys the same route; see {@link Single}. */
   static RouteRule single() {
     return new Single();
   }
 
-  /** Returns the route of a key: a view of a part of it. */
+  /** Returns the route of a key, as a view of part of the key. */
   Bytes routeOf(Bytes key);
 
   /**
-   * Returns the route that all keys have which start with {@code prefix}, or null if they may have
-   * several.
+   * Returns the route shared by all keys that start with {@code prefix}, or null if such keys can
+   * have different routes.
    */
   @Nullable Bytes routeOfPrefix(Bytes prefix);
 
-  /** Returns the hash of a key's route, in a keyspace of this number. */
+  /** Returns the hash that selects the shard of a key in the keyspace with the given number. */
   default long hash(int keyspace, Bytes key) {
     return KeyHash.of(routeOf(key));
   }
 
-  /** Each key is its own route: the most even spread, and batches of one key. */
+  /** Routes by the whole key. This spreads keys most evenly, but limits a batch to one key. */
   record Whole() implements RouteRule {
     @Override
     public Bytes routeOf(Bytes key) {
@@ -73,8 +77,8 @@ public sealed interface RouteRule {
   }
 
   /**
-   * What stands between the first <code>{</code> and the next <code>}</code> of a key is its route;
-   * the whole key, if there is no such pair or nothing in between. The rule of Redis Cluster.
+   * Routes by hash tag, as Redis Cluster does. The route is the text between the first <code>{
+   * </code> and the next <code>}</code>, or the whole key if that tag is missing or empty.
    */
   record Tag() implements RouteRule {
     @Override
@@ -111,15 +115,15 @@ public sealed interface RouteRule {
   }
 
   /**
-   * The first bytes of a key are its route; the whole key, if it is shorter.
+   * Routes by a fixed-length prefix of the key, or by the whole key if it is shorter.
    *
-   * @param bytes how many, at least 1
+   * @param bytes the length of the prefix, at least 1
    */
   record Prefix(int bytes) implements RouteRule {
-    /** The longest prefix: as long as a key can be. */
+    /** The maximum prefix length, which equals the maximum key length. */
     public static final int MAX_BYTES = 480;
 
-    /** Refuses a length that makes no sense: INVALID_ARGUMENT. */
+    /** Creates the rule, throwing {@code INVALID_ARGUMENT} if the length is out of range. */
     public Prefix {
       if (bytes < 1 || bytes > MAX_BYTES) {
         throw KvException.notApplied(
@@ -144,7 +148,7 @@ public sealed interface RouteRule {
     }
   }
 
-  /** All keys are of one route: any batch, and one shard for the whole keyspace. */
+  /** Gives all keys the same route. Any batch is allowed, but the keyspace uses only one shard. */
   record Single() implements RouteRule {
     @Override
     public Bytes routeOf(Bytes key) {
@@ -156,7 +160,7 @@ public sealed interface RouteRule {
       return Bytes.EMPTY;
     }
 
-    /** By the keyspace, since the route says nothing: not all such keyspaces lie in one shard. */
+    /** Hashes the keyspace number, so that different keyspaces land in different shards. */
     @Override
     public long hash(int keyspace, Bytes key) {
       return KeyHash.ofKeyspace(keyspace);
@@ -169,9 +173,9 @@ public sealed interface RouteRule {
   }
 
   /**
-   * Returns the rule of a text.
+   * Parses a rule from its text form.
    *
-   * @throws KvException INVALID_ARGUMENT if it is none
+   * @throws KvException {@code INVALID_ARGUMENT} if the text is not a valid rule
    */
   static RouteRule parse(String text) {
     return switch (text) {
@@ -190,23 +194,24 @@ public sealed interface RouteRule {
   }
 
   /**
-   * Refuses two keys of a batch that are not of one route; each is compared with the first.
+   * Checks that a key of a batch has the same route as the batch's first key.
    *
-   * @param keyspace the name of the keyspace, for the message
-   * @throws KvException CROSS_SHARD
+   * @param keyspace the name of the keyspace, for the error message
+   * @throws KvException {@code CROSS_SHARD} if the routes differ
    */
   default void checkOneRoute(String keyspace, Bytes first, Bytes other) {
     if (!routeOf(first).equals(routeOf(other))) {
       throw KvException.notApplied(
           ErrorCode.CROSS_SHARD,
-          "keyspace %s, route %s: keys %s and %s (expected: keys of one route)"
+          ("keyspace %s, route %s: keys %s and %s have different routes and cannot be in one batch;"
+                  + " use a transaction")
               .formatted(keyspace, this, first, other));
     }
   }
 
   /**
-   * Returns the longest byte string with which every key of a range starts; it may be empty.
-   * Together with {@link #routeOfPrefix} it says whether a scan stays within one route.
+   * Returns the longest prefix shared by all keys in a range, which may be empty. Pass it to {@link
+   * #routeOfPrefix} to find out whether a scan stays within one route.
    */
   static Bytes commonPrefix(KeyRange range) {
     Bytes from = range.from();

@@ -16,15 +16,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where everything in a cluster lives, as of an epoch of its catalog: what a client keeps in order
- * to ask the right node at once, and a node to send on what belongs elsewhere. Immutable.
+ * An immutable snapshot of a cluster's layout at one catalog epoch. Clients use it to send each
+ * request directly to the right node, and nodes use it to forward requests.
  *
- * <p>Of two maps the one of the greater epoch is right. Who leads a group changes without an epoch
- * and is therefore a hint: a node that is asked and does not lead names the one that does, {@link
- * #withLeader} puts it in.
+ * <p>A map with a higher epoch supersedes one with a lower epoch. Leaders change without a new
+ * epoch, so they are only hints: a node that is not the leader responds with the current one, which
+ * {@link #withLeader} records.
  *
- * @param clusterId the cluster
- * @param epoch grows with every change of nodes, shards, replicas or keyspaces
+ * @param clusterId the ID of the cluster
+ * @param epoch a number that increases with every change of nodes, shards, replicas or keyspaces
  * @param nodes the nodes by name
  * @param pools the pools by name
  * @param keyspaces the keyspaces by name
@@ -37,27 +37,30 @@ public record ShardMap(
     Map<String, KeyspaceRoute> keyspaces) {
 
   /**
-   * A node.
+   * A member of the cluster.
    *
-   * @param name its name in the cluster
-   * @param endpoints where it listens, by the name of the wire
+   * @param name the node's name
+   * @param endpoints the node's listening endpoints, by transport name
    */
   public record Node(String name, Map<String, Endpoint> endpoints) {
-    /** Keeps an ordered copy. */
+    /** Creates a node with a sorted, unmodifiable copy of the endpoints. */
     public Node {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
   }
 
   /**
-   * A shard: the range of hashes that is told by its place in the pool, and who holds it.
+   * A shard and its replicas. The shard's index in its pool determines its hash range.
    *
-   * @param group the number of its group, never used again for another one
-   * @param replicas the names of the nodes that hold it
-   * @param leader which of them is thought to lead the group, or null
+   * @param group the number of the shard's replica group, which is never reused
+   * @param replicas the names of the nodes that hold a replica
+   * @param leader the last known leader, or null if unknown
    */
   public record Shard(long group, List<String> replicas, @Nullable String leader) {
-    /** Keeps a copy; refuses a leader that is no replica, or one node as two replicas. */
+    /**
+     * Creates a shard, throwing {@link IllegalArgumentException} for a negative group, a duplicate
+     * replica or a leader that is not a replica.
+     */
     public Shard {
       replicas = List.copyOf(replicas);
       if (group < 0) {
@@ -65,47 +68,47 @@ public record ShardMap(
       }
       if (leader != null && !replicas.contains(leader)) {
         throw new IllegalArgumentException(
-            "leader: " + leader + " (expected: of " + replicas + ")");
+            "leader: " + leader + " (expected: one of " + replicas + ")");
       }
       if (Set.copyOf(replicas).size() < replicas.size()) {
-        throw new IllegalArgumentException("replicas: " + replicas + " (expected: distinct)");
+        throw new IllegalArgumentException("replicas: " + replicas + " (expected: distinct nodes)");
       }
     }
   }
 
   /**
-   * A pool.
+   * A set of shards with the same replication mode.
    *
-   * @param name its name
-   * @param shards its shards, in the order of their ranges of hashes
-   * @param time for an eventual pool whose writes the client may stamp, the answering node's time
-   *     as hybrid time: milliseconds since 1970 shifted left by 16 bits. Otherwise, or if the
-   *     client did not ask, 0
+   * @param name the pool's name
+   * @param shards the shards, in the order of their hash ranges
+   * @param time the responding node's hybrid time (epoch milliseconds shifted left by 16 bits),
+   *     with which clients timestamp their writes to an eventual pool; 0 if the pool does not
+   *     accept client timestamps or the client did not request the time
    */
   public record Pool(String name, List<Shard> shards, long time) {
-    /** Creates a pool whose writes the nodes stamp. */
+    /** Creates a pool without a time, so that the nodes timestamp its writes. */
     public Pool(String name, List<Shard> shards) {
       this(name, shards, 0);
     }
 
-    /** Keeps a copy; refuses a pool without shards. */
+    /** Creates a pool, throwing {@link IllegalArgumentException} if it has no shards. */
     public Pool {
       shards = List.copyOf(shards);
       if (shards.isEmpty()) {
-        throw new IllegalArgumentException("pool " + name + ": no shards (expected: >= 1)");
+        throw new IllegalArgumentException("pool " + name + " has no shards");
       }
     }
   }
 
   /**
-   * A keyspace, as far as a request needs to know it.
+   * The properties of a keyspace that are needed to validate and route a request.
    *
-   * @param name its name
-   * @param number its number, never used again for another one
-   * @param pool the name of its pool
-   * @param rule which part of a key is its route
-   * @param keyLimitBytes the longest key
-   * @param valueLimitBytes the longest value
+   * @param name the keyspace's name
+   * @param number the keyspace's ID, which is never reused
+   * @param pool the name of the pool that stores the keyspace
+   * @param rule the rule that extracts the route from a key
+   * @param keyLimitBytes the maximum key length
+   * @param valueLimitBytes the maximum value length
    */
   public record KeyspaceRoute(
       String name,
@@ -115,7 +118,10 @@ public record ShardMap(
       int keyLimitBytes,
       int valueLimitBytes) {}
 
-  /** Keeps ordered copies; refuses what refers to something that is not there. */
+  /**
+   * Creates a map with sorted copies of its arguments, throwing {@link IllegalArgumentException}
+   * for a duplicate group or a reference to an unknown node or pool.
+   */
   public ShardMap {
     nodes = ordered(nodes, Node::name);
     pools = ordered(pools, Pool::name);
@@ -125,7 +131,7 @@ public record ShardMap(
       for (Shard shard : pool.shards()) {
         if (!groups.add(shard.group()) || !nodes.keySet().containsAll(shard.replicas())) {
           throw new IllegalArgumentException(
-              "pool %s, group %s, replicas %s (expected: another group, nodes of %s)"
+              "pool %s: group %s is a duplicate, or its replicas %s are not all among the nodes %s"
                   .formatted(pool.name(), shard.group(), shard.replicas(), nodes.keySet()));
         }
       }
@@ -151,28 +157,28 @@ public record ShardMap(
   }
 
   /**
-   * Returns a keyspace.
+   * Returns the keyspace with the given name.
    *
-   * @throws KvException NOT_FOUND if there is none of this name, in this epoch
+   * @throws KvException {@code NOT_FOUND} if this map does not contain it
    */
   public KeyspaceRoute keyspace(String name) {
     KeyspaceRoute found = keyspaces.get(name);
     if (found == null) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "keyspace: %s (expected: one that was created; epoch %s)".formatted(name, epoch));
+          "keyspace %s does not exist in the shard map of epoch %s".formatted(name, epoch));
     }
     return found;
   }
 
-  /** Returns the shard in which a key of a keyspace of this map lives. */
+  /** Returns the shard that stores a key. The keyspace must belong to this map. */
   public Shard shard(KeyspaceRoute keyspace, Bytes key) {
     return shard(keyspace, keyspace.rule().hash(keyspace.number(), key));
   }
 
   /**
-   * Returns the shards that may hold keys of a range, in the order of their hashes: one, if all
-   * keys of the range are of one route, or else all of the pool.
+   * Returns the shards that may hold keys of a range, in hash order: a single shard if the whole
+   * range has one route, and otherwise all shards of the pool.
    */
   public List<Shard> shards(KeyspaceRoute keyspace, KeyRange range) {
     RouteRule rule = keyspace.rule();
@@ -191,15 +197,16 @@ public record ShardMap(
     Pool pool = pools.get(keyspace.pool());
     if (pool == null) {
       throw new IllegalArgumentException(
-          "keyspace of another map: its pool %s (expected: one of %s)"
+          "the keyspace belongs to another shard map: its pool %s is not one of %s"
               .formatted(keyspace.pool(), pools.keySet()));
     }
     return pool;
   }
 
   /**
-   * Returns the same map in which a node is thought to lead a group. This map itself, if it says so
-   * already or the node holds no replica of the group: a hint from another epoch is not worth more.
+   * Returns a copy of this map with {@code node} as the leader of a group. Returns this map if the
+   * node is already the leader, or if it holds no replica of the group, in which case the hint
+   * comes from a different epoch.
    */
   public ShardMap withLeader(long group, String node) {
     for (Pool pool : pools.values()) {
@@ -220,21 +227,22 @@ public record ShardMap(
     return this;
   }
 
-  /** Returns the binary form, which is the same for equal maps. */
+  /** Returns the binary encoding. Equal maps have equal encodings. */
   public Bytes encode() {
     return ShardMapCodec.encode(this);
   }
 
   /**
-   * Returns the map of a binary form.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   * @throws KvException {@code INVALID_ARGUMENT} if the input is malformed, or {@code
+   *     FORMAT_TOO_NEW}
    */
   public static ShardMap decode(Bytes input) {
     return ShardMapCodec.decode(input);
   }
 
-  /** Returns whether there is a keyspace of this name, and a known leader of every shard. */
+  /** Returns whether the keyspace exists and every shard in the cluster has a known leader. */
   public boolean serves(String keyspace) {
     return keyspaces.containsKey(keyspace)
         && pools.values().stream()

@@ -16,10 +16,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary form of a shard map: a byte of format, cluster, epoch, then nodes, pools and
- * keyspaces, each with their count and in the order of their names. A replica is the place of its
- * node among the nodes, a leader its place among the replicas plus one, a pool its place among the
- * pools: a shard takes about six bytes. If any pool has a time, the times of all pools follow.
+ * The binary encoding of a shard map: a format byte, the cluster ID and the epoch, followed by the
+ * nodes, pools and keyspaces, each as a counted list sorted by name. A replica is encoded as an
+ * index into the nodes, a leader as an index into the replicas plus one, and a pool as an index
+ * into the pools, so a shard takes about six bytes. If any pool has a time, the times of all pools
+ * come last.
  */
 final class ShardMapCodec {
   private static final int FORMAT = 1;
@@ -36,7 +37,8 @@ final class ShardMapCodec {
     out.number(nodes.size());
     for (Node node : map.nodes().values()) {
       out.text(node.name()).number(node.endpoints().size());
-      node.endpoints().forEach((wire, at) -> out.text(wire).text(at.host()).number(at.port()));
+      node.endpoints()
+          .forEach((transport, at) -> out.text(transport).text(at.host()).number(at.port()));
     }
     out.number(pools.size());
     for (Pool pool : map.pools().values()) {
@@ -64,16 +66,16 @@ final class ShardMapCodec {
     in.format(FORMAT);
     String clusterId = in.text("cluster", MAX_NAME_BYTES);
     long epoch = in.number();
-    Map<String, Node> nodes = named(in, "nodes", ShardMapCodec::node, Node::name);
+    Map<String, Node> nodes = readByName(in, "nodes", ShardMapCodec::node, Node::name);
     List<String> nodeNames = List.copyOf(nodes.keySet());
-    Map<String, Pool> pools = named(in, "pools", from -> pool(from, nodeNames), Pool::name);
+    Map<String, Pool> pools = readByName(in, "pools", from -> pool(from, nodeNames), Pool::name);
     List<String> poolNames = List.copyOf(pools.keySet());
     Map<String, KeyspaceRoute> keyspaces =
-        named(in, "keyspaces", from -> keyspace(from, poolNames), KeyspaceRoute::name);
+        readByName(in, "keyspaces", from -> keyspace(from, poolNames), KeyspaceRoute::name);
     if (in.remaining() > 0) {
       pools.replaceAll((name, pool) -> new Pool(name, pool.shards(), in.number()));
       if (pools.values().stream().allMatch(pool -> pool.time() == 0)) {
-        throw in.malformed("bytes after the last keyspace");
+        throw in.malformed("unexpected bytes after the last keyspace");
       }
     }
     in.end();
@@ -90,14 +92,14 @@ final class ShardMapCodec {
     Map<String, Endpoint> endpoints = new TreeMap<>();
     @Nullable String last = null;
     for (int i = 0; i < count; i++) {
-      String wire = name(in);
-      checkOrder(in, last, wire);
-      last = wire;
+      String transport = name(in);
+      checkOrder(in, last, transport);
+      last = transport;
       String host = in.text("host", MAX_HOST_BYTES);
       if (host.isEmpty()) {
-        throw in.malformed("empty host");
+        throw in.malformed("a host name is empty");
       }
-      endpoints.put(wire, new Endpoint(host, in.number("port", 0, MAX_PORT)));
+      endpoints.put(transport, new Endpoint(host, in.number("port", 0, MAX_PORT)));
     }
     return new Node(name, endpoints);
   }
@@ -133,9 +135,9 @@ final class ShardMapCodec {
         in.number("value limit", 1, Integer.MAX_VALUE));
   }
 
-  private static <T> Map<String, T> named(
+  private static <T> Map<String, T> readByName(
       BinaryReader in, String what, Function<BinaryReader, T> read, Function<T, String> name) {
-    // The shortest of them takes three bytes: nothing is made for more than can be there.
+    // Each element takes at least three bytes, which bounds the count that the input can hold.
     int count = in.number(what, 0, in.remaining() / 3);
     Map<String, T> all = new TreeMap<>();
     @Nullable String last = null;
@@ -150,11 +152,11 @@ final class ShardMapCodec {
 
   private static void checkOrder(BinaryReader in, @Nullable String last, String next) {
     if (last != null && last.compareTo(next) >= 0) {
-      throw in.malformed("name: %s after %s (expected: in order)".formatted(next, last));
+      throw in.malformed("names are not in ascending order: %s follows %s".formatted(next, last));
     }
   }
 
-  /** Names of nodes, pools and wires are of the same form as those of keyspaces. */
+  /** Reads a name and validates its syntax. */
   private static String name(BinaryReader in) {
     String name = in.text("name", MAX_NAME_BYTES);
     Names.check("name", name);

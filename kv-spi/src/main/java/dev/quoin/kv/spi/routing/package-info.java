@@ -1,10 +1,9 @@
 /**
- * Where a key lives: its route by its keyspace's rule, the hash of the route, the shard of the
- * hash, and the nodes that hold the shard.
+ * Maps a key to its route, the route to a shard, and the shard to the nodes that hold it.
  *
- * <p>Start at {@link dev.quoin.kv.spi.routing.ShardMap}, which answers all of it in one call, and
- * at {@link dev.quoin.kv.spi.routing.RouteRule}, which says the same embedded and in a cluster. May
- * use {@code dev.quoin.kv}, {@code spi.codec}, {@code spi.message} and {@code spi.transport}.
+ * <p>Start with {@link dev.quoin.kv.spi.routing.ShardMap}, which performs the whole lookup, and
+ * {@link dev.quoin.kv.spi.routing.RouteRule}, which embedded stores share with clusters. May depend
+ * on {@code dev.quoin.kv}, {@code spi.codec} and {@code spi.transport}.
  *
  * <h2>From key to shard</h2>
  *
@@ -13,8 +12,8 @@
  *   "{cart7}:3"   "cart7"
  * </pre>
  *
- * A shard is a contiguous range of hashes, so that one could be split without touching the others.
- * A shard's number is <em>not</em> the hash modulo their count, and no client may take it so.
+ * A shard is a contiguous range of hashes, so that it could be split without affecting the others.
+ * Clients must <em>not</em> compute the shard as the hash modulo the number of shards.
  */
 @NullMarked
 package dev.quoin.kv.spi.routing;

@@ -6,26 +6,26 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs short tasks on a few threads of another executor, in the order in which they came: a thread
- * that is awake takes all that wait, where each of them would wake one of its own. Thread-safe.
+ * Runs short tasks in FIFO order on a bounded number of threads of another executor. Each thread
+ * drains the queue, which avoids waking a thread for every task. Thread-safe.
  */
 public final class BoundedExecutor implements Executor {
   private final Executor threads;
-  private final int most;
+  private final int maxThreads;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger running = new AtomicInteger();
 
   /**
-   * Makes one with nothing to do.
+   * Creates an executor that runs its tasks on {@code threads}.
    *
-   * @param most how many threads it uses at once
+   * @param maxThreads the maximum number of threads to use at once
    */
-  public BoundedExecutor(Executor threads, int most) {
+  public BoundedExecutor(Executor threads, int maxThreads) {
     this.threads = threads;
-    this.most = most;
+    this.maxThreads = maxThreads;
   }
 
-  /** Runs a task soon, which handles its own failures. */
+  /** Queues a task, which must handle its own exceptions. */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
@@ -34,7 +34,7 @@ public final class BoundedExecutor implements Executor {
 
   private void start() {
     int now = running.get();
-    while (now < most && !tasks.isEmpty()) {
+    while (now < maxThreads && !tasks.isEmpty()) {
       if (running.compareAndSet(now, now + 1)) {
         threads.execute(this::work);
         return;
@@ -47,12 +47,12 @@ public final class BoundedExecutor implements Executor {
     try {
       for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
         task.run();
-        // A task may leave its thread interrupted: that is not for the next.
+        // Do not let one task's interrupt status leak into the next.
         Thread.interrupted();
       }
     } finally {
       running.decrementAndGet();
-      // Somebody may have come when the last one seemed to be done.
+      // A task may have been queued after the last poll but before the decrement.
       start();
     }
   }

@@ -8,81 +8,82 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what users have to say to an answer: the continuations of a future. On threads of a
- * scheduler, so that one that blocks holds up no event loop, no timer and no other user's.
+ * An executor for user callbacks, such as the dependent stages of a future. It runs them on
+ * scheduler threads, so a callback that blocks does not stall an event loop, a timer or other
+ * callbacks.
  *
- * <p>As long as all are quick one thread runs them, in the order in which they came, and is woken
- * once for all that come together. Whenever none has begun for {@link #TIMEOUT} though some wait,
- * another thread helps. Thread-safe.
+ * <p>While callbacks are fast, a single thread runs them in FIFO order and wakes once for each
+ * burst. If the queue makes no progress for {@link #STALL_INTERVAL}, another thread is added.
+ * Thread-safe.
  */
 public final class Callbacks implements Executor {
-  private static final Duration TIMEOUT = Duration.ofMillis(10);
+  private static final Duration STALL_INTERVAL = Duration.ofMillis(10);
 
-  /** From how many threads on it takes longer until there is one more: they may just be busy. */
-  private static final int MANY = 64;
+  /** Every this many workers add one interval to the stall check, as they may just be busy. */
+  private static final int WORKERS_PER_INTERVAL = 64;
 
-  /** A task in its place in the queue; the same may be there again. */
-  private static final class Due {
+  /** Gives each queued task its own identity, because one task may be queued more than once. */
+  private static final class QueuedTask {
     final Runnable task;
 
-    Due(Runnable task) {
+    QueuedTask(Runnable task) {
       this.task = task;
     }
   }
 
   private final Scheduler scheduler;
-  private final ConcurrentLinkedQueue<Due> queue = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<QueuedTask> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger workers = new AtomicInteger();
-  private final AtomicBoolean watched = new AtomicBoolean();
-  private @Nullable Due seen;
-  private int looksInVain;
+  private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+  private @Nullable QueuedTask lastHead;
+  private int stalledChecks;
 
-  /** Makes one on the time and the threads of a platform. */
+  /** Creates an executor that uses the platform's scheduler. */
   public Callbacks(Platform platform) {
     this.scheduler = platform.scheduler();
   }
 
-  /** Runs a task soon, on another thread; it may block, and handles its own failures. */
+  /** Runs a task on another thread. The task may block and must handle its own exceptions. */
   @Override
   public void execute(Runnable task) {
-    queue.add(new Due(task));
+    queue.add(new QueuedTask(task));
     if (workers.compareAndSet(0, 1)) {
       scheduler.execute(this::work);
     } else {
-      watch();
+      scheduleCheck();
     }
   }
 
   private void work() {
     do {
-      for (Due due = queue.poll(); due != null; due = queue.poll()) {
-        due.task.run();
-        // Whoever was interrupted in there may have left the thread so, which is not for the next.
+      for (QueuedTask queued = queue.poll(); queued != null; queued = queue.poll()) {
+        queued.task.run();
+        // Do not let one task's interrupt status leak into the next.
         Thread.interrupted();
       }
-      // Whoever came after the last look may have found this one at work, and counts on it.
+      // A task queued after the last poll saw this worker as active, so check the queue again.
     } while (workers.decrementAndGet() == 0 && !queue.isEmpty() && workers.compareAndSet(0, 1));
   }
 
-  private void watch() {
-    if (watched.compareAndSet(false, true)) {
-      scheduler.schedule(this::look, TIMEOUT);
+  private void scheduleCheck() {
+    if (isCheckScheduled.compareAndSet(false, true)) {
+      scheduler.schedule(this::checkForStall, STALL_INTERVAL);
     }
   }
 
-  /** Nobody looks twice at a time. */
-  private void look() {
-    Due next = queue.peek();
-    looksInVain = next != null && next == seen ? looksInVain + 1 : 0;
-    seen = next;
-    if (looksInVain > workers.get() / MANY) {
-      looksInVain = 0;
+  /** Adds a worker if the head of the queue has not moved. Never runs concurrently with itself. */
+  private void checkForStall() {
+    QueuedTask next = queue.peek();
+    stalledChecks = next != null && next == lastHead ? stalledChecks + 1 : 0;
+    lastHead = next;
+    if (stalledChecks > workers.get() / WORKERS_PER_INTERVAL) {
+      stalledChecks = 0;
       workers.incrementAndGet();
       scheduler.execute(this::work);
     }
-    watched.set(false);
+    isCheckScheduled.set(false);
     if (!queue.isEmpty()) {
-      watch();
+      scheduleCheck();
     }
   }
 }

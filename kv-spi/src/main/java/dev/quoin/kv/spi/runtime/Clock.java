@@ -1,16 +1,16 @@
 package dev.quoin.kv.spi.runtime;
 
-/** Where time comes from. Thread-safe. */
+/** A source of monotonic and wall-clock time. Implementations must be thread-safe. */
 public interface Clock {
-  /** Returns nanoseconds from an arbitrary origin, never going back: for measuring durations. */
+  /** Returns monotonic nanoseconds from an arbitrary origin, for measuring durations. */
   long nanos();
 
-  /** Returns milliseconds since 1970 in UTC, which may jump: for timestamps only. */
+  /** Returns milliseconds since the Unix epoch. This may jump, so use it only for timestamps. */
   long wallMillis();
 
   /**
-   * Returns false while {@link #wallMillis} may still be corrected, as just after a node has
-   * started and before it has compared its clock with those of others.
+   * Returns whether {@link #wallMillis} can be trusted. It is false while a correction may still
+   * come, such as before a newly started node has compared its clock with those of its peers.
    */
   default boolean isSettled() {
     return true;

@@ -7,12 +7,11 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What stands between callers and memory that will be freed: calls enter and leave, and {@link
- * #close} lets nobody in any more and returns when everybody has left.
+ * Protects a resource, such as native memory, from being freed while calls are using it. Calls
+ * enter and leave the gate, and {@link #close} rejects new calls and waits for those in progress.
  *
- * <p>A call costs two uncontended atomic additions, on a counter of its thread's stripe, so that
- * many threads do not meet on one cache line. A thread inside must not close the gate: it would
- * wait for itself.
+ * <p>A call costs two uncontended atomic additions. The counters are striped by thread to avoid
+ * sharing a cache line. A thread that closes the gate while inside it deadlocks.
  *
  * <pre>{@code
  * int ticket = gate.enter();
@@ -26,33 +25,33 @@ import java.util.concurrent.locks.LockSupport;
 public final class CloseGate {
   private static final int STRIPES = 64;
 
-  /** Ints between two stripes: 128 bytes, for the adjacent-line prefetcher. */
-  private static final int SPREAD = 32;
+  /** The distance between stripes in ints: 128 bytes, to defeat the adjacent-line prefetcher. */
+  private static final int STRIPE_STRIDE = 32;
 
   private static final long DRAIN_PAUSE_NANOS = 50_000;
 
-  private final String what;
-  private final AtomicIntegerArray inside = new AtomicIntegerArray((STRIPES + 1) * SPREAD);
+  private final String description;
+  private final AtomicIntegerArray inside = new AtomicIntegerArray((STRIPES + 1) * STRIPE_STRIDE);
   private final AtomicInteger closers = new AtomicInteger();
   private volatile boolean closed;
 
   /**
-   * Makes an open gate.
+   * Creates an open gate.
    *
-   * @param what what is behind it, for the message of the exception: "engine at …"
+   * @param description a description of the resource for error messages, such as "engine at /data"
    */
-  public CloseGate(String what) {
-    this.what = what;
+  public CloseGate(String description) {
+    this.description = description;
   }
 
   /**
-   * Lets a call in.
+   * Registers the start of a call.
    *
-   * @return what to hand to {@link #leave}
-   * @throws KvException CLOSED (NOT_APPLIED) if the gate was closed
+   * @return the ticket to pass to {@link #leave}
+   * @throws KvException {@code CLOSED} if the gate is closed
    */
   public int enter() {
-    int stripe = (((int) Thread.currentThread().getId() & (STRIPES - 1)) + 1) * SPREAD;
+    int stripe = (((int) Thread.currentThread().getId() & (STRIPES - 1)) + 1) * STRIPE_STRIDE;
     inside.getAndIncrement(stripe);
     if (closed) {
       inside.getAndDecrement(stripe);
@@ -61,25 +60,25 @@ public final class CloseGate {
     return stripe;
   }
 
-  /** Lets a call out. */
+  /** Registers the end of the call that received {@code ticket} from {@link #enter}. */
   public void leave(int ticket) {
     inside.getAndDecrement(ticket);
   }
 
   /**
-   * Returns the stripes in which nobody is inside now, a bit for each. Whoever was inside at some
-   * moment has left once every stripe was empty at some later one: by that a caller who put
-   * something out of reach learns that nobody uses it any more, without closing the gate.
+   * Returns a bit mask of the stripes that have no call in progress. This supports safe reclamation
+   * without closing the gate: after an object has been made unreachable, no call can still be using
+   * it once every stripe has been seen empty.
    */
   public long emptyStripes() {
     return emptyStripes(-1);
   }
 
-  /** As {@link #emptyStripes()}, not counting the caller, who is inside by this ticket. */
+  /** Returns {@link #emptyStripes()}, ignoring the caller's own call with the given ticket. */
   public long emptyStripes(int ticket) {
     long empty = 0;
     for (int i = 0; i < STRIPES; i++) {
-      int stripe = (i + 1) * SPREAD;
+      int stripe = (i + 1) * STRIPE_STRIDE;
       if (inside.get(stripe) == (stripe == ticket ? 1 : 0)) {
         empty |= 1L << i;
       }
@@ -87,15 +86,15 @@ public final class CloseGate {
     return empty;
   }
 
-  /** Returns whether nobody is let in any more. */
+  /** Returns whether the gate rejects new calls. */
   public boolean isClosed() {
     return closed;
   }
 
   /**
-   * Throws if the gate was closed, for calls that touch nothing that is freed.
+   * Checks that the gate is open without entering it, for calls that do not use the resource.
    *
-   * @throws KvException CLOSED (NOT_APPLIED)
+   * @throws KvException {@code CLOSED} if the gate is closed
    */
   public void checkOpen() {
     if (closed) {
@@ -104,17 +103,17 @@ public final class CloseGate {
   }
 
   /**
-   * Closes the gate and waits until everybody inside has left.
+   * Closes the gate and waits, uninterruptibly, until all calls in progress have left.
    *
-   * @return true for the one caller that closed it; the others also wait until nobody is inside
+   * @return true for the first caller, or false for later ones, which also wait
    */
   public boolean close() {
     boolean first = closers.getAndIncrement() == 0;
     closed = true;
     boolean interrupted = false;
-    for (int stripe = SPREAD; stripe < inside.length(); stripe += SPREAD) {
+    for (int stripe = STRIPE_STRIDE; stripe < inside.length(); stripe += STRIPE_STRIDE) {
       while (inside.get(stripe) != 0) {
-        // An interrupted thread would not sleep, and keep the processor from who is to leave.
+        // Clear the interrupt: parkNanos would otherwise return at once and this loop would spin.
         interrupted |= Thread.interrupted();
         LockSupport.parkNanos(this, DRAIN_PAUSE_NANOS);
       }
@@ -126,6 +125,6 @@ public final class CloseGate {
   }
 
   private KvException closedException() {
-    return KvException.notApplied(ErrorCode.CLOSED, what + " is closed");
+    return KvException.notApplied(ErrorCode.CLOSED, description + " is closed");
   }
 }

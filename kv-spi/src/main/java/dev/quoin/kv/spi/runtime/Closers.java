@@ -4,23 +4,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What has been opened so far, to be closed in the opposite order: all of it, whatever fails. For
- * one thread at a time.
+ * A stack of cleanup actions that run in reverse order of registration. Every action runs even if
+ * an earlier one throws. Not thread-safe.
  */
 public final class Closers implements AutoCloseable {
   private final Deque<Runnable> closers = new ArrayDeque<>();
 
-  /** Makes one with nothing to close. */
+  /** Creates an empty stack. */
   public Closers() {}
 
-  /** Remembers how to close what was just opened. */
+  /** Registers the action that closes a newly opened resource. */
   public void add(Runnable closer) {
     closers.push(closer);
   }
 
-  /**
-   * Closes everything, then throws the first failure with the others in it. May be called twice.
-   */
+  /** Runs all actions, then throws the first failure with any others suppressed. Idempotent. */
   @Override
   public void close() {
     RuntimeException first = null;
@@ -40,7 +38,7 @@ public final class Closers implements AutoCloseable {
     }
   }
 
-  /** Closes everything because of a failure, which takes note of further ones. */
+  /** Runs all actions, adding their failures to {@code failure} as suppressed exceptions. */
   public void closeAfter(Throwable failure) {
     try {
       close();

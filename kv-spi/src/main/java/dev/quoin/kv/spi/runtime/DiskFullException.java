@@ -4,25 +4,25 @@ import dev.quoin.kv.ErrorCode;
 import java.io.IOException;
 
 /**
- * Says that there was no room on the disk for what was to be written. A full disk has not failed:
- * the same operation may succeed as soon as there is room again. Thrown by every {@link FileStore}
- * and {@link StorageFile}, so that nobody has to know the operating system's words for it; never by
- * a sync, after which nobody knows what is on the disk.
+ * Thrown by {@link FileStore} and {@link StorageFile} when a write fails because the disk is full,
+ * so that callers need not parse the operating system's message. The failure is transient: the same
+ * operation may succeed once space is freed. A sync never throws this exception, because the
+ * contents of the disk are unknown after any failed sync.
  */
 public final class DiskFullException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Makes an exception whose message says what there was no room for. */
+  /** Creates an exception with the given message. */
   public DiskFullException(String message) {
     super(message);
   }
 
-  /** Makes an exception with what the operating system said. */
+  /** Creates an exception whose cause is the operating system's error. */
   public DiskFullException(String message, Throwable cause) {
     super(message, cause);
   }
 
-  /** Returns what an error of a file system is called in a {@link dev.quoin.kv.KvException}. */
+  /** Maps an I/O error to {@code NO_SPACE} for a full disk, and otherwise to {@code IO_ERROR}. */
   public static ErrorCode codeOf(IOException error) {
     return error instanceof DiskFullException ? ErrorCode.NO_SPACE : ErrorCode.IO_ERROR;
   }

@@ -7,28 +7,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system whose first failed sync, of a file or a directory, is its last: all later ones fail
- * too. The operating system may forget a write that it could not carry out, and then says so to one
- * sync only; whoever tries again, with this file or another, is told that all is well. An engine
- * that has its files from here cannot promise too much, whatever it does after a failure.
+ * A file store in which every sync fails after the first failed sync of any file or directory.
+ * Reads and writes continue to work.
  *
- * <p>What is written and read goes on.
+ * <p>The operating system may discard data that it failed to write and report the error to only one
+ * sync, so a later sync can succeed although data was lost. An engine that uses this file store
+ * cannot falsely claim durability, however it handles the first failure.
  */
 public final class FailStopFiles extends ForwardingFiles {
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
   private volatile Consumer<IOException> onFailure = ignored -> {};
 
-  /** Makes a file system that does what {@code files} does until a sync fails. */
+  /** Creates a file store that delegates to {@code files}. */
   public FailStopFiles(FileStore files) {
     super(files);
   }
 
-  /** Sets who is told of the first failed sync, at once if there was one already. */
-  public void onFailure(Consumer<IOException> told) {
-    onFailure = told;
+  /** Sets the listener for the first failed sync, and calls it at once if one has failed. */
+  public void onFailure(Consumer<IOException> listener) {
+    onFailure = listener;
     IOException failed = failure.get();
     if (failed != null) {
-      told.accept(failed);
+      listener.accept(failed);
     }
   }
 
@@ -39,12 +39,13 @@ public final class FailStopFiles extends ForwardingFiles {
   private void sync(Path path, Sync sync) throws IOException {
     IOException before = failure.get();
     if (before != null) {
-      throw new IOException(path + " is not synced, as an earlier sync failed: " + before, before);
+      throw new IOException(
+          "cannot sync " + path + " because an earlier sync failed: " + before, before);
     }
     try {
       sync.run();
     } catch (IOException e) {
-      // Also if the disk is said to be full: what did not reach it is not known any more.
+      // Even a full disk is fatal here, because it is unknown which data was written.
       IOException failed = new IOException("sync of " + path + " failed: " + e, e);
       if (failure.compareAndSet(null, failed)) {
         onFailure.accept(failed);
@@ -53,7 +54,9 @@ public final class FailStopFiles extends ForwardingFiles {
     }
     IOException meanwhile = failure.get();
     if (meanwhile != null) {
-      throw new IOException("a sync beside that of " + path + " failed: " + meanwhile, meanwhile);
+      throw new IOException(
+          "cannot confirm the sync of " + path + " because a concurrent sync failed: " + meanwhile,
+          meanwhile);
     }
   }
 

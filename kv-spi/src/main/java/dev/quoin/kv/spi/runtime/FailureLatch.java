@@ -8,45 +8,45 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first failure of something that writes, after which it takes no more writes until it is
- * opened again: nobody knows what the device still holds. Thread-safe.
+ * Records the first write failure of a component. The component then rejects writes until it is
+ * reopened, because the state of the device is unknown. Thread-safe.
  */
 public final class FailureLatch {
-  private final String what;
+  private final String description;
   private final AtomicReference<@Nullable KvException> first = new AtomicReference<>();
   private volatile Consumer<KvException> listener = ignored -> {};
 
   /**
-   * Makes one without a failure.
+   * Creates a latch with no failure.
    *
-   * @param what what writes, for messages
+   * @param description a description of the component for error messages
    */
-  public FailureLatch(String what) {
-    this.what = what;
+  public FailureLatch(String description) {
+    this.description = description;
   }
 
-  /** Sets who is told, once, of the first failure. */
-  public void onFailure(Consumer<KvException> told) {
-    listener = told;
+  /** Sets the listener that is called once, when the first failure is recorded. */
+  public void onFailure(Consumer<KvException> newListener) {
+    listener = newListener;
   }
 
-  /** Takes a failure, which counts if it is the first. */
+  /** Records a failure, unless one has already been recorded. */
   public void set(KvException failure) {
     if (first.compareAndSet(null, failure)) {
       listener.accept(failure);
     }
   }
 
-  /** Returns the first failure, or null if there was none. */
+  /** Returns the recorded failure, or null if there is none. */
   public @Nullable KvException failure() {
     return first.get();
   }
 
   /**
-   * Throws if there was a failure. Never with NO_SPACE, after which callers wait for room and go
-   * on: room does not help here.
+   * Throws if a failure has been recorded. {@code NO_SPACE} is reported as {@code IO_ERROR},
+   * because callers would otherwise wait for free space, which cannot clear the latch.
    *
-   * @param outcome of the call that is refused
+   * @param outcome the outcome to report for the rejected call
    */
   public void check(Outcome outcome) {
     KvException failure = first.get();
@@ -54,8 +54,8 @@ public final class FailureLatch {
       throw new KvException(
           failure.code() == ErrorCode.NO_SPACE ? ErrorCode.IO_ERROR : failure.code(),
           outcome,
-          "%s takes no writes until it is reopened, as an earlier one failed: %s"
-              .formatted(what, failure.getMessage()),
+          "%s rejects writes until it is reopened, because an earlier write failed: %s"
+              .formatted(description, failure.getMessage()),
           failure);
     }
   }

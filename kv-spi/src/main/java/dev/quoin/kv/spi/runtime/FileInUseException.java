@@ -2,11 +2,11 @@ package dev.quoin.kv.spi.runtime;
 
 import java.io.IOException;
 
-/** Says that a file to be locked is held by somebody else. */
+/** Thrown by {@link FileStore#lock} if the file is already locked. */
 public final class FileInUseException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Makes an exception whose message says which file, and by whom it is held if that is known. */
+  /** Creates an exception whose message names the file and, if known, the holder of the lock. */
   public FileInUseException(String message) {
     super(message);
   }

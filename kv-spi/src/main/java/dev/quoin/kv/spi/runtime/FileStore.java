@@ -6,81 +6,82 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file system. Thread-safe. What becomes durable when is said as by POSIX: the content of a file
- * by {@link StorageFile#sync}, its name by {@link #syncDirectory} of the directory it stands in.
+ * A file system, which tests can replace to inject faults. Implementations must be thread-safe.
+ * Durability follows POSIX: {@link StorageFile#sync} makes a file's contents durable, and {@link
+ * #syncDirectory} on its parent makes its name durable.
  *
- * <p>An interrupt of the calling thread never disturbs an operation or a file; the thread's
- * interrupt status is kept. What fails because the disk is full throws {@link DiskFullException}. A
- * sync that failed is never repeated, here or by anybody: the next one would succeed without what
- * was lost.
+ * <p>Interrupting a thread never aborts an operation or closes a file, and the interrupt status is
+ * preserved. An operation that fails because the disk is full throws {@link DiskFullException}.
+ * Neither implementations nor callers may retry a failed sync, because the retry could succeed
+ * although data was lost.
  */
 public interface FileStore {
-  /** How a file is opened. */
+  /** The mode in which a file is opened. */
   enum OpenMode {
-    /** An existing file, to be read. */
+    /** Opens an existing file for reading. */
     READ,
-    /** An existing file, to be read and written. */
+    /** Opens an existing file for reading and writing. */
     WRITE,
-    /** A file that does not exist, to be read and written. */
+    /** Creates a file, which must not exist yet, for reading and writing. */
     CREATE
   }
 
-  /** Opens a file, which the caller closes. An open file is not renamed. */
+  /** Opens a file. The caller must close it, and must not rename it while it is open. */
   StorageFile open(Path file, OpenMode mode) throws IOException;
 
-  /** Returns whether there is a file or directory of this name. */
+  /** Returns whether a file or directory exists. */
   boolean exists(Path path);
 
-  /** Returns the files and directories in {@code directory}, ordered by name. */
+  /** Returns the files and subdirectories of {@code directory}, sorted by name. */
   List<Path> list(Path directory) throws IOException;
 
-  /** Returns the length of a file. */
+  /** Returns the length of a file in bytes. */
   long size(Path file) throws IOException;
 
-  /** Makes a directory, and those it stands in, durably; does nothing if it exists. */
+  /** Durably creates a directory and any missing parents. Does nothing if it exists. */
   void createDirectories(Path directory) throws IOException;
 
   /**
-   * As {@link #createDirectories}; a new one is for its owner only, where the file system can say
-   * so.
+   * Creates a directory like {@link #createDirectories}, and restricts a new one to its owner if
+   * the file system supports permissions.
    */
   default void createPrivateDirectory(Path directory) throws IOException {
     createDirectories(directory);
   }
 
-  /** Removes a file or an empty directory; does nothing if there is none. */
+  /** Deletes a file or an empty directory if it exists. */
   void delete(Path path) throws IOException;
 
-  /** Gives a file another name in one step, replacing what had that name. */
+  /** Atomically renames a file, replacing any existing target. */
   void rename(Path from, Path to) throws IOException;
 
-  /** Gives a file a second name. */
+  /** Creates a hard link to an existing file. */
   void link(Path existing, Path link) throws IOException;
 
   /**
-   * Returns whether the content of {@code file} can also be reached by another name, so that
-   * cutting the file would take it from somebody else; true if that cannot be told.
+   * Returns whether {@code file} has other hard links, which truncating it would also affect.
+   * Returns true if that cannot be determined.
    */
   default boolean hasOtherNames(Path file) throws IOException {
     return true;
   }
 
-  /** Makes the names in {@code directory} durable. */
+  /** Makes the creations, renames and deletions in {@code directory} durable. */
   void syncDirectory(Path directory) throws IOException;
 
-  /** Returns how many bytes can still be written to the disk on which {@code path} is. */
+  /** Returns the number of bytes that can still be written to the disk that holds {@code path}. */
   long usableBytes(Path path) throws IOException;
 
   /**
-   * Takes hold of {@code file}, which is made if need be, against every other process and every
-   * other holder in this one.
+   * Locks {@code file} exclusively, creating it if necessary. The lock excludes other processes as
+   * well as other callers in this process.
    *
-   * @return the hold, which ends when it is closed or the process ends
-   * @throws FileInUseException if somebody else has it, with who if that can be told
+   * @return the lock, which is released when it is closed or the process exits
+   * @throws FileInUseException if the file is already locked
    */
   AutoCloseable lock(Path file) throws IOException;
 
-  /** Returns the content of a small file. */
+  /** Reads a small file into memory. */
   default byte[] readAll(Path file) throws IOException {
     try (StorageFile opened = open(file, OpenMode.READ)) {
       ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(opened.size()));
@@ -90,8 +91,8 @@ public interface FileStore {
   }
 
   /**
-   * Gives a small file a new content durably and in one step: after a crash it has the old content
-   * or the new one.
+   * Atomically and durably replaces the contents of a small file. After a crash, the file has
+   * either its old or its new contents.
    */
   default void replace(Path file, byte[] content) throws IOException {
     Path directory = file.toAbsolutePath().getParent();

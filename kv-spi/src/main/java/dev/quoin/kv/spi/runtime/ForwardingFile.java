@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** A file that does what another one does, as {@link ForwardingFiles} are a file system. */
+/** A file that forwards every call to another file. Subclasses override selected methods. */
 public class ForwardingFile implements StorageFile {
-  /** The other one. */
+  /** The delegate. */
   protected final StorageFile file;
 
-  /** Makes a file that does what {@code file} does. */
+  /** Creates a file that forwards to {@code file}. */
   protected ForwardingFile(StorageFile file) {
     this.file = file;
   }

@@ -5,14 +5,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file system that does what another one does, for those who want one operation or two done
- * otherwise. As thread-safe as the other one.
+ * A file store that forwards calls to another file store. Subclasses override selected methods. It
+ * is thread-safe if the delegate is.
  */
 public class ForwardingFiles implements FileStore {
-  /** The other one. */
+  /** The delegate. */
   protected final FileStore files;
 
-  /** Makes a file system that does what {@code files} does. */
+  /** Creates a file store that forwards to {@code files}. */
   protected ForwardingFiles(FileStore files) {
     this.files = files;
   }

@@ -4,37 +4,39 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a group come together before its leader acts for it. Those whom the last turn released are
- * often on their way back, with their next request: a leader who does not give way to them serves
- * hardly anybody, and they wait for two turns instead of one. A leader who was alone the last time
- * waits for nobody.
+ * Briefly delays the leader of a group commit so that a larger batch can form. Threads released by
+ * the previous commit often return at once with another write. Without the delay, the leader would
+ * commit almost alone, and those threads would wait for two commits instead of one. There is no
+ * delay if the previous batch had a single member.
  *
- * <p>For the one who leads, one at a time.
+ * <p>Only the current leader may use an instance.
  */
 public final class Gathering {
-  /** After how many turns in which nothing happened a leader stops giving way. */
-  private static final int IDLE_TURNS = 4;
+  /** The number of consecutive yields without progress after which the leader stops waiting. */
+  private static final int MAX_IDLE_YIELDS = 4;
 
-  /** After how many turns at all. */
-  private static final int MAX_TURNS = 1_000;
+  /** The maximum number of yields in one wait. */
+  private static final int MAX_YIELDS = 1_000;
 
-  private int last;
+  private int lastBatchSize;
 
-  /** Makes one whose leader waits for nobody the first time. */
+  /** Creates an instance whose first wait returns immediately. */
   public Gathering() {}
 
   /**
-   * Gives the processor to others until as many have arrived as the last time, or nothing happens
-   * any more.
+   * Yields the CPU until the batch is as large as the previous one or other threads stop making
+   * progress.
    *
-   * @param arrived how many are there, the leader included
-   * @param progress grows while others do something on their way
+   * @param arrived returns the current size of the batch, including the leader
+   * @param progress returns a value that changes while other threads are preparing to join
    */
-  @SuppressWarnings("ThreadPriorityCheck") // a hint is all it is meant to be
+  @SuppressWarnings("ThreadPriorityCheck") // the yield is only a scheduling hint
   public void await(IntSupplier arrived, LongSupplier progress) {
     long before = progress.getAsLong();
     int idle = 0;
-    for (int i = 0; i < MAX_TURNS && idle < IDLE_TURNS && arrived.getAsInt() < last; i++) {
+    for (int i = 0;
+        i < MAX_YIELDS && idle < MAX_IDLE_YIELDS && arrived.getAsInt() < lastBatchSize;
+        i++) {
       Thread.yield();
       long now = progress.getAsLong();
       idle = now == before ? idle + 1 : 0;
@@ -42,8 +44,8 @@ public final class Gathering {
     }
   }
 
-  /** Notes how many the turn has served, the leader included. */
+  /** Records the size of the batch just committed, including the leader. */
   public void served(int members) {
-    last = members;
+    lastBatchSize = members;
   }
 }

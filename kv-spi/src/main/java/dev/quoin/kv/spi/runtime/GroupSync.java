@@ -12,29 +12,29 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit: of those who wait for a device one leads, syncs for all who have written by then,
- * and wakes them; the rest wait for the next leader, who is one of them. Thread-safe.
+ * Group commit. One waiting thread becomes the leader, syncs everything written so far, and wakes
+ * the threads that its sync covered. One of the remaining threads leads the next sync. Thread-safe.
  *
- * <p>A device that failed once is not asked again: what the operating system still holds of what
- * was written is unknown then, and a later success would promise too much ("fsyncgate").
+ * <p>After a failed sync the device is never synced again, because the operating system may have
+ * discarded the unwritten data and a later success would be misleading ("fsyncgate").
  */
 public final class GroupSync {
   /**
-   * How often one who waits gives the processor away before he sleeps. A sync takes some hundred
-   * microseconds, and with many threads on few processors being woken costs more than that many
-   * turns: measured with 64 writers on two.
+   * How many times a waiter yields before it parks. A sync takes a few hundred microseconds, and
+   * with many threads on few CPUs, parking and waking costs more than these yields (measured with
+   * 64 writers on two CPUs).
    */
-  private static final int TIMEOUT = 256;
+  private static final int YIELDS_BEFORE_PARK = 256;
 
-  /** What is synced. */
+  /** The device or file to sync. */
   @FunctionalInterface
   public interface Device {
     /**
-     * Makes durable what was written before this call. For one thread at a time.
+     * Makes everything written before this call durable. Called by one thread at a time.
      *
-     * @param waiting about how many wait for it, the caller included
-     * @return up to what position everything is durable now
-     * @throws KvException if nothing is certain to be durable any more
+     * @param waiting the approximate number of waiting threads, including the caller
+     * @return the position up to which everything is now durable
+     * @throws KvException if the sync fails, which fails this group commit permanently
      */
     long sync(int waiting);
   }
@@ -44,7 +44,7 @@ public final class GroupSync {
   private final Gathering gathering = new Gathering();
   private final AtomicBoolean leading = new AtomicBoolean();
 
-  /** Who waits for a leader to end, about in the order of their positions; and how many. */
+  /** The threads that are waiting for a sync, roughly in position order. */
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger waiting = new AtomicInteger();
@@ -52,10 +52,11 @@ public final class GroupSync {
   private volatile @Nullable KvException failure;
 
   /**
-   * Makes a group.
+   * Creates a group commit for a device.
    *
-   * @param written up to what position something was written; never goes back
-   * @param synced up to what position everything is durable already
+   * @param written returns the position up to which data has been written, which must never
+   *     decrease
+   * @param synced the position up to which data is already durable
    */
   public GroupSync(LongSupplier written, Device device, long synced) {
     this.written = written;
@@ -63,32 +64,32 @@ public final class GroupSync {
     this.synced = synced;
   }
 
-  /** Returns up to what position everything is durable. */
+  /** Returns the position up to which everything is durable. */
   public long synced() {
     return synced;
   }
 
   /**
-   * Returns when everything up to {@code position} is durable. Interrupts do not end the wait.
+   * Blocks, uninterruptibly, until everything up to {@code position} is durable.
    *
-   * @throws KvException IN_DOUBT if the device fails, or has failed before
+   * @throws KvException with the outcome {@code IN_DOUBT} if this or an earlier sync fails
    */
-  @SuppressWarnings("ThreadPriorityCheck") // a hint is all it is meant to be
+  @SuppressWarnings("ThreadPriorityCheck") // the yield is only a scheduling hint
   public void syncTo(long position) {
-    int timeout = TIMEOUT;
+    int yieldsLeft = YIELDS_BEFORE_PARK;
     boolean queued = false;
     boolean interrupted = false;
     try {
       while (synced < position) {
-        checkSound();
+        checkNotFailed();
         if (leading.compareAndSet(false, true)) {
           lead(position);
         } else if (!queued) {
           queued = true;
           waiting.incrementAndGet();
           waiters.add(new Waiter(Thread.currentThread(), position));
-        } else if (timeout > 0) {
-          timeout--;
+        } else if (yieldsLeft > 0) {
+          yieldsLeft--;
           Thread.yield();
         } else if (leading.get()) {
           LockSupport.park(this);
@@ -102,11 +103,11 @@ public final class GroupSync {
     }
   }
 
-  private void checkSound() {
+  private void checkNotFailed() {
     KvException failed = failure;
     if (failed != null) {
       throw KvException.inDoubt(
-          failed.code(), "what was written may not be durable: " + failed.getMessage(), failed);
+          failed.code(), "the write may not be durable: " + failed.getMessage(), failed);
     }
   }
 
@@ -128,7 +129,7 @@ public final class GroupSync {
     }
   }
 
-  /** Wakes those who wait for no more than this position; returns how many. */
+  /** Wakes the waiters whose position is at most {@code position}, and returns their number. */
   private int release(long position) {
     int released = 0;
     for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
@@ -143,9 +144,7 @@ public final class GroupSync {
     return released;
   }
 
-  /**
-   * Wakes one of those who still wait, to lead next. One who is covered already needs no leader.
-   */
+  /** Wakes a waiter whose position is not durable yet, so that it leads the next sync. */
   private void wakeNext() {
     for (Waiter waiter : waiters) {
       if (waiter.position > synced) {

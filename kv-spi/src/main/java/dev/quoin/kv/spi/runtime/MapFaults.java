@@ -5,22 +5,23 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 
 /**
- * What becomes of reads of {@linkplain StorageFile#map mapped memory} that cannot be carried out,
- * because the file was cut or its sectors are unreadable. The JVM tells them by an {@link
- * InternalError}, but not at once: compiled code goes on with whatever bytes it got, and the error
- * is thrown when the thread next asks the JVM for something, perhaps long after.
+ * Handles failed reads of {@linkplain StorageFile#map mapped memory}, which occur when the file was
+ * truncated or has unreadable sectors. The JVM reports such a read asynchronously: compiled code
+ * continues with arbitrary bytes, and an {@link InternalError} is thrown only when the thread next
+ * calls into the JVM, possibly much later.
  *
- * <p>So whoever reads a map checks what he got; before he believes that something is not there or
- * is not whole, or hands out what he could not check, he calls {@link #surface}.
+ * <p>Code that reads mapped memory must therefore validate what it reads. It must call {@link
+ * #surface} before concluding that data is absent or corrupt, and before returning data that it
+ * could not validate.
  */
 public final class MapFaults {
-  /** Not a constant: the compiler would make the array without asking the JVM. */
+  /** Volatile so that the JIT cannot inline the allocation and skip the call into the JVM. */
   private static volatile int one = 1;
 
   private MapFaults() {}
 
   /**
-   * Throws the error of an earlier read of this thread, if there was one. Costs some hundred
+   * Throws any error that is pending from this thread's earlier reads. Takes a few hundred
    * nanoseconds.
    *
    * @throws InternalError if a read of mapped memory has failed
@@ -29,12 +30,14 @@ public final class MapFaults {
     one = new byte[one][one].length;
   }
 
-  /** Returns the failure that stands for an unreadable map. */
-  public static KvException unreadable(String what, Outcome outcome, InternalError error) {
+  /** Converts the error from a failed read of mapped memory to an {@code IO_ERROR} exception. */
+  public static KvException unreadable(String description, Outcome outcome, InternalError error) {
     return new KvException(
         ErrorCode.IO_ERROR,
         outcome,
-        what + " has a file that cannot be read, or was cut by somebody: " + error.getMessage(),
+        description
+            + ": a memory-mapped file is unreadable or was truncated externally: "
+            + error.getMessage(),
         error);
   }
 }

@@ -8,25 +8,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Loads native libraries that a dependency unpacks from its jar. They go into a directory of their
- * own below {@code java.io.tmpdir}, which only this user can read, and which is removed as soon as
- * they are loaded: so a process that is killed leaves nothing behind. Where a file that is in use
- * cannot be removed, it goes with the process.
+ * Loads native libraries that a dependency extracts from its jar. The files go into a private
+ * directory under {@code java.io.tmpdir} that is deleted as soon as they are loaded, so a killed
+ * process leaves nothing behind. On systems that cannot delete a loaded library, it is deleted on
+ * exit.
  */
 public final class NativeLibraries {
   private NativeLibraries() {}
 
-  /** What unpacks and loads the libraries. */
+  /** Extracts and loads the libraries of one dependency. */
   @FunctionalInterface
   public interface Loader {
-    /** Unpacks into {@code directory}, and loads so far that the files are not needed again. */
+    /** Extracts the libraries into {@code directory} and loads them. The files are then deleted. */
     void loadFrom(Path directory) throws IOException;
   }
 
   /**
-   * Loads the libraries of {@code owner}.
+   * Loads the native libraries of the dependency named {@code owner}.
    *
-   * @throws KvException UNSUPPORTED if they cannot be unpacked or loaded, with what to do
+   * @throws KvException {@code UNSUPPORTED} if they cannot be extracted or loaded
    */
   public static void load(String owner, Loader loader) {
     try {
@@ -41,7 +41,7 @@ public final class NativeLibraries {
     }
   }
 
-  /** Returns the failure to load the libraries of {@code owner}, as one line. */
+  /** Returns the {@code UNSUPPORTED} exception for a failed load, with a one-line message. */
   public static KvException failure(String owner, Throwable cause) {
     Throwable root = cause;
     while (root.getCause() != null) {
@@ -49,7 +49,9 @@ public final class NativeLibraries {
     }
     return KvException.notApplied(
         ErrorCode.UNSUPPORTED,
-        "cannot load the native library of %s for %s on %s: %s (expected: java.io.tmpdir, now %s, is a directory with room, where programs may run; set another with -Djava.io.tmpdir=…)"
+        ("cannot load the native library of %s for %s on %s: %s; check that java.io.tmpdir (%s)"
+                + " has free space and allows execution, or set another directory with"
+                + " -Djava.io.tmpdir=…")
             .formatted(
                 owner,
                 System.getProperty("os.name"),

@@ -4,30 +4,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes something when it is first asked for, and hands out the same from then on; if making it
- * fails it is tried again the next time. Thread-safe.
+ * A thread-safe, memoizing supplier. It computes its value on first use, and tries again on the
+ * next call if that computation throws.
  */
 public final class Once<T> implements Supplier<T> {
-  private final Supplier<T> maker;
-  private volatile @Nullable T made;
+  private final Supplier<T> factory;
+  private volatile @Nullable T value;
 
-  /** Makes one that has nothing yet. */
-  public Once(Supplier<T> maker) {
-    this.maker = maker;
+  /** Creates a supplier that gets its value from {@code factory}. */
+  public Once(Supplier<T> factory) {
+    this.factory = factory;
   }
 
   @Override
   public T get() {
-    T known = made;
-    return known == null ? make() : known;
+    T current = value;
+    return current == null ? compute() : current;
   }
 
-  private synchronized T make() {
-    T known = made;
-    if (known == null) {
-      known = maker.get();
-      made = known;
+  private synchronized T compute() {
+    T current = value;
+    if (current == null) {
+      current = factory.get();
+      value = current;
     }
-    return known;
+    return current;
   }
 }

@@ -1,6 +1,6 @@
 package dev.quoin.kv.spi.runtime;
 
-/** Where randomness comes from. Thread-safe; not for secrets. */
+/** A source of random numbers. Thread-safe, but not cryptographically secure. */
 @FunctionalInterface
 public interface RandomSource {
   /** Returns 64 random bits. */

@@ -3,21 +3,21 @@ package dev.quoin.kv.spi.runtime;
 import java.time.Duration;
 
 /**
- * Where background work runs. Thread-safe. Work that is long is cut into steps that schedule the
- * next one, so that a scheduler with one thread, simulated or real, gives everybody a turn. A task
- * handles its own failures.
+ * Runs background tasks. Implementations must be thread-safe. Tasks must handle their own
+ * exceptions. Split long work into steps that each schedule the next, so that a single-threaded
+ * scheduler, such as a simulated one, can interleave other tasks.
  */
 public interface Scheduler {
-  /** Runs {@code task} soon, on a thread that is not the caller's. */
+  /** Runs {@code task} as soon as possible, but never inline on the calling thread. */
   void execute(Runnable task);
 
-  /** Runs {@code task} once after {@code delay}, unless it is cancelled before it begins. */
+  /** Runs {@code task} once after {@code delay}, unless it is cancelled before it starts. */
   Cancellable schedule(Runnable task, Duration delay);
 
-  /** A task that has not begun. */
+  /** A handle for cancelling a scheduled task. */
   @FunctionalInterface
   interface Cancellable {
-    /** Keeps the task from beginning; does nothing if it has begun or was cancelled. */
+    /** Prevents the task from starting. Has no effect if it has started or is cancelled. */
     void cancel();
   }
 }

@@ -5,29 +5,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that runs at least once after each {@link #run}, never nested and never twice at a time;
- * one run may serve many who asked. What one run wrote the next one sees. Thread-safe.
+ * Serializes and coalesces the executions of a task. The task runs at least once after each call to
+ * {@link #run}, but never concurrently or reentrantly, and one execution may serve several calls.
+ * Each execution happens-before the next. Thread-safe.
  */
 public final class SerialTask {
   private final @Nullable Executor executor;
   private final Runnable task;
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger pendingRequests = new AtomicInteger();
 
-  /** Makes one that runs where it is asked for; who asks meanwhile leaves it to that thread. */
+  /** Creates a task that runs on the calling thread, or on the thread already running it. */
   public SerialTask(Runnable task) {
     this.executor = null;
     this.task = task;
   }
 
-  /** Makes one that runs on an executor, which others may use between two runs. */
+  /** Creates a task that runs on {@code executor}, as a separate submission for each execution. */
   public SerialTask(Executor executor, Runnable task) {
     this.executor = executor;
     this.task = task;
   }
 
-  /** Has the task run once more, which handles its own failures. */
+  /** Requests another execution of the task, which must handle its own exceptions. */
   public void run() {
-    if (asked.getAndIncrement() == 0) {
+    if (pendingRequests.getAndIncrement() == 0) {
       if (executor == null) {
         while (runOnce()) {}
       } else {
@@ -37,20 +38,20 @@ public final class SerialTask {
   }
 
   private void runOn(Executor threads) {
-    int served = asked.get();
+    int served = pendingRequests.get();
     try {
       task.run();
     } finally {
-      if (asked.addAndGet(-served) > 0) {
+      if (pendingRequests.addAndGet(-served) > 0) {
         threads.execute(() -> runOn(threads));
       }
     }
   }
 
-  /** Returns whether somebody has asked meanwhile. */
+  /** Runs the task, and returns whether another execution was requested in the meantime. */
   private boolean runOnce() {
-    int served = asked.get();
+    int served = pendingRequests.get();
     task.run();
-    return asked.addAndGet(-served) > 0;
+    return pendingRequests.addAndGet(-served) > 0;
   }
 }

@@ -11,9 +11,9 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /**
- * The settings by name that a factory of engines or transports is handed, read one by one: it names
- * each it knows and where its value goes, and what nobody asked for by {@link #end} is refused.
- * What is refused is INVALID_ARGUMENT, with what was expected. For one thread.
+ * Parses the string settings that an engine or transport factory receives. The factory calls one
+ * method for each setting that it supports, and then {@link #end} to reject unknown settings. An
+ * invalid setting fails with {@code INVALID_ARGUMENT}. Not thread-safe.
  */
 public final class SettingsReader {
   private final String owner;
@@ -21,16 +21,16 @@ public final class SettingsReader {
   private final TreeSet<String> known = new TreeSet<>();
 
   /**
-   * Makes a reader.
+   * Creates a reader for the given settings.
    *
-   * @param owner whose settings they are, for messages: as in "engine mmap"
+   * @param owner the component being configured, such as "engine mmap", for error messages
    */
   public SettingsReader(String owner, Map<String, String> settings) {
     this.owner = owner;
     this.unread = new TreeMap<>(settings);
   }
 
-  /** Hands a whole number to {@code target}, if it is set. */
+  /** Passes the setting to {@code target} as a {@code long}, if it is present. */
   public SettingsReader number(String name, LongConsumer target) {
     return read(
         name,
@@ -38,19 +38,19 @@ public final class SettingsReader {
           try {
             target.accept(Long.parseLong(value));
           } catch (NumberFormatException e) {
-            throw refused(name, value, "a whole number");
+            throw invalid(name, value, "a whole number");
           }
         });
   }
 
-  /** Hands a whole number of 32 bits to {@code target}, if it is set. */
+  /** Passes the setting to {@code target} as an {@code int}, if it is present. */
   public SettingsReader smallNumber(String name, IntConsumer target) {
     return number(
         name,
         value -> target.accept((int) inRange(name, value, Integer.MIN_VALUE, Integer.MAX_VALUE)));
   }
 
-  /** Hands a decimal number to {@code target}, if it is set. */
+  /** Passes the setting to {@code target} as a {@code double}, if it is present. */
   public SettingsReader decimal(String name, DoubleConsumer target) {
     return read(
         name,
@@ -58,39 +58,39 @@ public final class SettingsReader {
           try {
             target.accept(Double.parseDouble(value));
           } catch (NumberFormatException e) {
-            throw refused(name, value, "a number");
+            throw invalid(name, value, "a number");
           }
         });
   }
 
-  /** Hands text as it is to {@code target}, if it is set. */
+  /** Passes the setting to {@code target} unchanged, if it is present. */
   public SettingsReader text(String name, Consumer<String> target) {
     return read(name, target);
   }
 
-  /** Hands true or false to {@code target}, if it is set. */
+  /** Passes the setting, "true" or "false", to {@code target}, if it is present. */
   public SettingsReader flag(String name, Consumer<Boolean> target) {
     return choice(name, new TreeMap<>(Map.of("true", true, "false", false)), target);
   }
 
-  /** Hands what stands for one of several words to {@code target}, if it is set. */
+  /** Passes the choice that the setting names to {@code target}, if the setting is present. */
   public <T> SettingsReader choice(
-      String name, Map<String, ? extends T> words, Consumer<? super T> target) {
+      String name, Map<String, ? extends T> choices, Consumer<? super T> target) {
     return read(
         name,
         value -> {
-          T chosen = words.get(value);
+          T chosen = choices.get(value);
           if (chosen == null) {
-            throw refused(name, value, String.join(" or ", new TreeSet<>(words.keySet())));
+            throw invalid(name, value, String.join(" or ", new TreeSet<>(choices.keySet())));
           }
           target.accept(chosen);
         });
   }
 
-  /** Refuses what was set and that nobody asked for. */
+  /** Throws {@code INVALID_ARGUMENT} if any setting has not been read, listing the known ones. */
   public void end() {
     if (!unread.isEmpty()) {
-      throw refused(
+      throw invalid(
           "setting of " + owner,
           unread.keySet().iterator().next(),
           "one of " + String.join(", ", known));
@@ -98,16 +98,14 @@ public final class SettingsReader {
   }
 
   /**
-   * Returns a value that is within its range.
+   * Returns {@code value} if it is between {@code min} and {@code max}, inclusive.
    *
-   * @throws KvException INVALID_ARGUMENT if it is not
+   * @throws KvException {@code INVALID_ARGUMENT} if it is out of range
    */
-  public static long inRange(String name, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw refused(
-          name,
-          String.valueOf(value),
-          most == Long.MAX_VALUE ? ">= " + least : least + " to " + most);
+  public static long inRange(String name, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw invalid(
+          name, String.valueOf(value), max == Long.MAX_VALUE ? ">= " + min : min + " to " + max);
     }
     return value;
   }
@@ -119,23 +117,23 @@ public final class SettingsReader {
       try {
         reader.accept(value);
       } catch (KvException e) {
-        throw named(name, e.code(), e);
+        throw withSettingName(name, e.code(), e);
       } catch (IllegalArgumentException e) {
-        throw named(name, ErrorCode.INVALID_ARGUMENT, e);
+        throw withSettingName(name, ErrorCode.INVALID_ARGUMENT, e);
       }
     }
     return this;
   }
 
-  /** Options that refuse a value name it as they do in Java. */
-  private KvException named(String name, ErrorCode code, RuntimeException e) {
+  /** Adds the setting's name to an error from an options class, which uses Java property names. */
+  private KvException withSettingName(String name, ErrorCode code, RuntimeException e) {
     String message = String.valueOf(e.getMessage());
-    return e instanceof KvException refused && message.startsWith(name + ":")
-        ? refused
+    return e instanceof KvException invalid && message.startsWith(name + ":")
+        ? invalid
         : KvException.notApplied(code, "setting %s of %s: %s".formatted(name, owner, message), e);
   }
 
-  private static KvException refused(String name, String value, String expected) {
+  private static KvException invalid(String name, String value, String expected) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT, name + ": " + value + " (expected: " + expected + ")");
   }

@@ -7,22 +7,22 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /**
- * Room on the disk that is put by for what must also work when it is full: removing things, opening
- * and closing. It is a file in the directory of its owner, which is made shorter by a portion where
- * such a step finds no room, so that a neighbour who takes all there is gets little of it.
- * Thread-safe.
+ * Disk space reserved for operations that must succeed on a full disk, such as deleting data,
+ * opening and closing. The reserve is a file in its owner's directory. When such an operation runs
+ * out of space, the file shrinks by one portion at a time, so that another process filling the disk
+ * can take only a little of it. Thread-safe.
  *
- * <p>Whoever writes what may as well be refused looks at {@link #isWhole} first, and leaves the
- * room to the others while it is not.
+ * <p>Ordinary writes should be rejected while {@link #isWhole} is false, which leaves the released
+ * space to the essential operations.
  */
 public final class SpaceReserve {
-  /** The name of the file. It can be removed at any time. */
+  /** The name of the reserve file. It holds no data and is safe to delete. */
   public static final String NAME = "RESERVE";
 
   private static final int PORTIONS = 16;
 
-  /** No file system gives back less. */
-  private static final int LEAST_PORTION = 4096;
+  /** One disk block; a file system cannot free less. */
+  private static final int MIN_PORTION = 4096;
 
   private final FileStore files;
   private final Path file;
@@ -31,9 +31,9 @@ public final class SpaceReserve {
   private volatile boolean whole;
 
   /**
-   * Finds what is there of a reserve, and puts by what is missing if there is room.
+   * Opens the reserve in {@code directory}, and fills it if there is enough free space.
    *
-   * @param bytes how much is to be put by
+   * @param bytes the size of the full reserve
    */
   public SpaceReserve(FileStore files, Path directory, int bytes) throws IOException {
     this.files = files;
@@ -44,14 +44,14 @@ public final class SpaceReserve {
     restore();
   }
 
-  /** Something that must work on a full disk. */
+  /** An operation that must succeed on a full disk. */
   @FunctionalInterface
   public interface Step {
-    /** Does it, or leaves everything as it was. */
+    /** Performs the operation. On failure it must change nothing, because it may be retried. */
     void run() throws IOException;
   }
 
-  /** Does something, again and again, for as long as it finds no room and some is left here. */
+  /** Runs a step. Each time the disk is full, releases a portion and retries until none is left. */
   public void run(Step step) throws IOException {
     while (true) {
       try {
@@ -65,18 +65,18 @@ public final class SpaceReserve {
     }
   }
 
-  /** Returns whether nothing was taken from it. */
+  /** Returns whether the reserve is at its full size. */
   public boolean isWhole() {
     return whole;
   }
 
-  /** Gives a portion back to the disk; false if nothing is left. */
+  /** Releases one portion of the reserve to the file system. Returns false if none is left. */
   public synchronized boolean giveWay() throws IOException {
     if (left == 0) {
       return false;
     }
     whole = false;
-    long rest = Math.max(0, left - Math.max(LEAST_PORTION, bytes / PORTIONS));
+    long rest = Math.max(0, left - Math.max(MIN_PORTION, bytes / PORTIONS));
     try (StorageFile opened = files.open(file, OpenMode.WRITE)) {
       opened.resize(rest);
     }
@@ -85,9 +85,9 @@ public final class SpaceReserve {
   }
 
   /**
-   * Puts by again what was given away, if there is room for it and as much again.
+   * Refills the reserve, provided that an amount equal to its full size remains free afterwards.
    *
-   * @return whether it is whole
+   * @return whether the reserve is at its full size
    */
   public synchronized boolean restore() throws IOException {
     if (!whole && files.usableBytes(file) >= bytes - left + bytes) {
@@ -97,7 +97,7 @@ public final class SpaceReserve {
   }
 
   private void fill() throws IOException {
-    // Not zeros, for which some file systems take no room.
+    // Write random bytes, because some file systems allocate no space for zeros.
     byte[] noise = new byte[(int) (bytes - left)];
     new SplittableRandom(left).nextBytes(noise);
     OpenMode mode = files.exists(file) ? OpenMode.WRITE : OpenMode.CREATE;
@@ -106,7 +106,7 @@ public final class SpaceReserve {
       left = bytes;
       whole = true;
     } catch (DiskFullException e) {
-      left = files.size(file); // somebody was faster
+      left = files.size(file); // another writer took the free space first
     }
   }
 }

@@ -4,42 +4,43 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** An open file that is read and written at positions. Thread-safe. */
+/** An open file with positional reads and writes. Implementations must be thread-safe. */
 public interface StorageFile extends AutoCloseable {
-  /** Returns the name under which the file was opened. */
+  /** Returns the path with which the file was opened. */
   Path path();
 
   /**
-   * Reads until {@code target} is full or the file ends.
+   * Reads from {@code position} until {@code target} is full or the file ends.
    *
-   * @return how many bytes were read; less than remained only at the end of the file
+   * @return the number of bytes read, which is less than requested only at the end of the file
    */
   int read(ByteBuffer target, long position) throws IOException;
 
   /**
-   * Writes all that remains in {@code source}, making the file longer if need be. On return the
-   * bytes survive the end of the process.
+   * Writes all remaining bytes of {@code source} at {@code position}, extending the file if
+   * necessary. On return the data survives a process crash, but it needs a {@link #sync} to survive
+   * a power loss.
    */
   void write(ByteBuffer source, long position) throws IOException;
 
-  /** Makes what was written durable, with as much of the metadata as reading it back needs. */
+  /** Makes the written data durable, with the metadata needed to read it (like fdatasync). */
   void sync() throws IOException;
 
-  /** Returns the length of the file. */
+  /** Returns the length of the file in bytes. */
   long size() throws IOException;
 
-  /** Cuts the file, or lengthens it with zeros that need not take disk space yet. */
+  /** Truncates the file or extends it with zeros, for which no space need be allocated yet. */
   void resize(long size) throws IOException;
 
   /**
-   * Returns a read-only, big-endian view of a part of the file that lies within its length. What
-   * {@link #write} wrote is seen in it by every thread that learned of the write. The view outlives
-   * this file's closing and its name, and is let go when nobody refers to it any more; it must not
-   * be read where the file was cut since.
+   * Maps a region within the file's current length as a read-only, big-endian buffer. A {@link
+   * #write} is visible through the buffer to every thread that it happens-before. The buffer stays
+   * valid after the file is closed or deleted, until it is garbage collected. Do not read a part
+   * that has been truncated.
    */
   ByteBuffer map(long position, int size) throws IOException;
 
-  /** Closes the file without syncing. May be called twice. */
+  /** Closes the file without syncing it. Idempotent. */
   @Override
   void close() throws IOException;
 }

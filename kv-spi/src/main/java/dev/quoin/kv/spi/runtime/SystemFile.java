@@ -14,13 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file behind a channel that survives interrupts. The JDK closes a channel, for every thread,
- * when a thread that uses it is interrupted; the file is then opened anew and the operation
- * repeated, which is harmless as every operation names its position.
+ * A file that tolerates interrupts. The JDK closes a {@code FileChannel} for all threads when one
+ * thread using it is interrupted. This class then reopens the channel and retries, which is safe
+ * because every operation is positional.
  *
- * <p>But for a sync, which is never repeated: the operating system tells of a lost write once, and
- * the next sync succeeds without it. Syncs therefore go through a channel of their own, of the kind
- * that interrupts do not close.
+ * <p>A sync must never be retried, because the operating system reports a lost write only once.
+ * Syncs therefore use a separate {@code AsynchronousFileChannel}, which interrupts do not close.
  */
 final class SystemFile implements StorageFile {
   private final Path path;
@@ -33,7 +32,7 @@ final class SystemFile implements StorageFile {
     this.path = path;
     this.writable = mode != OpenMode.READ;
     if (mode == OpenMode.CREATE) {
-      DiskRoom.need(path, () -> Files.createFile(path));
+      DiskSpace.runChecked(path, () -> Files.createFile(path));
     }
     this.channel = openExisting();
     boolean opened = false;
@@ -64,7 +63,7 @@ final class SystemFile implements StorageFile {
   public int read(ByteBuffer target, long position) throws IOException {
     int start = target.position();
     return (int)
-        repeat(
+        withChannel(
             current -> {
               target.position(start);
               long at = position;
@@ -86,12 +85,12 @@ final class SystemFile implements StorageFile {
       writeAll(source, start, position);
     } catch (IOException e) {
       int length = source.limit() - start;
-      DiskRoom.again(path, length, e, () -> writeAll(source, start, position));
+      DiskSpace.retryUnlessFull(path, length, e, () -> writeAll(source, start, position));
     }
   }
 
   private void writeAll(ByteBuffer source, int start, long position) throws IOException {
-    repeat(
+    withChannel(
         current -> {
           source.position(start);
           long at = position;
@@ -109,7 +108,7 @@ final class SystemFile implements StorageFile {
 
   @Override
   public long size() throws IOException {
-    return repeat(FileChannel::size);
+    return withChannel(FileChannel::size);
   }
 
   @Override
@@ -117,7 +116,7 @@ final class SystemFile implements StorageFile {
     if (size > size()) {
       lengthen(size);
     } else {
-      repeat(
+      withChannel(
           current -> {
             current.truncate(size);
             return size;
@@ -125,20 +124,20 @@ final class SystemFile implements StorageFile {
     }
   }
 
-  /** A channel can only lengthen a file by writing to it, for which a full disk has no room. */
+  /** Uses setLength, because a channel extends a file only by writing, which needs free space. */
   private void lengthen(long size) throws IOException {
     if (!writable) {
       throw new NonWritableChannelException();
     }
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-      DiskRoom.need(path, () -> file.setLength(size));
+      DiskSpace.runChecked(path, () -> file.setLength(size));
     }
   }
 
   @Override
   public ByteBuffer map(long position, int size) throws IOException {
     ByteBuffer[] mapped = new ByteBuffer[1];
-    repeat(
+    withChannel(
         current -> {
           mapped[0] = current.map(MapMode.READ_ONLY, position, size);
           return 0;
@@ -158,7 +157,7 @@ final class SystemFile implements StorageFile {
     long on(FileChannel channel) throws IOException;
   }
 
-  private long repeat(Operation operation) throws IOException {
+  private long withChannel(Operation operation) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {
       while (true) {

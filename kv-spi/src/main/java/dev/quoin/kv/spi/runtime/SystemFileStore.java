@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The file system of the operating system. */
+/** The file store backed by the operating system. */
 final class SystemFileStore implements FileStore {
   /**
-   * The lock files held by this process. Asked before a lock file is opened at all: POSIX releases
-   * a process's locks on a file when the process closes any descriptor of it.
+   * The lock files held by this process. This set is checked before a lock file is even opened,
+   * because POSIX releases a process's locks on a file when it closes any descriptor of that file.
    */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -60,9 +60,9 @@ final class SystemFileStore implements FileStore {
       throw new FileSystemException(
           absolute.toString(),
           null,
-          "a link to " + Files.readSymbolicLink(absolute) + ", where no directory is");
+          "symbolic link to " + Files.readSymbolicLink(absolute) + ", which is not a directory");
     }
-    // Another thread may have created the directory since the first look.
+    // Another thread may have created the directory since the first check.
     if (Files.exists(absolute) && !Files.isDirectory(absolute)) {
       throw new NotDirectoryException(absolute.toString());
     }
@@ -70,7 +70,7 @@ final class SystemFileStore implements FileStore {
     if (parent != null) {
       createDirectories(parent);
     }
-    DiskRoom.need(absolute, () -> Files.createDirectories(absolute));
+    DiskSpace.runChecked(absolute, () -> Files.createDirectories(absolute));
     if (parent != null) {
       syncDirectory(parent);
     }
@@ -85,7 +85,12 @@ final class SystemFileStore implements FileStore {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
       } catch (UnsupportedOperationException | FileSystemException e) {
         System.getLogger(SystemFileStore.class.getName())
-            .log(System.Logger.Level.WARNING, "others may be able to read " + directory + ": " + e);
+            .log(
+                System.Logger.Level.WARNING,
+                "cannot restrict the permissions of "
+                    + directory
+                    + ", so other users may be able to read it: "
+                    + e);
       }
     }
   }
@@ -97,7 +102,7 @@ final class SystemFileStore implements FileStore {
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    DiskRoom.need(
+    DiskSpace.runChecked(
         to,
         () ->
             Files.move(
@@ -106,12 +111,12 @@ final class SystemFileStore implements FileStore {
 
   @Override
   public void link(Path existing, Path link) throws IOException {
-    DiskRoom.need(link, () -> Files.createLink(link, existing));
+    DiskSpace.runChecked(link, () -> Files.createLink(link, existing));
   }
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    // Interrupts do not close a channel of this kind: a sync must not be repeated, see SystemFile.
+    // Interrupts do not close this kind of channel, so the sync needs no retry; see SystemFile.
     try (AsynchronousFileChannel channel =
         AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -120,7 +125,7 @@ final class SystemFileStore implements FileStore {
 
   @Override
   public long usableBytes(Path path) throws IOException {
-    return DiskRoom.usableBytes(path);
+    return DiskSpace.usableBytes(path);
   }
 
   @Override
@@ -152,7 +157,7 @@ final class SystemFileStore implements FileStore {
     }
   }
 
-  /** Whatever fails, the channel is closed before the file leaves {@link #HELD}: see there. */
+  /** Opens and locks the file. On failure, closes the channel before {@link #HELD} is updated. */
   private static FileChannel openLocked(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(
@@ -163,7 +168,7 @@ final class SystemFileStore implements FileStore {
       if (lock == null) {
         throw new FileInUseException(file + " is held by process " + owner(channel));
       }
-      tellOwner(channel);
+      writeOwner(channel);
       locked = true;
       return channel;
     } finally {
@@ -174,10 +179,10 @@ final class SystemFileStore implements FileStore {
   }
 
   /**
-   * Writes who holds the file, for the message that others get. Over what is there, as a full disk
-   * has room for no more; the hold does not depend on it.
+   * Writes this process's ID into the lock file, for the error message in other processes. It
+   * overwrites in place so that it needs no new space, and a failure does not affect the lock.
    */
-  private static void tellOwner(FileChannel channel) throws IOException {
+  private static void writeOwner(FileChannel channel) throws IOException {
     byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
     try {
       channel.write(ByteBuffer.wrap(pid), 0);
@@ -186,7 +191,7 @@ final class SystemFileStore implements FileStore {
       throw interrupted;
     } catch (IOException e) {
       System.getLogger(SystemFileStore.class.getName())
-          .log(System.Logger.Level.DEBUG, "nobody will know by the lock who holds it", e);
+          .log(System.Logger.Level.DEBUG, "cannot write the process ID to the lock file", e);
     }
   }
 
@@ -194,7 +199,7 @@ final class SystemFileStore implements FileStore {
     T run() throws IOException;
   }
 
-  /** Repeats an operation on a channel of its own for as long as interrupts close that channel. */
+  /** Retries an operation that opens its own channel whenever an interrupt closes that channel. */
   private static <T> T uninterrupted(Operation<T> operation) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {
@@ -216,7 +221,7 @@ final class SystemFileStore implements FileStore {
     ByteBuffer content = ByteBuffer.allocate(20);
     channel.read(content, 0);
     String pid = new String(content.array(), 0, content.position(), StandardCharsets.US_ASCII);
-    return pid.isEmpty() ? "(not known)" : pid;
+    return pid.isEmpty() ? "(unknown)" : pid;
   }
 
   private static final class Hold implements AutoCloseable {

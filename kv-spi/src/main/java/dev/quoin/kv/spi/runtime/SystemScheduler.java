@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs tasks on daemon threads: one timer, and as many workers as there are concurrent tasks. Every
- * thread ends when it has been idle, so that none pins the class loader of a stopped application.
+ * Runs tasks on daemon threads: one timer thread, and one worker for each concurrent task. Idle
+ * threads exit, so that they do not pin the class loader of a stopped application.
  */
 final class SystemScheduler implements Scheduler {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);

@@ -1,6 +1,6 @@
 package dev.quoin.kv.spi.runtime;
 
-/** Platform threads that do not keep the process alive. */
+/** Starts daemon platform threads. */
 final class SystemThreads implements Threads {
   static final Threads INSTANCE = new SystemThreads();
 
@@ -12,8 +12,8 @@ final class SystemThreads implements Threads {
   }
 
   /**
-   * Returns a thread that serves everybody, whoever needed it first: it takes over neither the
-   * thread-locals nor the class loader of the thread that makes it.
+   * Creates a daemon thread for shared use. It inherits neither the thread-locals nor the context
+   * class loader of the thread that happens to create it.
    */
   static Thread daemon(String name, Runnable body) {
     Thread thread = new Thread(null, body, name, 0, false);

@@ -1,20 +1,20 @@
 package dev.quoin.kv.spi.runtime;
 
 /**
- * Where threads of one's own come from, for what has to be driven as long as a node lives: an event
- * loop, a lane that syncs. Everything else is work for a {@link Scheduler}. Thread-safe.
+ * Starts dedicated threads for loops that run as long as a node does, such as an event loop or a
+ * sync loop. Use a {@link Scheduler} for all other work. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface Threads {
   /**
-   * Runs {@code body} on a new daemon thread, which ends with it. The body handles its own failures
-   * and decides itself when to return.
+   * Runs {@code body} on a new daemon thread. The body must handle its own exceptions and decide
+   * when to return.
    *
-   * @param name the thread's name, for those who look at the process from outside
+   * @param name the thread name, as shown in thread dumps
    */
   void start(String name, Runnable body);
 
-  /** Returns real threads of this process. */
+  /** Returns the implementation that starts real threads. */
   static Threads system() {
     return SystemThreads.INSTANCE;
   }

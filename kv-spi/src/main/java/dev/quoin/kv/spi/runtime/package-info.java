@@ -1,9 +1,11 @@
 /**
- * Time, threads, randomness and files, as engines and logs are given them: so that a test can own
- * all four, and a simulation run a whole cluster on one thread.
+ * Abstractions of time, threads, randomness and files, with concurrency and storage utilities built
+ * on them. They let a test control all four, and let a simulation run a whole cluster on one
+ * thread.
  *
- * <p>Start at {@link dev.quoin.kv.spi.runtime.Platform}. This is the one place in the project that
- * reads a clock, starts a thread or opens a file. Depends on {@code dev.quoin.kv} only.
+ * <p>Start with {@link dev.quoin.kv.spi.runtime.Platform}. Other packages use these abstractions
+ * instead of reading clocks, starting threads or opening files directly. May depend on {@code
+ * dev.quoin.kv} and {@code spi.trace}.
  */
 @NullMarked
 package dev.quoin.kv.spi.runtime;

@@ -1,17 +1,20 @@
 package dev.quoin.kv.spi.storage;
 
-/** What an engine can do beyond the contract that holds for all of them. */
+/** An optional property of a storage engine, beyond the contract of {@link StorageEngine}. */
 public enum Capability {
-  /** A checkpoint costs a hard link per file, however much data there is. */
+  /** A checkpoint hard-links files instead of copying data, so it is cheap at any size. */
   LINKED_CHECKPOINT,
-  /** The engine keeps a checksum of every record and never returns a value that does not match. */
+  /** The engine checksums every record and never returns a value that fails its checksum. */
   CHECKSUMS,
-  /** A snapshot pins no disk space that compaction could not otherwise free. */
+  /** An open snapshot does not prevent compaction from freeing disk space. */
   FREE_SNAPSHOTS,
-  /** Values of a table are compressed on disk if the engine was opened so. */
+  /** The engine can be configured to compress values on disk. */
   COMPRESSION,
-  /** Reads look at mapped files: they take no time to speak of, while the data fits into memory. */
+  /** Reads use memory-mapped files, so they do not block while the data fits in memory. */
   MAPPED_READS,
-  /** Can do without a log of its own under replication, and then still opens consistently. */
+  /**
+   * The engine can rely on the replication log instead of its own write-ahead log, and still
+   * recovers to a consistent state after a crash.
+   */
   EXTERNAL_LOG
 }

@@ -3,38 +3,38 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.Bytes;
 
 /**
- * A walk through a range of one table, all of it at one point in time.
+ * Iterates over a range of one table, as of a single point in time.
  *
- * <p>For one thread at a time; only {@link #close} may be called by another. An engine fills a
- * cursor in chunks, so an entry costs neither a native call nor a gate of its own. A cursor may pin
- * old data: close it soon.
+ * <p>A cursor is not thread-safe, except that any thread may call {@link #close}. Engines fetch
+ * entries in chunks, to avoid a native call or a close check for each entry. An open cursor may pin
+ * old data, so close it promptly.
  */
 public interface Cursor extends AutoCloseable {
   /**
-   * Goes to the next entry.
+   * Advances to the next entry.
    *
-   * @return false if there is none; it then stays false
-   * @throws dev.quoin.kv.KvException CLOSED if this cursor, its snapshot or its engine was closed,
-   *     DAMAGED, IO_ERROR
+   * @return false if there are no more entries, in which case later calls also return false
+   * @throws dev.quoin.kv.KvException {@code CLOSED} if the cursor, its snapshot or its engine is
+   *     closed, {@code DAMAGED} or {@code IO_ERROR}
    */
   boolean next();
 
   /**
-   * Returns the key of the current entry; it belongs to the caller.
+   * Returns the current key, which stays valid after the cursor moves or is closed.
    *
-   * @throws IllegalStateException if the last {@link #next} was not true
+   * @throws IllegalStateException unless the last call to {@link #next} returned true
    */
   Bytes key();
 
   /**
-   * Returns the value of the current entry, empty if values are left unread; it belongs to the
-   * caller.
+   * Returns the current value, which stays valid after the cursor moves or is closed. It is empty
+   * in a keys-only scan.
    *
-   * @throws IllegalStateException if the last {@link #next} was not true
+   * @throws IllegalStateException unless the last call to {@link #next} returned true
    */
   Bytes value();
 
-  /** Lets go of what the cursor holds. May be called twice, and after the engine was closed. */
+  /** Releases the cursor's resources. Idempotent, and safe after the engine is closed. */
   @Override
   void close();
 }

@@ -1,14 +1,14 @@
 package dev.quoin.kv.spi.storage;
 
-/** What a write has survived when the call that made it returns. */
+/** The failures that a write is guaranteed to survive once the call returns. */
 public enum Durability {
-  /** Nothing: the write may die with the process. */
+  /** No guarantee: the write may be lost if the process crashes. */
   NONE,
-  /** The end of the process, {@code kill -9} included: the operating system has the write. */
+  /** The write has reached the operating system and survives a process crash or {@code kill -9}. */
   BUFFERED,
   /**
-   * The loss of power: the device has confirmed the write. Concurrent writers share one
-   * confirmation (group commit).
+   * The write has been synced to the device and survives a power loss. Concurrent writers share one
+   * sync (group commit).
    */
   SYNC
 }

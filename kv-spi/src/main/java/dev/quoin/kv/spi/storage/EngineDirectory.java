@@ -17,59 +17,61 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of one engine, held against everybody else while it is open, and marked with the
- * kind of engine and the version of its format. All engines use it, so that a directory of another
- * engine, of a newer format, or in use is told by name whichever engine opens it.
+ * The data directory of a storage engine. It is locked while open, and marked with the engine's
+ * name and format version. All engines use this class, so each reports a clear error for a
+ * directory that is in use, belongs to another engine or has a newer format.
  *
- * <p>The mark is the file {@value #MARK}, the hold the file {@value #LOCK}. While a new engine lays
- * out its files there is a file {@value #MAKING} instead of the mark; where a crash left one
- * behind, nothing in the directory was ever promised to anybody, and it is made anew.
+ * <p>The marker file is {@value #MARK} and the lock file is {@value #LOCK}. While an engine
+ * initializes a new directory, the file {@value #INITIALIZING} exists instead of the marker. If a
+ * crash leaves that file behind, no write was ever acknowledged, so the directory is cleared and
+ * initialized again.
  */
 public final class EngineDirectory implements AutoCloseable {
-  /** The name of the file that says what the directory holds. */
+  /** The name of the marker file, which records the engine and its format version. */
   public static final String MARK = "QUOIN";
 
-  /** The name of the file by which the directory is held. */
+  /** The name of the lock file. */
   public static final String LOCK = "quoin.lock";
 
-  private static final String MAKING = "QUOIN.making";
+  private static final String INITIALIZING = "QUOIN.making";
 
-  /** The root directory of an empty ext4 volume contains this. */
+  /** A directory that even an empty ext4 volume has in its root. */
   private static final String LOST_AND_FOUND = "lost+found";
 
-  private static final Pattern MARK_FORM =
+  private static final Pattern MARK_PATTERN =
       Pattern.compile("(engine: ([^\n]+)\nformat: (\\d{1,9})\n)crc32c: ([0-9a-f]{8})\n");
 
   private final Path path;
   private final boolean fresh;
-  private final AutoCloseable hold;
+  private final AutoCloseable lock;
 
-  private EngineDirectory(Path path, boolean fresh, AutoCloseable hold) {
+  private EngineDirectory(Path path, boolean fresh, AutoCloseable lock) {
     this.path = path;
     this.fresh = fresh;
-    this.hold = hold;
+    this.lock = lock;
   }
 
   /**
-   * Takes hold of a directory. If it does not exist or is empty it is made and {@link #isFresh};
-   * the engine then lays out its files, none of them in a directory below, and calls {@link #mark}
-   * last.
+   * Locks a directory, creating it if necessary. If it is {@linkplain #isFresh new or empty}, the
+   * engine must create its initial files, without subdirectories, and then call {@link #mark}.
    *
-   * @throws KvException IN_USE; WRONG_ENGINE; FORMAT_TOO_NEW; DAMAGED if the mark is not whole;
-   *     INVALID_ARGUMENT if there are files but no mark; NO_SPACE; IO_ERROR. All are NOT_APPLIED
+   * @param format the newest format version that the engine can read
+   * @throws KvException {@code IN_USE}, {@code WRONG_ENGINE}, {@code FORMAT_TOO_NEW}, {@code
+   *     DAMAGED} if the marker is corrupt, {@code INVALID_ARGUMENT} if there are files but no
+   *     marker, {@code NO_SPACE} or {@code IO_ERROR}; the outcome is always {@code NOT_APPLIED}
    */
   public static EngineDirectory open(FileStore files, Path path, String engine, int format) {
     try {
       files.createDirectories(path);
-      AutoCloseable hold = files.lock(path.resolve(LOCK));
+      AutoCloseable lock = files.lock(path.resolve(LOCK));
       boolean opened = false;
       try {
         boolean fresh = !checkMark(files, path, engine, format);
         opened = true;
-        return new EngineDirectory(path, fresh, hold);
+        return new EngineDirectory(path, fresh, lock);
       } finally {
         if (!opened) {
-          release(hold, path);
+          release(lock, path);
         }
       }
     } catch (FileInUseException e) {
@@ -84,19 +86,19 @@ public final class EngineDirectory implements AutoCloseable {
     }
   }
 
-  /** Marks a directory as holding the data of {@code engine} in {@code format}, durably. */
+  /** Durably writes the marker file with the given engine name and format version. */
   public static void mark(FileStore files, Path path, String engine, int format)
       throws IOException {
     String body = "engine: " + engine + "\nformat: " + format + "\n";
     String mark = body + "crc32c: " + checksum(body) + "\n";
     files.replace(path.resolve(MARK), mark.getBytes(StandardCharsets.UTF_8));
-    files.delete(path.resolve(MAKING));
+    files.delete(path.resolve(INITIALIZING));
   }
 
   /**
-   * Returns the kind of engine whose data a directory holds, or {@code null} if it is not marked.
+   * Returns the engine name in a directory's marker file, or {@code null} if there is no marker.
    *
-   * @throws KvException DAMAGED if the mark is not whole, IO_ERROR
+   * @throws KvException {@code DAMAGED} if the marker is corrupt, or {@code IO_ERROR}
    */
   public static @Nullable String engineAt(FileStore files, Path path) {
     try {
@@ -107,23 +109,23 @@ public final class EngineDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns the directory. */
+  /** Returns the path of the directory. */
   public Path path() {
     return path;
   }
 
-  /** Returns whether the directory held nothing when it was opened. */
+  /** Returns whether the directory had no data when it was opened, and so needs initializing. */
   public boolean isFresh() {
     return fresh;
   }
 
-  /** Lets go of the directory. May be called twice. */
+  /** Unlocks the directory. Idempotent. */
   @Override
   public void close() {
     try {
-      release(hold, path);
+      release(lock, path);
     } catch (IOException e) {
-      throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot let go of " + path + ": " + e, e);
+      throw KvException.inDoubt(ErrorCode.IO_ERROR, "cannot unlock " + path + ": " + e, e);
     }
   }
 
@@ -131,19 +133,19 @@ public final class EngineDirectory implements AutoCloseable {
       throws IOException {
     Matcher mark = readMark(files, path);
     if (mark == null) {
-      if (files.exists(path.resolve(MAKING))) {
+      if (files.exists(path.resolve(INITIALIZING))) {
         removeUnfinished(files, path);
       } else {
-        refuseStrangers(files, path);
+        rejectForeignFiles(files, path);
       }
-      files.replace(path.resolve(MAKING), new byte[0]);
+      files.replace(path.resolve(INITIALIZING), new byte[0]);
       return false;
     }
     if (!mark.group(2).equals(engine)) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
-          ("directory %s holds the data of engine %s (expected: %s); name that engine, or choose"
-                  + " another directory")
+          ("directory %s holds the data of engine %s (expected: %s); open it with that engine, or"
+                  + " choose another directory")
               .formatted(path, mark.group(2), engine));
     }
     if (Integer.parseInt(mark.group(3)) > format) {
@@ -160,34 +162,34 @@ public final class EngineDirectory implements AutoCloseable {
     if (!files.exists(file)) {
       return null;
     }
-    Matcher mark = MARK_FORM.matcher(new String(files.readAll(file), StandardCharsets.UTF_8));
+    Matcher mark = MARK_PATTERN.matcher(new String(files.readAll(file), StandardCharsets.UTF_8));
     if (!mark.matches() || !checksum(mark.group(1)).equals(mark.group(4))) {
       throw KvException.notApplied(
-          ErrorCode.DAMAGED, file + " is not whole: its checksum does not hold");
+          ErrorCode.DAMAGED, file + " is corrupt: its format or checksum is invalid");
     }
     return mark;
   }
 
   private static void removeUnfinished(FileStore files, Path path) throws IOException {
     for (Path file : files.list(path)) {
-      if (!file.endsWith(LOCK) && !file.endsWith(MAKING) && !file.endsWith(LOST_AND_FOUND)) {
+      if (!file.endsWith(LOCK) && !file.endsWith(INITIALIZING) && !file.endsWith(LOST_AND_FOUND)) {
         files.delete(file);
       }
     }
   }
 
-  private static void refuseStrangers(FileStore files, Path path) throws IOException {
+  private static void rejectForeignFiles(FileStore files, Path path) throws IOException {
     List<Path> others =
         files.list(path).stream()
-            .filter(file -> !file.endsWith(LOCK) && !file.endsWith(MAKING + ".new"))
+            .filter(file -> !file.endsWith(LOCK) && !file.endsWith(INITIALIZING + ".new"))
             .filter(file -> !file.endsWith(LOST_AND_FOUND))
             .toList();
     if (!others.isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "directory %s is no store and has other files, such as %s (expected: a store, or an empty"
+          "directory %s is not a Quoin store and contains other files, such as %s;"
                   .formatted(path, others.get(0).getFileName())
-              + " directory)");
+              + " choose an existing store or an empty directory");
     }
   }
 
@@ -197,13 +199,13 @@ public final class EngineDirectory implements AutoCloseable {
     return "%08x".formatted((int) crc.getValue());
   }
 
-  private static void release(AutoCloseable hold, Path path) throws IOException {
+  private static void release(AutoCloseable lock, Path path) throws IOException {
     try {
-      hold.close();
+      lock.close();
     } catch (IOException e) {
       throw e;
     } catch (Exception e) {
-      throw new IOException("cannot let go of " + path, e);
+      throw new IOException("cannot unlock " + path, e);
     }
   }
 }

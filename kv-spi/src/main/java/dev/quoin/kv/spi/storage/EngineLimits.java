@@ -5,26 +5,29 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 
 /**
- * The largest things an engine takes; beyond it answers TOO_LARGE and changes nothing.
+ * The size limits of an engine. A write that exceeds one fails with {@code TOO_LARGE} and changes
+ * nothing.
  *
- * @param keyBytes the longest key; at least 480
- * @param valueBytes the longest value, head and body together; at least 16 MiB and a header
- * @param batchBytes the largest batch, by the sum of its keys and values; at least 32 MiB
+ * @param keyBytes the maximum key length; at least {@link #GUARANTEED_KEY_BYTES}
+ * @param valueBytes the maximum value length, head and body together; at least {@link
+ *     #GUARANTEED_VALUE_BYTES}
+ * @param batchBytes the maximum total size of a batch's keys and values; at least {@link
+ *     #GUARANTEED_BATCH_BYTES}
  */
 public record EngineLimits(int keyBytes, int valueBytes, long batchBytes) {
-  /** Every engine takes keys of this length: what LMDB can hold with a prefix of ours. */
+  /** The key length that every engine must support. It fits LMDB's limit with Quoin's prefix. */
   public static final int GUARANTEED_KEY_BYTES = 480;
 
-  /** Every engine takes values of this length: 16 MiB of the user's and room for a header. */
+  /** The value length that every engine must support: 16 MiB of user data plus a header. */
   public static final int GUARANTEED_VALUE_BYTES = (16 << 20) + 64;
 
-  /** Every engine takes batches of this many bytes of keys and values. */
+  /** The total size of keys and values in a batch that every engine must support. */
   public static final long GUARANTEED_BATCH_BYTES = 32L << 20;
 
   /**
-   * Checks a key.
+   * Checks the length of a key.
    *
-   * @throws KvException INVALID_ARGUMENT if it is empty, TOO_LARGE
+   * @throws KvException {@code INVALID_ARGUMENT} if it is empty, or {@code TOO_LARGE}
    */
   public void checkKey(Bytes key) {
     if (key.isEmpty()) {
@@ -35,9 +38,9 @@ public record EngineLimits(int keyBytes, int valueBytes, long batchBytes) {
   }
 
   /**
-   * Returns the length of a value, having checked it.
+   * Checks the combined length of a value's head and body, and returns it.
    *
-   * @throws KvException TOO_LARGE
+   * @throws KvException {@code TOO_LARGE} if it exceeds the limit
    */
   public int checkValue(Bytes head, Bytes body) {
     long length = (long) head.length() + body.length();
@@ -46,18 +49,18 @@ public record EngineLimits(int keyBytes, int valueBytes, long batchBytes) {
   }
 
   /**
-   * Checks the sum of the keys and values of a batch.
+   * Checks the total size of a batch's keys and values.
    *
-   * @throws KvException TOO_LARGE
+   * @throws KvException {@code TOO_LARGE} if it exceeds the limit
    */
   public void checkBatch(long bytes) {
     check("batch", bytes, batchBytes);
   }
 
-  private static void check(String what, long bytes, long most) {
-    if (bytes > most) {
+  private static void check(String what, long bytes, long max) {
+    if (bytes > max) {
       throw KvException.notApplied(
-          ErrorCode.TOO_LARGE, "%s: %s bytes (expected: <= %s)".formatted(what, bytes, most));
+          ErrorCode.TOO_LARGE, "%s: %s bytes (expected: <= %s)".formatted(what, bytes, max));
     }
   }
 }

@@ -3,14 +3,14 @@ package dev.quoin.kv.spi.storage;
 import java.util.Map;
 
 /**
- * Sizes and counts of an engine at one moment.
+ * A point-in-time summary of an engine's size.
  *
- * @param entries how many entries all tables hold; an estimate in some engines
- * @param liveBytes bytes of keys and values that can still be read; an estimate in some engines
- * @param diskBytes bytes of all files
- * @param indexBytes memory that grows with the number of keys, on the heap or off it
- * @param pendingBytes bytes that compaction would still rewrite or drop
- * @param details figures of this kind of engine alone, by name with the unit in it
+ * @param entries the number of entries in all tables, which may be an estimate
+ * @param liveBytes the size of all live keys and values, which may be an estimate
+ * @param diskBytes the total size of the engine's files
+ * @param indexBytes the heap and off-heap memory that grows with the number of keys
+ * @param pendingBytes the bytes that compaction has yet to rewrite or discard
+ * @param details engine-specific metrics, by a name that includes the unit
  */
 public record EngineStatistics(
     long entries,
@@ -19,7 +19,7 @@ public record EngineStatistics(
     long indexBytes,
     long pendingBytes,
     Map<String, Long> details) {
-  /** Keeps a copy of the details. */
+  /** Creates statistics with an unmodifiable copy of the details. */
   public EngineStatistics {
     details = Map.copyOf(details);
   }

@@ -3,29 +3,29 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.KeyRange;
 
 /**
- * What a cursor walks through.
+ * The range and direction of a {@link Cursor}.
  *
- * @param keys the keys it visits
- * @param reverse whether it visits them in descending order
- * @param keysOnly whether the values are left unread; {@link Cursor#value} is then empty
+ * @param keys the keys to visit
+ * @param reverse whether to visit them in descending order
+ * @param keysOnly whether to skip reading values, leaving {@link Cursor#value} empty
  */
 public record ScanRange(KeyRange keys, boolean reverse, boolean keysOnly) {
-  /** Returns the range of all entries in ascending order. */
+  /** Returns an ascending scan of all keys. */
   public static ScanRange all() {
     return forward(KeyRange.all());
   }
 
-  /** Returns the entries of {@code keys} in ascending order. */
+  /** Returns an ascending scan of {@code keys}. */
   public static ScanRange forward(KeyRange keys) {
     return new ScanRange(keys, false, false);
   }
 
-  /** Returns the entries of {@code keys} in descending order. */
+  /** Returns a descending scan of {@code keys}. */
   public static ScanRange reverse(KeyRange keys) {
     return new ScanRange(keys, true, false);
   }
 
-  /** Returns the same entries with their values left unread. */
+  /** Returns a keys-only copy of this scan. */
   public ScanRange withoutValues() {
     return new ScanRange(keys, reverse, true);
   }

@@ -1,12 +1,12 @@
 package dev.quoin.kv.spi.storage;
 
 /**
- * All tables of an engine as they were at one moment between two batches. Thread-safe. A snapshot
- * may pin old data, so it is closed soon; reading from it or from one of its cursors after it was
- * closed is refused with CLOSED.
+ * A consistent, read-only view of all tables of an engine, which never shows part of a batch.
+ * Thread-safe. A snapshot may pin old data, so close it promptly. Once it is closed, reads from it
+ * or its cursors fail with {@code CLOSED}.
  */
 public interface Snapshot extends StorageReader, AutoCloseable {
-  /** Lets go of the old state. May be called twice, and after the engine was closed. */
+  /** Releases the snapshot. Idempotent, and safe after the engine is closed. */
   @Override
   void close();
 }

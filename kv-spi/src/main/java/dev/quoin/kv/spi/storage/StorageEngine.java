@@ -5,119 +5,120 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * An ordered store of byte strings in one directory, which one process has open.
+ * A local storage engine: sorted tables of byte strings in a directory that one process has open.
  *
- * <p>All methods may be called by any thread, and any number at once. A write is visible to every
- * read that begins after it returned, and, with all of its batch, to some that begin before. Every
- * failure is a {@link dev.quoin.kv.KvException}. After {@link #close} every call on the engine, its
- * snapshots and its cursors is refused with CLOSED, also when both happen at once; it never reaches
- * freed memory.
+ * <p>All methods are thread-safe. A write is visible to every read that starts after the write
+ * returns. A concurrent read sees either all or none of a batch. After {@link #close}, every call
+ * on the engine, its snapshots and its cursors fails with {@code CLOSED}. A call that races with
+ * closing must never access freed memory.
  *
- * <p><b>Errors.</b> A refused argument, a limit, and CLOSED are NOT_APPLIED. A write that met an
- * I/O error is IN_DOUBT unless the engine can tell that it left nothing behind. After a failed sync
- * an engine never claims durability again: every later write fails with IO_ERROR until it is
- * reopened, as what the operating system still holds is unknown then. A sync that failed is never
- * repeated, not even if the thread that waited for it was interrupted.
+ * <p><b>Errors.</b> Failed operations throw {@link dev.quoin.kv.KvException}. Invalid arguments,
+ * exceeded limits and {@code CLOSED} have the outcome {@code NOT_APPLIED}. A write that hits an I/O
+ * error is {@code IN_DOUBT}, unless the engine knows that it had no effect. After a failed sync,
+ * the state of the operating system's cache is unknown, so every later write must fail with {@code
+ * IO_ERROR} until the engine is reopened. A failed sync must never be retried, even if the waiting
+ * thread was interrupted.
  *
- * <p><b>A full disk</b> is not a failed one. Writes are refused with NO_SPACE while there is no
- * room, and go on by themselves within seconds once there is; nobody reopens anything, and {@link
- * dev.quoin.kv.spi.event.StorageListener#deviceFailed} is not told. Reads, removals of keys and
- * tables, closing, and opening what is there work all the time: an engine puts room by for that.
+ * <p><b>A full disk</b> is not a permanent failure. Writes fail with {@code NO_SPACE} while the
+ * disk is full and succeed again within seconds after space is freed, without reopening the engine
+ * and without a {@link dev.quoin.kv.spi.event.StorageListener#deviceFailed} event. The engine
+ * reserves space so that reads, deletes of keys and tables, closing, and opening an existing
+ * directory always work.
  *
- * <p><b>Empty</b> keys are refused with INVALID_ARGUMENT; empty values are values.
+ * <p>An empty key is rejected with {@code INVALID_ARGUMENT}. An empty value is allowed.
  */
 public interface StorageEngine extends StorageReader, AutoCloseable {
-  /** Returns the name of this kind of engine, as in {@code --engine}. */
+  /** Returns the name of this engine type, as given to {@code --engine}. */
   String name();
 
   /**
-   * Returns the table of this name, which is made, durably, if there is none. Names are 1 to 64 of
-   * the characters {@code A-Z a-z 0-9 . _ -}.
+   * Returns the named table, creating it durably if it does not exist.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if the name is not of this form
+   * @param name 1 to 64 characters from {@code A-Z a-z 0-9 . _ -}
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if the name is invalid
    */
   Table table(String name);
 
-  /** Returns the names of all tables, in order. */
+  /** Returns the names of all tables, in sorted order. */
   Set<String> tableNames();
 
   /**
-   * Removes a table with all its entries, durably. Snapshots taken before may or may not still see
-   * it. A table made later under the same name is empty.
+   * Durably deletes a table and all its entries. Existing snapshots may or may not still see it. A
+   * table created later with the same name starts empty.
    */
   void dropTable(Table table);
 
   /**
-   * Says that a full disk must not keep anybody from writing to this table: it holds what a store
-   * needs to go on itself, and little of it. Such writes then have the room that is put by for
-   * removals, alone and in a batch with them. Holds until the engine is closed.
+   * Allows writes to a table even when the disk is full, until the engine is closed. Use this for
+   * small tables of metadata that the store needs in order to operate. Such writes use the space
+   * reserved for deletes, whether they are alone or in a batch with deletes.
    */
   default void keepRoomFor(Table table) {}
 
-  /** Returns an empty batch for this engine, which the caller closes. */
+  /** Returns a new, empty batch for this engine. The caller must close it. */
   WriteBatch newBatch();
 
   /**
-   * Applies all writes of a batch together, with this durability on return. The batch is unchanged,
-   * may be applied again, and is not touched by another thread until this returns.
+   * Atomically applies a batch, blocking until it has the given durability. The batch is not
+   * modified and may be applied again. No other thread may use it during this call.
    *
-   * @throws dev.quoin.kv.KvException TOO_LARGE, NO_SPACE, IO_ERROR, CLOSED
+   * @throws dev.quoin.kv.KvException {@code TOO_LARGE}, {@code NO_SPACE}, {@code IO_ERROR} or
+   *     {@code CLOSED}
    */
   void write(WriteBatch batch, Durability durability);
 
-  /** Writes one value: as a batch of one, with no batch to be made. */
+  /** Writes one value. This is equivalent to a batch of one put, without the cost of a batch. */
   default void put(Table table, Bytes key, Bytes value, Durability durability) {
     put(table, key, Bytes.EMPTY, value, durability);
   }
 
-  /** Writes one value that is {@code head} followed by {@code body}. */
+  /** Writes one value that consists of {@code head} followed by {@code body}. */
   void put(Table table, Bytes key, Bytes head, Bytes body, Durability durability);
 
-  /** Removes one key, whether it is there or not. */
+  /** Deletes a key if it exists. */
   void delete(Table table, Bytes key, Durability durability);
 
-  /** Makes everything durable that was written before this call. */
+  /** Blocks until everything written before this call is durable. */
   void sync();
 
-  /** Returns all tables as they are now, to be closed by the caller. */
+  /** Returns a snapshot of all tables. The caller must close it. */
   Snapshot snapshot();
 
   /**
-   * Writes a copy of all tables, as they are at some moment during this call, durably into a new
-   * directory that an engine of this kind can open. Reads and writes go on meanwhile. Costs a hard
-   * link per file with {@link Capability#LINKED_CHECKPOINT}, else a copy of the data. A target left
-   * behind by a failure is to be removed by the caller.
+   * Durably writes a consistent copy of all tables to a new directory, which an engine of the same
+   * type can open. The copy reflects some moment during this call, and reads and writes continue
+   * meanwhile. Files are hard-linked if the engine has {@link Capability#LINKED_CHECKPOINT}, and
+   * otherwise the data is copied. After a failure, the caller must delete the target.
    *
-   * @param target a directory that does not exist, whose parent does
+   * @param target a directory that does not exist yet, in a parent that does
    */
   void checkpoint(Path target);
 
   /**
-   * Does now what the engine would do over time: drops what is garbage, brings records into the
-   * order in which scans go, and returns when there is nothing left worth doing. Reads and writes
-   * go on meanwhile. Blocks the caller.
+   * Runs a full compaction, which discards garbage and rewrites records in key order. Blocks until
+   * no worthwhile work remains. Reads and writes continue meanwhile.
    */
   void compact();
 
   /**
-   * Reads everything the engine has on disk and checks every checksum there is.
+   * Reads all of the engine's data on disk and verifies every checksum.
    *
-   * @throws dev.quoin.kv.KvException DAMAGED with the place of the first damage
+   * @throws dev.quoin.kv.KvException {@code DAMAGED}, with the location of the first corruption
    */
   void verify();
 
-  /** Returns the largest key, value and batch this engine takes. */
+  /** Returns the maximum key, value and batch sizes. */
   EngineLimits limits();
 
-  /** Returns what this engine can do beyond this contract. */
+  /** Returns the optional capabilities of this engine. */
   Set<Capability> capabilities();
 
-  /** Returns sizes and counts as they are now; cheap enough to be asked once a second. */
+  /** Returns current statistics. This must be cheap enough to call once a second. */
   EngineStatistics statistics();
 
   /**
-   * Refuses new calls, lets those under way end, makes what was written durable unless it was
-   * written with NONE only, and lets go of the directory. May be called twice.
+   * Rejects new calls, waits for calls in progress, makes all writes durable and unlocks the
+   * directory. The sync may be skipped if all writes used {@link Durability#NONE}. Idempotent.
    */
   @Override
   void close();

@@ -6,28 +6,30 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Opens engines of one kind by name, for programs that learn only at run time which one is wanted.
- * Found by {@link java.util.ServiceLoader}. Whoever knows the engine at compile time calls its own
- * {@code open} with its own typed options instead.
+ * Opens engines of one type, for programs that select the engine by name at run time. Discovered
+ * through {@link java.util.ServiceLoader}. Code that knows its engine at compile time should call
+ * that engine's {@code open} method with typed options instead.
  */
 public interface StorageEngineFactory {
-  /** Returns the name of this kind of engine, as in {@code --engine}: lower case, no spaces. */
+  /** Returns the name of the engine type, as given to {@code --engine}: lower case, no spaces. */
   String name();
 
   /**
-   * Opens or makes an engine in {@code directory}.
+   * Opens or creates an engine in {@code directory}. The caller must close it.
    *
-   * @param settings settings of this kind of engine by name; what is left out has its default
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT for an unknown setting or value, with what
-   *     was expected; WRONG_ENGINE, FORMAT_TOO_NEW, IN_USE, DAMAGED, IO_ERROR
+   * @param settings engine-specific settings by name; omitted settings keep their defaults
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} for an unknown setting or an invalid
+   *     value, {@code WRONG_ENGINE}, {@code FORMAT_TOO_NEW}, {@code IN_USE}, {@code DAMAGED} or
+   *     {@code IO_ERROR}
    */
   StorageEngine open(
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings);
 
   /**
-   * Checks settings as {@link #open} would, without touching a file. By default all are accepted.
+   * Validates settings as {@link #open} would, without any I/O. By default, accepts everything.
    *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT for an unknown setting or value
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} for an unknown setting or an invalid
+   *     value
    */
   default void checkSettings(Map<String, String> settings) {}
 }

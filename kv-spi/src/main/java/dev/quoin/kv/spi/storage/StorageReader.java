@@ -4,29 +4,30 @@ import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be read: the newest state, when this is a {@link StorageEngine}, or one point in time,
- * when it is a {@link Snapshot}.
+ * The read operations shared by a {@link StorageEngine}, which reads the latest state, and a {@link
+ * Snapshot}, which reads a fixed point in time.
  */
 public interface StorageReader {
   /**
    * Reads one value.
    *
-   * <p>Thread-safe; waits for no writer and no compaction, only for the disk. The result is on the
-   * heap, belongs to the caller and stays valid after anything is closed; it may be a view into a
-   * larger array (a record), so whoever keeps many for long should copy them.
+   * <p>This method is thread-safe. It may wait for the disk, but never for writers or compaction.
+   * The result is on the heap and stays valid after the engine is closed. It may be a view of a
+   * larger array, so copy values that you retain in bulk.
    *
-   * @return the value, or {@code null} if the key has none
-   * @throws dev.quoin.kv.KvException DAMAGED if a checksum does not hold, CLOSED, IO_ERROR,
-   *     INVALID_ARGUMENT if the table is not of this engine, NOT_FOUND if it was dropped
+   * @return the value, or {@code null} if the key is absent
+   * @throws dev.quoin.kv.KvException {@code DAMAGED} on a checksum mismatch, {@code
+   *     INVALID_ARGUMENT} if the table belongs to another engine, {@code NOT_FOUND} if it was
+   *     dropped, {@code CLOSED} or {@code IO_ERROR}
    */
   @Nullable Bytes get(Table table, Bytes key);
 
   /**
-   * Opens a cursor before the first entry of a range. The cursor reads from one point in time, that
-   * of this snapshot, or of this call when this is the engine.
+   * Opens a cursor before the first entry of a range. The cursor sees the state of this snapshot
+   * or, on an engine, the state at the time of this call.
    *
-   * @return a cursor which the caller closes
-   * @throws dev.quoin.kv.KvException as {@link #get}
+   * @return the cursor, which the caller must close
+   * @throws dev.quoin.kv.KvException for the same reasons as {@link #get}
    */
   Cursor scan(Table table, ScanRange range);
 }

@@ -1,11 +1,10 @@
 package dev.quoin.kv.spi.storage;
 
 /**
- * A handle to one ordered map inside an engine. Belongs to the engine that returned it; using it
- * with another one, or after its table was dropped, is refused. Immutable, thread-safe, owns
- * nothing.
+ * A handle to one sorted map in an engine. It is valid only with the engine that returned it, and
+ * only until the table is dropped. Handles are immutable and hold no resources.
  */
 public interface Table {
-  /** Returns the name under which {@link StorageEngine#table} finds this map. */
+  /** Returns the name that was passed to {@link StorageEngine#table}. */
   String name();
 }

@@ -3,39 +3,39 @@ package dev.quoin.kv.spi.storage;
 import dev.quoin.kv.Bytes;
 
 /**
- * Writes to any tables of one engine that take effect together or not at all, made by {@link
- * StorageEngine#newBatch}. Later writes of a key win over earlier ones of the same batch.
+ * A set of writes, to any tables of one engine, that {@link StorageEngine#write} applies
+ * atomically. If a key occurs more than once, its last write wins.
  *
- * <p>For one thread. Meant to be used again and again by {@link #clear}; it keeps its memory until
- * it is closed. Closing the engine does not close it, but nothing can be written from it then.
+ * <p>A batch is not thread-safe. It is designed for reuse through {@link #clear}, and keeps its
+ * memory until it is closed. Closing the engine does not close its batches.
  */
 public interface WriteBatch extends AutoCloseable {
   /**
-   * Adds the write of a value. Key and value are copied or kept as they are: both are immutable.
+   * Adds a put. The batch may either copy the key and value or keep references to them.
    *
-   * @throws dev.quoin.kv.KvException TOO_LARGE if a limit of the engine is exceeded, and
-   *     INVALID_ARGUMENT if the table is not of this engine; the batch is then as it was
+   * @throws dev.quoin.kv.KvException {@code TOO_LARGE} if an engine limit is exceeded, or {@code
+   *     INVALID_ARGUMENT} if the table belongs to another engine; the batch is then unchanged
    */
   default void put(Table table, Bytes key, Bytes value) {
     put(table, key, Bytes.EMPTY, value);
   }
 
-  /** Adds the write of a value that is {@code head} followed by {@code body}. */
+  /** Adds a put whose value consists of {@code head} followed by {@code body}. */
   void put(Table table, Bytes key, Bytes head, Bytes body);
 
-  /** Adds the removal of a key, whether it is there or not. */
+  /** Adds a delete, which has no effect if the key is absent. */
   void delete(Table table, Bytes key);
 
-  /** Returns how many writes were added. */
+  /** Returns the number of writes in this batch. */
   int count();
 
-  /** Returns about how many bytes the engine will write for this batch. */
+  /** Returns the approximate number of bytes that the engine will write for this batch. */
   long bytes();
 
-  /** Takes all writes out, so that the batch can be filled anew. */
+  /** Removes all writes, so that the batch can be reused. */
   void clear();
 
-  /** Lets go of the batch's memory. May be called twice; using it afterwards is refused. */
+  /** Releases the batch's memory. Idempotent; the batch cannot be used afterwards. */
   @Override
   void close();
 }

@@ -21,17 +21,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What PEM files say. What they do not is refused with their name and what was expected. */
+/** Parses PEM files. Invalid content fails with {@code INVALID_ARGUMENT} and the file's name. */
 final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----");
 
-  /** A key or its parameters, which may share a file with certificates. */
+  /** Matches a key or its parameters, which may be in the same file as certificates. */
   private static final Pattern KEY_BLOCK =
       Pattern.compile("(?s)-----BEGIN ([A-Z0-9 ]*(?:KEY|PARAMETERS))-----.*?-----END \\1-----");
 
   private static final String EXPECTED_KEY =
-      "a private key as PKCS#8, PKCS#1 or SEC1 without a password; 'openssl pkey' removes one";
+      "an unencrypted private key in PKCS#8, PKCS#1 or SEC1 format; 'openssl pkey' removes a"
+          + " password";
 
   private static final int DER_SEQUENCE = 0x30;
   private static final int DER_OCTET_STRING = 0x04;
@@ -41,7 +42,7 @@ final class Pem {
 
   private Pem() {}
 
-  /** Returns the certificates of a file, at least one. */
+  /** Parses the certificates in a file, which must contain at least one. */
   static X509Certificate[] certificates(Path file, byte[] content) {
     byte[] withoutKeys =
         KEY_BLOCK
@@ -57,13 +58,13 @@ final class Pem {
         return found;
       }
     } catch (CertificateException | ArrayStoreException e) {
-      throw refused(file, "no certificate that can be read", "certificates in PEM", e);
+      throw invalid(file, "no readable certificate", "certificates in PEM", e);
     }
-    throw refused(file, "no certificate", "certificates in PEM", null);
+    throw invalid(file, "no certificate", "certificates in PEM", null);
   }
 
-  /** Returns the private key of a file, which is that of a certificate. */
-  static PrivateKey key(Path file, byte[] content, PublicKey ofCertificate, Path certificate) {
+  /** Parses the private key in a file and checks that it matches the certificate's public key. */
+  static PrivateKey key(Path file, byte[] content, PublicKey certificateKey, Path certificate) {
     String text = new String(content, StandardCharsets.ISO_8859_1);
     Matcher block = BLOCK.matcher(text);
     String kind = "no key";
@@ -71,36 +72,36 @@ final class Pem {
       kind = block.group(1);
       boolean isBare = kind.equals("RSA PRIVATE KEY") || kind.equals("EC PRIVATE KEY");
       if (isBare || kind.equals("PRIVATE KEY")) {
-        return fitting(file, block.group(2), isBare, ofCertificate, certificate);
+        return parseMatchingKey(file, block.group(2), isBare, certificateKey, certificate);
       }
     }
-    throw refused(
+    throw invalid(
         file,
         text.contains("Proc-Type: 4,ENCRYPTED") ? "an encrypted key" : kind,
         EXPECTED_KEY,
         null);
   }
 
-  private static PrivateKey fitting(
-      Path file, String base64, boolean isBare, PublicKey ofCertificate, Path certificate) {
+  private static PrivateKey parseMatchingKey(
+      Path file, String base64, boolean isBare, PublicKey certificateKey, Path certificate) {
     String expected = "the key of the certificate in " + certificate;
     try {
       byte[] encoded = Base64.getMimeDecoder().decode(base64);
       PrivateKey key =
-          KeyFactory.getInstance(ofCertificate.getAlgorithm())
+          KeyFactory.getInstance(certificateKey.getAlgorithm())
               .generatePrivate(
-                  new PKCS8EncodedKeySpec(isBare ? pkcs8(encoded, ofCertificate) : encoded));
-      if (fits(key, ofCertificate)) {
+                  new PKCS8EncodedKeySpec(isBare ? pkcs8(encoded, certificateKey) : encoded));
+      if (matches(key, certificateKey)) {
         return key;
       }
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw refused(
+      throw invalid(
           file,
           "a damaged key, a key of another algorithm, or a curve that Java does not support",
           expected,
           e);
     }
-    throw refused(file, "the key of another certificate", expected, null);
+    throw invalid(file, "the key of another certificate", expected, null);
   }
 
   /**
@@ -136,7 +137,7 @@ final class Pem {
     return out.toByteArray();
   }
 
-  private static boolean fits(PrivateKey key, PublicKey ofCertificate)
+  private static boolean matches(PrivateKey key, PublicKey certificateKey)
       throws GeneralSecurityException {
     String algorithm =
         switch (key.getAlgorithm()) {
@@ -149,12 +150,12 @@ final class Pem {
     signature.initSign(key);
     signature.update(any);
     byte[] signed = signature.sign();
-    signature.initVerify(ofCertificate);
+    signature.initVerify(certificateKey);
     signature.update(any);
     return signature.verify(signed);
   }
 
-  static KvException refused(Path file, String found, String expected, @Nullable Throwable cause) {
+  static KvException invalid(Path file, String found, String expected, @Nullable Throwable cause) {
     String message = file + ": " + found + " (expected: " + expected + ")";
     return cause == null
         ? KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message)

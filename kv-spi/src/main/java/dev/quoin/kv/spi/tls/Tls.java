@@ -22,18 +22,19 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.3 with the certificates of some files, for all connections of one end. The files are looked
- * at each second: connections made after a change go by it, those there are stay. What makes no
- * sense then is logged and changes nothing. Thread-safe; needs no closing.
+ * The TLS 1.3 configuration of a client or server, loaded from PEM files. The files are checked
+ * every second. A change applies to new connections and leaves existing ones alone. If the changed
+ * files are invalid, a warning is logged and the previous certificates stay in use. Instances are
+ * thread-safe and need no closing.
  */
 public final class Tls {
-  /** The only version that is spoken. */
+  /** The only supported protocol version. */
   public static final String VERSION = "TLSv1.3";
 
   private static final Logger LOG = System.getLogger(Tls.class.getName());
-  private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration WARNING = Duration.ofDays(14);
-  private static final Duration AGAIN = Duration.ofDays(1);
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
+  private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
   private static final int HANDSHAKE_BYTES = 128 << 10;
   private static final int HANDSHAKE_FLIGHTS = 8;
 
@@ -41,10 +42,10 @@ public final class Tls {
   private final Platform platform;
   private volatile SSLContext context;
 
-  // For one look at a time.
+  // Accessed only by the reload task, which never runs concurrently with itself.
   private TlsContent content;
-  private @Nullable String complaint;
-  private @Nullable Instant end;
+  private @Nullable String lastError;
+  private @Nullable Instant expiresAt;
   private long warnedMillis;
 
   private Tls(TlsFiles files, Platform platform) {
@@ -52,79 +53,84 @@ public final class Tls {
     this.platform = platform;
     this.content = TlsContent.read(files, platform.files());
     this.context = content.context(files);
-    this.end = content.end(files);
-    warnOfEnd();
+    this.expiresAt = content.expiresAt(files);
+    warnIfExpiring();
   }
 
   /**
-   * Reads the files.
+   * Loads the given files and starts watching them for changes.
    *
-   * @throws KvException INVALID_ARGUMENT with the name of a file that cannot be read or makes no
-   *     sense, and what was expected
+   * @throws KvException {@code INVALID_ARGUMENT} if a file is unreadable or invalid
    */
   public static Tls open(TlsFiles files) {
     return open(files, Platform.system());
   }
 
-  /** Reads the files as {@link #open(TlsFiles)}, in another world. */
+  /** Loads the files like {@link #open(TlsFiles)}, using the given platform. */
   public static Tls open(TlsFiles files, Platform platform) {
     Tls tls = new Tls(files, platform);
     watch(platform.scheduler(), new WeakReference<>(tls));
     return tls;
   }
 
-  /** Goes on for as long as somebody holds what is watched: so nobody has to close it. */
+  /** Schedules reloads until the instance is garbage collected, so that it needs no closing. */
   private static void watch(Scheduler scheduler, WeakReference<Tls> watched) {
     scheduler.schedule(
         () -> {
           Tls tls = watched.get();
           if (tls != null) {
-            tls.look();
+            tls.reload();
             watch(scheduler, watched);
           }
         },
-        PAUSE);
+        RELOAD_INTERVAL);
   }
 
-  private void look() {
+  private void reload() {
     try {
       TlsContent found = TlsContent.read(files, platform.files());
       if (!found.equals(content)) {
         context = found.context(files);
         content = found;
-        end = found.end(files);
-        LOG.log(Level.INFO, "new connections go by the changed certificates: {0}", files);
+        expiresAt = found.expiresAt(files);
+        LOG.log(
+            Level.INFO,
+            "reloaded the certificates, which now apply to new connections: {0}",
+            files);
       }
-      complaint = null;
-      warnOfEnd();
+      lastError = null;
+      warnIfExpiring();
     } catch (RuntimeException e) {
       String why = String.valueOf(e.getMessage());
-      if (!why.equals(complaint)) {
-        complaint = why;
-        LOG.log(Level.WARNING, "the earlier certificates stay in force, as of {0}", why);
+      if (!why.equals(lastError)) {
+        lastError = why;
+        LOG.log(
+            Level.WARNING,
+            "cannot reload the certificates, so the previous ones stay in use: {0}",
+            why);
       }
     }
   }
 
-  /** Says once a day that the own certificate ends soon: others connect no more from then on. */
-  private void warnOfEnd() {
+  /** Logs a daily warning if the local certificate expires soon, as peers will then reject it. */
+  private void warnIfExpiring() {
     long now = platform.clock().wallMillis();
-    if (end != null
-        && end.toEpochMilli() - now < WARNING.toMillis()
-        && now - warnedMillis > AGAIN.toMillis()) {
+    if (expiresAt != null
+        && expiresAt.toEpochMilli() - now < EXPIRY_WARNING_PERIOD.toMillis()
+        && now - warnedMillis > WARNING_INTERVAL.toMillis()) {
       warnedMillis = now;
       LOG.log(
           Level.WARNING,
           "the certificate in {0} is valid until {1}; replace the file, no restart is needed",
           files.certificate(),
-          end);
+          expiresAt);
     }
   }
 
   /**
-   * Checks that the own certificate, if there is one, is valid now.
+   * Checks that the local certificate, if there is one, is currently valid.
    *
-   * @throws KvException INVALID_ARGUMENT if it has expired or is not valid yet
+   * @throws KvException {@code INVALID_ARGUMENT} if it has expired or is not valid yet
    */
   public void checkValidity() {
     Path file = files.certificate();
@@ -132,24 +138,24 @@ public final class Tls {
       return;
     }
     Instant now = Instant.ofEpochMilli(platform.clock().wallMillis());
-    X509Certificate own =
+    X509Certificate local =
         Pem.certificates(
             file, TlsContent.read(files, platform.files()).certificate().toByteArray())[0];
-    if (now.isAfter(own.getNotAfter().toInstant())
-        || now.isBefore(own.getNotBefore().toInstant())) {
+    if (now.isAfter(local.getNotAfter().toInstant())
+        || now.isBefore(local.getNotBefore().toInstant())) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
           "the certificate in %s is not valid now, only from %s to %s; replace it"
-              .formatted(file, own.getNotBefore().toInstant(), own.getNotAfter().toInstant()));
+              .formatted(file, local.getNotBefore().toInstant(), local.getNotAfter().toInstant()));
     }
   }
 
   /**
-   * Checks that a node with the same files would accept this one, both as its server and as its
-   * client. Runs a handshake in memory.
+   * Checks that a node with the same files would accept this node as both a server and a client, by
+   * running a handshake in memory.
    *
-   * @param host the name or address by which other nodes reach this one
-   * @throws KvException INVALID_ARGUMENT with the reason
+   * @param host the host name or address by which other nodes reach this one
+   * @throws KvException {@code INVALID_ARGUMENT} if the handshake fails
    */
   public void checkAsPeer(String host) {
     SSLEngine[] ends = {connecting(host, 0), accepting()};
@@ -171,7 +177,7 @@ public final class Tls {
     }
   }
 
-  /** Continues a handshake until the engine needs more input than there is. */
+  /** Advances a handshake until the engine needs more input than is available. */
   private static void advance(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
     ByteBuffer nothing = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
     in.flip();
@@ -189,17 +195,17 @@ public final class Tls {
     in.compact();
   }
 
-  /** Returns what connections made now go by; another one after a change of the files. */
+  /** Returns the context for new connections, which is replaced when the files change. */
   public SSLContext context() {
     return context;
   }
 
-  /** Returns whether the other end must have a certificate of an authority. */
+  /** Returns whether a CA is configured, so that the peer must present a certificate it issued. */
   public boolean verifies() {
     return files.authority() != null;
   }
 
-  /** Returns the engine of a connection that was taken. */
+  /** Returns a server-side engine for an accepted connection. */
   public SSLEngine accepting() {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
@@ -209,9 +215,9 @@ public final class Tls {
   }
 
   /**
-   * Returns the engine of a connection that is made.
+   * Returns a client-side engine for an outgoing connection.
    *
-   * @param host the name or address for which the other end must have a certificate
+   * @param host the host name or address that the server's certificate must match
    */
   public SSLEngine connecting(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
@@ -223,18 +229,20 @@ public final class Tls {
     return engine;
   }
 
-  /** Returns the verified certificate of the other end, or null if it has shown none. */
+  /** Returns the peer's verified certificate, or null if it presented none. */
   public static @Nullable X509Certificate certificate(SSLSession session) {
     try {
-      return session.getPeerCertificates()[0] instanceof X509Certificate shown ? shown : null;
+      return session.getPeerCertificates()[0] instanceof X509Certificate presented
+          ? presented
+          : null;
     } catch (SSLPeerUnverifiedException e) {
       return null;
     }
   }
 
   /**
-   * Returns whom the verified certificate of the other end names, as {@code CN=alice,O=Example}, or
-   * null if it has shown none.
+   * Returns the subject of the peer's verified certificate, such as {@code CN=alice,O=Example}, or
+   * null if it presented none.
    */
   public static @Nullable String subject(SSLSession session) {
     try {

@@ -17,12 +17,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** What was in the files at one time; empty for a file that there is none of. */
+/** A snapshot of the contents of the TLS files. A file that is not configured is empty. */
 record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
-  /** Guards nothing: the store in which it is used never leaves memory. */
+  /** An empty password suffices, because the key store exists only in memory. */
   private static final char[] PASSWORD = {};
 
-  /** Throws INVALID_ARGUMENT with the name of a file that cannot be read. */
+  /** Reads the files, throwing {@code INVALID_ARGUMENT} if one is unreadable. */
   static TlsContent read(TlsFiles names, FileStore files) {
     return new TlsContent(
         read(names.certificate(), files), read(names.key(), files), read(names.authority(), files));
@@ -37,27 +37,27 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
     } catch (IOException e) {
       String why =
           e instanceof NoSuchFileException
-              ? "there is no such file"
+              ? "no such file"
               : e instanceof AccessDeniedException
-                  ? "this process may not read it"
-                  : "it cannot be read: " + e.getMessage();
-      throw Pem.refused(file, why, "a file in PEM", e);
+                  ? "permission denied"
+                  : "read failed: " + e.getMessage();
+      throw Pem.invalid(file, why, "a readable PEM file", e);
     }
   }
 
-  /** Throws INVALID_ARGUMENT with the name of the file that makes no sense. */
+  /** Builds an SSL context, throwing {@code INVALID_ARGUMENT} if a file is invalid. */
   SSLContext context(TlsFiles names) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(keyManagers(names), trustManagers(names), null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("this Java runtime has no TLS 1.3", e);
+      throw new IllegalStateException("this Java runtime does not support TLS 1.3", e);
     }
   }
 
-  /** Returns when the own certificate ends; null if there is none. */
-  @Nullable Instant end(TlsFiles names) {
+  /** Returns when the local certificate expires, or null if there is no certificate. */
+  @Nullable Instant expiresAt(TlsFiles names) {
     Path file = names.certificate();
     return file == null
         ? null
@@ -79,10 +79,10 @@ record TlsContent(Bytes certificate, Bytes key, Bytes authority) {
           PASSWORD,
           chain);
     } catch (GeneralSecurityException e) {
-      throw Pem.refused(
+      throw Pem.invalid(
           file,
           String.valueOf(e.getMessage()),
-          "the certificate first, then that of its issuer, and so on",
+          "a chain with the leaf certificate first, followed by each issuer in order",
           e);
     }
     KeyManagerFactory managers =

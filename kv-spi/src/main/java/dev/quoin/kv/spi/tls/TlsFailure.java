@@ -8,15 +8,15 @@ import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Says to the calling end why TLS has failed. */
+/** Explains a failed TLS handshake to the connecting side. */
 public final class TlsFailure {
   private TlsFailure() {}
 
-  /** Returns what is wrong with the other end, as words to stand behind its name. */
+  /** Describes the failure as a phrase to follow the peer's name, such as "has a certificate…". */
   public static String describe(SSLException failure) {
     Throwable expired = find(failure, CertificateExpiredException.class);
     if (expired != null) {
-      return "has a certificate that is over: " + expired.getMessage();
+      return "has an expired certificate: " + expired.getMessage();
     }
     Throwable early = find(failure, CertificateNotYetValidException.class);
     if (early != null) {
@@ -24,13 +24,14 @@ public final class TlsFailure {
     }
     if (find(failure, CertPathBuilderException.class) != null
         || find(failure, CertPathValidatorException.class) != null) {
-      return "has a certificate of somebody else (expected: one of the authority that was given)";
+      return "has a certificate that was not issued by the configured CA";
     }
     Throwable certificate = find(failure, CertificateException.class);
     if (certificate != null) {
-      return "has a certificate that does not fit: " + certificate.getMessage();
+      return "has a certificate that failed verification: " + certificate.getMessage();
     }
-    return "ends TLS: %s (expected: a port with TLS 1.3, that takes this end's certificate if it wants one)"
+    return ("aborted the TLS handshake: %s; check that the port uses TLS 1.3 and, if it requires a"
+            + " client certificate, accepts this one")
         .formatted(failure.getMessage());
   }
 

@@ -1,7 +1,7 @@
 /**
- * TLS for all wires: certificates out of PEM files, read again when the files change.
+ * TLS for all transports, with certificates that are reloaded when their PEM files change.
  *
- * <p>Start at {@link dev.quoin.kv.spi.tls.Tls}. May use {@code dev.quoin.kv} and {@code
+ * <p>Start with {@link dev.quoin.kv.spi.tls.Tls}. May depend on {@code dev.quoin.kv} and {@code
  * spi.runtime}.
  */
 @NullMarked

@@ -4,11 +4,11 @@ import dev.quoin.kv.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a trace that is under way. Thread-safe; neither blocks nor throws. What is told to one
- * that has ended goes nowhere.
+ * An operation in progress within a trace. Implementations must be thread-safe and must not block
+ * or throw. Calls after {@link #end} are ignored.
  */
 public interface Span {
-  /** Is not recorded. */
+  /** A span that records nothing. */
   Span NONE =
       new Span() {
         @Override
@@ -27,41 +27,42 @@ public interface Span {
         }
 
         @Override
-        public void failedAttempt(ErrorCode why) {}
+        public void failedAttempt(ErrorCode code) {}
 
         @Override
         public void end(@Nullable ErrorCode failure) {}
       };
 
-  /** On which side of a wire something is done. */
+  /** The role of a span in a remote call. */
   enum Kind {
-    /** Another process is asked. */
+    /** The span covers a request to another process. */
     CLIENT,
-    /** Another process has asked. */
+    /** The span covers the handling of a request from another process. */
     SERVER,
-    /** Neither. */
+    /** The span covers work within this process. */
     INTERNAL
   }
 
   /**
-   * Returns what others have to know to be parts of this: the W3C {@code traceparent} and, after a
-   * space, the {@code tracestate} if there is one. Null if they are not to be recorded.
+   * Returns the context to propagate to child spans: the W3C {@code traceparent}, followed by a
+   * space and the {@code tracestate} if there is one. Returns null if children should not be
+   * recorded.
    */
   @Nullable String context();
 
-  /** Tells something of it. Never a value, nor a key. */
+  /** Sets a string attribute. Never record a stored key or value in an attribute. */
   Span set(String attribute, String value);
 
-  /** Tells a number of it. */
+  /** Sets a numeric attribute. */
   Span set(String attribute, long value);
 
-  /** Tells that an attempt has failed, and another one is made. */
-  void failedAttempt(ErrorCode why);
+  /** Records that an attempt failed and will be retried. */
+  void failedAttempt(ErrorCode code);
 
   /**
-   * Ends it.
+   * Ends this span.
    *
-   * @param failure why it failed, or null if it did not
+   * @param failure the error code, or null on success
    */
   void end(@Nullable ErrorCode failure);
 }

@@ -3,25 +3,25 @@ package dev.quoin.kv.spi.trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who records spans: the parts of a trace, which may be in several processes. Module
- * kv-opentelemetry has one. Thread-safe; neither blocks nor throws.
+ * Creates the spans of a distributed trace. The kv-opentelemetry module provides an implementation.
+ * Implementations must be thread-safe and must not block or throw.
  */
 @FunctionalInterface
 public interface Tracer {
-  /** Records nothing. Where this is the tracer, nothing is done for one. */
+  /** A tracer that records nothing. Callers skip all tracing work when they have this instance. */
   Tracer NONE = (kind, name, parent) -> Span.NONE;
 
   /**
-   * Begins a span.
+   * Starts a span.
    *
-   * @param name what is done, in few words: spans of one name are compared with each other
-   * @param parent the {@link Span#context} of which it is a part; without one it is a part of what
-   *     the calling thread does, or begins a trace
-   * @return the span, or {@link Span#NONE} if it is not to be recorded
+   * @param name a short, low-cardinality name for the operation
+   * @param parent the {@link Span#context} of the parent span. If null, the span becomes a child of
+   *     the calling thread's current span, or starts a new trace.
+   * @return the span, or {@link Span#NONE} if it is not recorded
    */
   Span begin(Span.Kind kind, String name, @Nullable String parent);
 
-  /** Returns the same tracer, whose spans all have an attribute. */
+  /** Returns a tracer that adds the given attribute to every span. */
   default Tracer with(String attribute, String value) {
     return this == NONE
         ? NONE

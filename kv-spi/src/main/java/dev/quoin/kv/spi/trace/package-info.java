@@ -1,6 +1,6 @@
 /**
- * Where the parts of a call are told to, so that they can be seen as one trace: start at {@link
- * dev.quoin.kv.spi.trace.Tracer}. May use {@code dev.quoin.kv} only.
+ * The SPI for distributed tracing. Start with {@link dev.quoin.kv.spi.trace.Tracer}. May depend on
+ * {@code dev.quoin.kv} and {@code spi.message}.
  */
 @NullMarked
 package dev.quoin.kv.spi.trace;

@@ -27,17 +27,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt: remembers what it has read, and keeps what it writes. For one thread. */
+/** One attempt of a transaction function. It records reads and buffers writes. Not thread-safe. */
 final class RunningTransaction implements Transaction {
-  /** What is written and not committed has no version yet. */
-  private static final Version UNWRITTEN = new Version(0, 0);
+  /** The placeholder version of an entry that is written but not yet committed. */
+  private static final Version UNCOMMITTED = new Version(0, 0);
 
-  /** A single read is not checked again, so a pool that cannot order it has to reject it. */
+  /** A lone read is not validated at commit, so a pool that cannot linearize it must reject it. */
   private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE);
 
-  private record Place(String keyspace, Bytes key) {}
+  private record EntryId(String keyspace, Bytes key) {}
 
-  /** What is to become of an entry. */
+  /** A buffered write to one key. */
   private sealed interface Change {}
 
   private record Written(Bytes value, Expiry expiry) implements Change {}
@@ -47,76 +47,78 @@ final class RunningTransaction implements Transaction {
   private record Added(long delta) implements Change {}
 
   private final TransactionalStore store;
-  private final Map<Place, Optional<Entry>> found = new LinkedHashMap<>();
+  private final Map<EntryId, Optional<Entry>> reads = new LinkedHashMap<>();
   private final List<Check> ranges = new ArrayList<>();
-  private final Map<Place, Change> changes = new LinkedHashMap<>();
-  private boolean isOver;
+  private final Map<EntryId, Change> writes = new LinkedHashMap<>();
+  private boolean hasEnded;
 
   RunningTransaction(TransactionalStore store) {
     this.store = store;
   }
 
-  /** Forgets what it has written: only what was read counts. */
-  void giveUp() {
-    changes.clear();
+  /** Discards the buffered writes, so that the commit only validates the reads. */
+  void discardWrites() {
+    writes.clear();
   }
 
-  /** Ends it, and returns what is to be committed; null if there is nothing. */
+  /** Ends the attempt and returns its commit request, or null if no commit is needed. */
   Request.@Nullable Transact end() {
-    isOver = true;
+    hasEnded = true;
     List<Check> checks = new ArrayList<>(ranges);
-    found.forEach(
-        (place, entry) ->
+    reads.forEach(
+        (id, entry) ->
             checks.add(
                 new Check.Unchanged(
-                    place.keyspace(), place.key(), entry.map(Entry::version).orElse(null))));
+                    id.keyspace(), id.key(), entry.map(Entry::version).orElse(null))));
     List<Request> steps = new ArrayList<>();
-    changes.forEach((place, change) -> steps.add(step(place, change)));
-    // The read of a single entry was true at its own moment; a range may have many shards.
+    writes.forEach((id, change) -> steps.add(step(id, change)));
+    // A single linearizable read needs no validation. A range does, as it may span shards.
     return steps.isEmpty() && ranges.isEmpty() && checks.size() < 2
         ? null
         : new Request.Transact(checks, steps, List.of());
   }
 
-  private static Request step(Place place, Change change) {
+  private static Request step(EntryId id, Change change) {
     if (change instanceof Written written) {
-      return Transactions.put(place.keyspace(), place.key(), written.value(), written.expiry());
+      return Transactions.put(id.keyspace(), id.key(), written.value(), written.expiry());
     } else if (change instanceof Added added) {
-      return new Request.Update(place.keyspace(), place.key(), new Edit.Increment(added.delta()));
+      return new Request.Update(id.keyspace(), id.key(), new Edit.Increment(added.delta()));
     }
-    return new Request.Delete(place.keyspace(), place.key(), DeleteOptions.ALWAYS);
+    return new Request.Delete(id.keyspace(), id.key(), DeleteOptions.ALWAYS);
   }
 
   private void checkOpen() {
-    if (isOver) {
+    if (hasEnded) {
       throw new IllegalStateException(
-          "the transaction has ended (expected: only its function uses it)");
+          "the transaction has ended; use it only inside the function passed to transact");
     }
   }
 
   @Override
   public Optional<Entry> get(String keyspace, Bytes key) {
     checkOpen();
-    Place place = new Place(keyspace, key);
-    Change change = changes.get(place);
+    EntryId id = new EntryId(keyspace, key);
+    Change change = writes.get(id);
     if (change == null || change instanceof Added) {
-      Optional<Entry> entry = found.get(place);
+      Optional<Entry> entry = reads.get(id);
       if (entry == null) {
         entry = store.keyspace(keyspace).get(key, LINEARIZABLE);
-        found.put(place, entry);
+        reads.put(id, entry);
       }
-      return change == null ? entry : Optional.ofNullable(changed(key, change, entry.orElse(null)));
+      return change == null
+          ? entry
+          : Optional.ofNullable(applyWrite(key, change, entry.orElse(null)));
     }
-    return Optional.ofNullable(changed(key, change, null));
+    return Optional.ofNullable(applyWrite(key, change, null));
   }
 
-  /** Returns an entry as the transaction leaves it. */
-  private static @Nullable Entry changed(Bytes key, Change change, @Nullable Entry entry) {
+  /** Applies a buffered write to an entry. Returns null for a delete. */
+  private static @Nullable Entry applyWrite(Bytes key, Change change, @Nullable Entry entry) {
     if (change instanceof Written written) {
-      return new Entry(key, written.value(), UNWRITTEN);
+      return new Entry(key, written.value(), UNCOMMITTED);
     } else if (change instanceof Added added) {
       return new Entry(
-          key, sum(key, entry == null ? null : entry.value(), added.delta()), UNWRITTEN);
+          key, sum(key, entry == null ? null : entry.value(), added.delta()), UNCOMMITTED);
     }
     return null;
   }
@@ -134,16 +136,16 @@ final class RunningTransaction implements Transaction {
     checkOpen();
     Set<Bytes> unknown = new LinkedHashSet<>();
     for (Bytes key : keys) {
-      Place place = new Place(keyspace, key);
-      Change change = changes.get(place);
-      if (!found.containsKey(place) && (change == null || change instanceof Added)) {
+      EntryId id = new EntryId(keyspace, key);
+      Change change = writes.get(id);
+      if (!reads.containsKey(id) && (change == null || change instanceof Added)) {
         unknown.add(key);
       }
     }
     if (!unknown.isEmpty()) {
       Map<Bytes, Entry> read = store.keyspace(keyspace).getAll(unknown, LINEARIZABLE);
       unknown.forEach(
-          key -> found.put(new Place(keyspace, key), Optional.ofNullable(read.get(key))));
+          key -> reads.put(new EntryId(keyspace, key), Optional.ofNullable(read.get(key))));
     }
     Map<Bytes, Entry> entries = new LinkedHashMap<>();
     keys.forEach(key -> get(keyspace, key).ifPresent(entry -> entries.put(key, entry)));
@@ -157,31 +159,31 @@ final class RunningTransaction implements Transaction {
       return new Page(List.of(), null);
     }
     Page page = store.keyspace(keyspace).scan(scan.with(ReadOptions.DEFAULT));
-    KeyRange seen = seen(scan, page);
+    KeyRange covered = covered(scan, page);
     long digest = 0;
     TreeMap<Bytes, Entry> entries = new TreeMap<>();
     for (Entry entry : page.entries()) {
       digest += Check.digest(entry);
       entries.put(entry.key(), entry);
     }
-    ranges.add(new Check.RangeUnchanged(keyspace, seen, entries.size(), digest));
-    changes.forEach(
-        (place, change) -> {
-          if (place.keyspace().equals(keyspace) && seen.contains(place.key())) {
-            Entry entry = changed(place.key(), change, entries.get(place.key()));
+    ranges.add(new Check.RangeUnchanged(keyspace, covered, entries.size(), digest));
+    writes.forEach(
+        (id, change) -> {
+          if (id.keyspace().equals(keyspace) && covered.contains(id.key())) {
+            Entry entry = applyWrite(id.key(), change, entries.get(id.key()));
             if (entry == null) {
-              entries.remove(place.key());
+              entries.remove(id.key());
             } else {
               Bytes value = scan.isKeysOnly() ? Bytes.EMPTY : entry.value();
-              entries.put(place.key(), new Entry(place.key(), value, entry.version()));
+              entries.put(id.key(), new Entry(id.key(), value, entry.version()));
             }
           }
         });
-    return cut(scan, seen, entries);
+    return toPage(scan, covered, entries);
   }
 
-  /** Returns the part of the range that a page tells all of. */
-  private static KeyRange seen(Scan scan, Page page) {
+  /** Returns the part of the scan's range that the page covers completely. */
+  private static KeyRange covered(Scan scan, Page page) {
     KeyRange range = scan.range();
     Scan next = page.next();
     List<Entry> entries = page.entries();
@@ -199,8 +201,8 @@ final class RunningTransaction implements Transaction {
         : new KeyRange(range.from(), KeyRange.after(last));
   }
 
-  /** Makes a page of what is there now, which may be more or less than was read. */
-  private static Page cut(Scan scan, KeyRange seen, NavigableMap<Bytes, Entry> entries) {
+  /** Builds a page after the buffered writes have added or removed entries. */
+  private static Page toPage(Scan scan, KeyRange covered, NavigableMap<Bytes, Entry> entries) {
     List<Entry> inOrder =
         new ArrayList<>(scan.isReverse() ? entries.descendingMap().values() : entries.values());
     if (inOrder.size() >= scan.limit()) {
@@ -209,12 +211,12 @@ final class RunningTransaction implements Transaction {
     KeyRange range = scan.range();
     KeyRange rest =
         scan.isReverse()
-            ? new KeyRange(range.from(), seen.from())
-            : new KeyRange(seen.to(), range.to());
+            ? new KeyRange(range.from(), covered.from())
+            : new KeyRange(covered.to(), range.to());
     boolean isAll =
         scan.isReverse()
-            ? Objects.equals(seen.from(), range.from())
-            : Objects.equals(seen.to(), range.to());
+            ? Objects.equals(covered.from(), range.from())
+            : Objects.equals(covered.to(), range.to());
     long left = scan.limit() == Long.MAX_VALUE ? scan.limit() : scan.limit() - inOrder.size();
     return new Page(inOrder, isAll || rest.isEmpty() ? null : scan.within(rest).limit(left));
   }
@@ -222,20 +224,20 @@ final class RunningTransaction implements Transaction {
   @Override
   public void put(String keyspace, Bytes key, Bytes value, Expiry expiry) {
     checkOpen();
-    changes.put(new Place(keyspace, key), new Written(value, expiry));
+    writes.put(new EntryId(keyspace, key), new Written(value, expiry));
   }
 
   @Override
   public void delete(String keyspace, Bytes key) {
     checkOpen();
-    changes.put(new Place(keyspace, key), new Removed());
+    writes.put(new EntryId(keyspace, key), new Removed());
   }
 
   @Override
   public void increment(String keyspace, Bytes key, long delta) {
     checkOpen();
-    changes.merge(
-        new Place(keyspace, key), new Added(delta), (before, added) -> add(key, before, delta));
+    writes.merge(
+        new EntryId(keyspace, key), new Added(delta), (before, added) -> add(key, before, delta));
   }
 
   private static Change add(Bytes key, Change before, long delta) {

@@ -10,40 +10,41 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What transactions need of a store. Thread-safe. */
+/** The store operations that {@link Transactions} needs. Implementations must be thread-safe. */
 public interface TransactionalStore {
-  /** Returns a keyspace, whose reads are linearizable unless told otherwise. */
+  /** Returns the named keyspace, whose reads must be linearizable by default. */
   Keyspace keyspace(String name);
 
   /**
-   * Carries a request out. Blocks.
+   * Executes a transaction request atomically, blocking until it completes. A failed check is
+   * reported in the response, not as an exception.
    *
-   * @param nanos how long it may take
+   * @param nanos the time limit in nanoseconds
    */
   Response.Transacted commit(Request.Transact request, long nanos);
 
-  /**
-   * As {@link #commit}, without blocking the caller. By default a thread of {@code scheduler}
-   * blocks.
-   */
+  /** Runs {@link #commit} asynchronously, by default on a thread of {@code scheduler}. */
   default CompletableFuture<Response.Transacted> commitAsync(
       Request.Transact request, long nanos, Scheduler scheduler) {
     return CompletableFuture.supplyAsync(() -> commit(request, nanos), scheduler::execute);
   }
 
-  /** Waits so long, or less if the store is closed. */
+  /** Sleeps for the given time. May return early if the store is closed. */
   void pause(Duration time);
 
-  /** Waits for something that another transaction does, or so long, or less if interrupted. */
+  /**
+   * Waits until another transaction completes {@code event}, the time elapses or the thread is
+   * interrupted. The interrupt status is preserved.
+   */
   default void await(CompletableFuture<?> event, Duration atMost) {
     try {
       event.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      // Whoever waited looks what time it is.
+      // The caller checks its own deadline.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("nothing that is waited for here fails", e);
+      throw new IllegalStateException("the awaited event failed unexpectedly", e);
     }
   }
 }

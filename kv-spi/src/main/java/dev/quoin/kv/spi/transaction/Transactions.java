@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs transactions on a store: optimistically, so that nothing is held while a function runs. What
- * it has read is checked together with its writes, and if that is not true any more it runs again.
- * Thread-safe.
+ * Runs transactions with optimistic concurrency control. A function holds no locks while it runs.
+ * Its reads are validated atomically with its writes at commit, and it runs again if the validation
+ * fails. Thread-safe.
  */
 public final class Transactions {
   private static final long FIRST_PAUSE_NANOS = 500_000;
@@ -37,12 +37,12 @@ public final class Transactions {
   private final TransactionalStore store;
   private final Platform platform;
   private final Duration timeout;
-  private final Turns turns = new Turns();
+  private final ConflictQueues conflictQueues = new ConflictQueues();
 
   /**
-   * Makes what runs transactions.
+   * Creates a transaction runner for the given store.
    *
-   * @param timeout how long one may take, with all its attempts
+   * @param timeout the time limit for a transaction, including all its attempts
    */
   public Transactions(TransactionalStore store, Platform platform, Duration timeout) {
     this.store = store;
@@ -50,25 +50,25 @@ public final class Transactions {
     this.timeout = timeout;
   }
 
-  /** As {@link dev.quoin.kv.Kv#transact(Function)}. */
+  /** Implements {@link dev.quoin.kv.Kv#transact(Function)}. */
   public <T extends @Nullable Object> T run(Function<Transaction, T> work) {
     long end = platform.clock().nanos() + timeout.toNanos();
-    Turns.@Nullable Turn turn = null;
+    ConflictQueues.@Nullable Turn turn = null;
     Check conflict = null;
     try {
       for (int attempt = 0; ; attempt++) {
         RunningTransaction transaction = new RunningTransaction(store);
-        Supplier<T> ending = attempt(transaction, work);
+        Supplier<T> completion = attempt(transaction, work);
         conflict = end(transaction, end - platform.clock().nanos(), conflict);
         if (conflict == null) {
-          return ending.get();
+          return completion.get();
         }
         if (turn == null || !turn.isAt(conflict)) {
           if (turn != null) {
             turn.close();
           }
-          turn = turns.enter(conflict);
-          store.await(turn.come(), Duration.ofNanos(Math.max(0, end - platform.clock().nanos())));
+          turn = conflictQueues.enter(conflict);
+          store.await(turn.ready(), Duration.ofNanos(Math.max(0, end - platform.clock().nanos())));
         }
         pause(attempt, end, conflict);
       }
@@ -79,15 +79,15 @@ public final class Transactions {
     }
   }
 
-  /** Runs the function, and returns what that has come to if what it has read was true. */
+  /** Runs the function. The returned supplier yields its result or rethrows its exception. */
   private static <T extends @Nullable Object> Supplier<T> attempt(
       RunningTransaction transaction, Function<Transaction, T> work) {
     try {
       T result = work.apply(transaction);
       return () -> result;
     } catch (RuntimeException e) {
-      // What it has read may never have been there at one moment.
-      transaction.giveUp();
+      // Inconsistent reads may have caused the exception, so validate them before rethrowing.
+      transaction.discardWrites();
       return () -> {
         throw e;
       };
@@ -95,9 +95,9 @@ public final class Transactions {
   }
 
   /**
-   * Returns what has changed meanwhile, or null if the transaction has ended.
+   * Commits an attempt. Returns the check that failed, or null on success.
    *
-   * @param earlier what had changed the last time, if there was one
+   * @param earlier the check that failed in the previous attempt, if any
    */
   private @Nullable Check end(RunningTransaction transaction, long nanos, @Nullable Check earlier) {
     Request.Transact commit = transaction.end();
@@ -108,31 +108,30 @@ public final class Transactions {
       int failed = store.commit(commit, nanos).failedCheck();
       return failed == Response.Transacted.SUCCEEDED ? null : commit.checks().get(failed);
     } catch (KvException e) {
-      boolean isLate =
+      boolean isTimeout =
           e.code() == ErrorCode.DEADLINE_EXCEEDED && e.outcome() == Outcome.NOT_APPLIED;
-      throw isLate && earlier != null ? late(earlier, e) : e;
+      throw isTimeout && earlier != null ? conflictTimeout(earlier, e) : e;
     }
   }
 
-  /** Gives way to other processes, after the first attempt to nobody: it has had its turn. */
+  /** Sleeps for a random backoff to yield to other processes, except before the first retry. */
   private void pause(int attempt, long end, Check conflict) {
-    long most = attempt == 0 ? 1 : FIRST_PAUSE_NANOS << Math.min(attempt, MAX_DOUBLINGS);
-    long pause = Math.floorMod(platform.random().nextLong(), most);
+    long maxPause = attempt == 0 ? 1 : FIRST_PAUSE_NANOS << Math.min(attempt, MAX_DOUBLINGS);
+    long pause = Math.floorMod(platform.random().nextLong(), maxPause);
     if (platform.clock().nanos() + pause - end >= 0) {
-      throw late(conflict, null);
+      throw conflictTimeout(conflict, null);
     }
     if (pause > 0) {
       store.pause(Duration.ofNanos(pause));
     }
   }
 
-  private static KvException late(Check conflict, @Nullable KvException cause) {
+  private static KvException conflictTimeout(Check conflict, @Nullable KvException cause) {
     return new KvException(
         ErrorCode.CONFLICT,
         Outcome.NOT_APPLIED,
         name(conflict)
-            + ": others changed it in each attempt, until the time was up (expected: a moment"
-            + " without)",
+            + ": concurrent writes conflicted with every attempt until the transaction timed out",
         cause);
   }
 
@@ -143,7 +142,7 @@ public final class Transactions {
             .formatted(check.keyspace(), ((Check.RangeUnchanged) check).range());
   }
 
-  /** As {@link dev.quoin.kv.Kv#transact(TransactionRequest)}. */
+  /** Implements {@link dev.quoin.kv.Kv#transact(TransactionRequest)}. */
   public TransactionResult run(TransactionRequest request) {
     if (request.comparisons().isEmpty() && request.operations().isEmpty()) {
       return new TransactionResult(true, List.of());
@@ -151,7 +150,7 @@ public final class Transactions {
     return result(store.commit(message(request), timeout.toNanos()));
   }
 
-  /** Returns what a node is asked for a transaction, which must have a comparison or operation. */
+  /** Converts a request, which must have a comparison or an operation, to its protocol message. */
   public static Request.Transact message(TransactionRequest request) {
     List<Check> checks = new ArrayList<>();
     for (TransactionRequest.Comparison each : request.comparisons()) {
@@ -160,7 +159,7 @@ public final class Transactions {
     return new Request.Transact(checks, parts(request.operations()), parts(request.alternative()));
   }
 
-  /** Returns what the answer of a node says to whoever wanted the transaction. */
+  /** Converts a node's response to the result that the API returns. */
   public static TransactionResult result(Response.Transacted done) {
     List<Optional<Entry>> entries = new ArrayList<>();
     for (Response response : done.responses()) {

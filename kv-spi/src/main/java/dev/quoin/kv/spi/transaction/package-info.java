@@ -1,8 +1,8 @@
 /**
- * Transactions as functions, over any store that reads entries and commits at once.
+ * Optimistic transactions for any store that can read entries and commit a request atomically.
  *
- * <p>Start at {@link dev.quoin.kv.spi.transaction.Transactions}. May use {@code dev.quoin.kv},
- * {@code spi.message} and {@code spi.runtime}.
+ * <p>Start with {@link dev.quoin.kv.spi.transaction.Transactions}. May depend on {@code
+ * dev.quoin.kv}, {@code spi.message} and {@code spi.runtime}.
  */
 @NullMarked
 package dev.quoin.kv.spi.transaction;

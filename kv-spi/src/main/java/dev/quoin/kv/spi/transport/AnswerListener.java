@@ -4,18 +4,18 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * Is told what comes back of a call, by one thread of the transport at a time, which it must not
- * block. What it throws is logged and ends nothing but this call.
+ * Receives the responses to a call. Methods are called on transport threads, one at a time, and
+ * must not block. An exception from a method is logged and ends only this call.
  */
 public interface AnswerListener {
   /**
-   * Is told of an answer.
+   * Called for each response.
    *
-   * @param response the answer; never a {@link Response.Failed}
-   * @param last whether the call has ended with it
+   * @param response the response, which is never a {@link Response.Failed}
+   * @param last whether this response ends the call
    */
   void answered(Response response, boolean last);
 
-  /** Is told that the call has failed, and thereby ended. */
+  /** Called when the call fails, which ends it. */
   void failed(KvException failure);
 }

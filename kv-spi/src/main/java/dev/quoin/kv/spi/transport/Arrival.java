@@ -7,24 +7,28 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 
 /**
- * A request that came, and the way back for its answer.
+ * An incoming request with the means to respond to it.
  *
- * @param context its deadline is on the clock that the transport was made with
- * @param request the request; it and its bytes belong to the handler
- * @param responder is to be told exactly one end
+ * @param context the request's context, whose deadline uses the transport's clock
+ * @param request the request, which the handler owns, including its bytes
+ * @param responder must receive exactly one final response or failure
  */
 public record Arrival(RequestContext context, Request request, Responder responder) {
   private static final System.Logger LOG = System.getLogger(Arrival.class.getName());
 
-  /** Ends the call with what its handler has thrown; a write may have happened by then. */
+  /**
+   * Fails the call with an exception that its handler threw. Anything but a {@link KvException} is
+   * logged and reported as {@code INTERNAL}, with the outcome {@code IN_DOUBT} for a write.
+   */
   public void fail(Throwable thrown) {
     if (thrown instanceof KvException known) {
       responder.fail(known);
       return;
     }
-    LOG.log(System.Logger.Level.WARNING, "a request handler has failed", thrown);
+    LOG.log(System.Logger.Level.WARNING, "a request handler threw an unexpected exception", thrown);
     Outcome outcome = request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
     responder.fail(
-        new KvException(ErrorCode.INTERNAL, outcome, "the node has failed: " + thrown, thrown));
+        new KvException(
+            ErrorCode.INTERNAL, outcome, "internal error in the node: " + thrown, thrown));
   }
 }

@@ -1,17 +1,17 @@
 package dev.quoin.kv.spi.transport;
 
-/** A call under way, seen by the caller. Thread-safe, non-blocking. */
+/** The client's handle to a call in flight. Thread-safe and non-blocking. */
 public interface Call {
   /**
-   * Lets {@code answers} more answers of a stream come. A call begins with room for one, which is
-   * all a call without a stream needs; the node sends no more than it was let.
+   * Allows the node to send {@code responses} more responses of a stream. A call starts with credit
+   * for one response, so only streaming calls need this method.
    */
-  void request(int answers);
+  void request(int responses);
 
   /**
-   * Gives up: the listener is told CANCELLED, IN_DOUBT for a write that may have left, unless the
-   * call has ended; and the node is told that nobody waits any more. A write may happen all the
-   * same.
+   * Cancels the call if it has not ended, and notifies the node. The listener receives {@code
+   * CANCELLED}. A write that may have been sent has the outcome {@code IN_DOUBT} and may still take
+   * effect.
    */
   void cancel();
 }

@@ -6,28 +6,30 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calling end of a wire: makes connections to nodes. Thread-safe; owns the threads behind them.
- * Made once and shared by all connections of a client.
+ * The client side of a transport, which opens connections to nodes and owns their I/O threads. All
+ * connections of a client share one instance. Implementations must be thread-safe.
  */
 public interface ClientTransport extends AutoCloseable {
-  /** Returns the name of the wire, as in {@code --transport}: lower case, no spaces. */
+  /** Returns the name of the transport, as given to {@code --transport}: lower case, no spaces. */
   String name();
 
   /**
-   * Connects to a node and agrees with it on a version of the protocol. Does not block.
+   * Connects to a node and negotiates a protocol version. Does not block.
    *
-   * @param timeout how long that may take
-   * @return the connection, or a {@link dev.quoin.kv.KvException}, NOT_APPLIED: UNAVAILABLE if
-   *     nobody listens there, DEADLINE_EXCEEDED, UNSUPPORTED in one clear sentence if whoever
-   *     listens there speaks something else, CLOSED
+   * @param timeout the time limit for both steps
+   * @return a future for the connection. It fails with a {@link dev.quoin.kv.KvException} whose
+   *     outcome is {@code NOT_APPLIED}: {@code UNAVAILABLE} if nothing listens at the endpoint,
+   *     {@code UNSUPPORTED} with a clear message if the server uses another protocol, {@code
+   *     DEADLINE_EXCEEDED} or {@code CLOSED}.
    */
   CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout);
 
   /**
-   * Connects as {@link #connect(Endpoint, Duration)}, and tells the node who calls.
+   * Connects like {@link #connect(Endpoint, Duration)}, and authenticates with the given
+   * credentials.
    *
-   * @return the connection, or also UNAUTHENTICATED if the node does not take the credentials;
-   *     UNSUPPORTED if this wire has no room for any
+   * @return a future for the connection. It may also fail with {@code UNAUTHENTICATED} if the node
+   *     rejects the credentials, or {@code UNSUPPORTED} if this transport cannot send any.
    */
   default CompletableFuture<Connection> connect(
       Endpoint endpoint, Duration timeout, Credentials credentials) {
@@ -35,12 +37,12 @@ public interface ClientTransport extends AutoCloseable {
         ? connect(endpoint, timeout)
         : CompletableFuture.failedFuture(
             KvException.notApplied(
-                ErrorCode.UNSUPPORTED, "transport " + name() + " tells no node who calls"));
+                ErrorCode.UNSUPPORTED, "transport " + name() + " does not support authentication"));
   }
 
   /**
-   * Closes all connections; calls under way fail with CLOSED. Returns when the threads have ended.
-   * May be called twice.
+   * Closes all connections, fails calls in flight with {@code CLOSED}, and waits for the
+   * transport's threads to exit. Idempotent.
    */
   @Override
   void close();

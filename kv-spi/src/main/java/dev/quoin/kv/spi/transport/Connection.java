@@ -7,44 +7,46 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to one node on which any number of calls are under way at once. Thread-safe, non-blocking.
- * Requests leave in the order in which one thread made them; answers come in any order.
+ * A multiplexed connection to one node. Thread-safe and non-blocking. The requests of one thread
+ * are sent in order, but responses may arrive in any order.
  */
 public interface Connection extends AutoCloseable {
-  /** Returns where this leads. */
+  /** Returns the endpoint of the node. */
   Endpoint endpoint();
 
   /**
-   * Makes a call. Its listener is told exactly one end: a last answer or a failure; never within
-   * this method's own frame unless the call fails at once.
+   * Starts a call. The listener receives exactly one final event: a last response or a failure. It
+   * is invoked before this method returns only if the call fails immediately.
    *
-   * <p>At its deadline a call fails with DEADLINE_EXCEEDED, however silent the other side is. A
-   * failure is NOT_APPLIED where the request is a read, or certain not to have left this process or
-   * to have been refused by the node; otherwise a write is IN_DOUBT. When the connection breaks,
-   * all calls under way fail with UNAVAILABLE. Where no more calls can be made a call fails at
-   * once, NOT_APPLIED: with CLOSED after {@link #close}, else with UNAVAILABLE.
+   * <p>A call fails with {@code DEADLINE_EXCEEDED} at its deadline even if the node is
+   * unresponsive, and with {@code UNAVAILABLE} if the connection breaks. The outcome is {@code
+   * NOT_APPLIED} for a read, and for a write that certainly was not sent or was rejected by the
+   * node. Any other failed write is {@code IN_DOUBT}.
    *
-   * @param context goes with the request; its deadline is on the clock that the transport was made
-   *     with
-   * @param listener is told what comes back, on a thread of the transport, which it must not block
+   * <p>If the connection is not {@linkplain #isOpen open}, the call fails immediately as {@code
+   * NOT_APPLIED}, with {@code CLOSED} after {@link #close} and with {@code UNAVAILABLE} otherwise.
+   *
+   * @param context sent with the request; its deadline uses the transport's clock
+   * @param listener called on a transport thread, which it must not block
    */
   Call call(RequestContext context, Request request, AnswerListener listener);
 
-  /** Returns how many calls are under way. */
+  /** Returns the number of calls in flight. */
   int callsUnderWay();
 
-  /** Returns whether calls can be made: false once it is broken, closed or told to drain. */
+  /** Returns whether new calls are accepted: false once it is broken, closed or draining. */
   boolean isOpen();
 
   /**
-   * Returns what completes when no more calls can be made: with null after {@link #close} or when
-   * the node drains, else with what broke the connection. Calls under way may still be answered.
+   * Returns a future that completes when this connection stops accepting calls. Its value is null
+   * after {@link #close} or when the node drains, and otherwise the failure that broke the
+   * connection. Calls in flight may still receive responses.
    */
   CompletableFuture<@Nullable KvException> closed();
 
   /**
-   * Ends the connection: calls under way fail with CLOSED, writes among them IN_DOUBT. May be
-   * called twice; does not block.
+   * Closes the connection without blocking. Calls in flight fail with {@code CLOSED}, and writes
+   * among them have the outcome {@code IN_DOUBT}. Idempotent.
    */
   @Override
   void close();

@@ -5,26 +5,27 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How somebody proves who he is to a node: by name and password, or by a token that names him.
+ * The credentials with which a client authenticates: a user name and password, or a bearer token.
  *
- * @param name his name; empty for {@link #NONE} and with a token
- * @param password his password, or the token
+ * @param name the user name; empty for a token and for {@link #NONE}
+ * @param password the password or the token
  */
 public record Credentials(String name, String password) {
-  /** Those of somebody who does not say who he is. */
+  /** The credentials of an anonymous client. */
   public static final Credentials NONE = new Credentials("", "");
 
   private static final String BASIC = "Basic ";
   private static final String BEARER = "Bearer ";
 
-  /** Returns those of whom a JSON web token names. */
+  /** Returns credentials that consist of a JSON Web Token. */
   public static Credentials ofToken(String token) {
     return new Credentials("", token);
   }
 
   /**
-   * Returns what the header {@code authorization} of HTTP says: {@code Basic …} (RFC 7617) or
-   * {@code Bearer …} (RFC 6750); {@link #NONE} if it is missing or none of these.
+   * Parses an HTTP {@code Authorization} header with the scheme {@code Basic} (RFC 7617) or {@code
+   * Bearer} (RFC 6750). Returns {@link #NONE} if the header is null, is malformed or uses another
+   * scheme.
    */
   public static Credentials ofHeader(@Nullable String header) {
     return header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
@@ -32,12 +33,12 @@ public record Credentials(String name, String password) {
         : ofBasic(header);
   }
 
-  /** Returns the value of the header that {@link #ofHeader} reads. */
+  /** Returns these credentials as the value of an HTTP {@code Authorization} header. */
   public String toHeader() {
     return isToken() ? BEARER + password : toBasic();
   }
 
-  /** Returns what a header {@code Basic …} says; {@link #NONE} if it is missing or another one. */
+  /** Parses a {@code Basic} header value, returning {@link #NONE} for null or anything else. */
   public static Credentials ofBasic(@Nullable String header) {
     if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
       return NONE;
@@ -53,23 +54,23 @@ public record Credentials(String name, String password) {
     return colon < 0 ? NONE : new Credentials(both.substring(0, colon), both.substring(colon + 1));
   }
 
-  /** Returns the value of the header that {@link #ofBasic} reads. */
+  /** Returns these credentials as a {@code Basic} header value. */
   public String toBasic() {
     byte[] both = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
     return BASIC + Base64.getEncoder().encodeToString(both);
   }
 
-  /** Returns whether these are none. */
+  /** Returns whether these credentials are anonymous. */
   public boolean isNone() {
     return name.isEmpty() && password.isEmpty();
   }
 
-  /** Returns whether this is a token. */
+  /** Returns whether these credentials are a bearer token. */
   public boolean isToken() {
     return name.isEmpty() && !password.isEmpty();
   }
 
-  /** Returns the name only, as this may get into a log. */
+  /** Returns a description that omits the password or token, and so is safe to log. */
   @Override
   public String toString() {
     return isNone() ? "no credentials" : isToken() ? "a token" : "credentials of " + name;

@@ -4,15 +4,15 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 
 /**
- * Where somebody listens.
+ * A network host and port.
  *
- * @param host a name or an address; an IPv6 address without brackets
- * @param port the port; 0 to listen on any that is free
+ * @param host a host name or IP address; an IPv6 address has no brackets
+ * @param port the port, or 0 to listen on any free port
  */
 public record Endpoint(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
-  /** Refuses what cannot be an endpoint: INVALID_ARGUMENT. */
+  /** Creates an endpoint, throwing {@code INVALID_ARGUMENT} for an empty host or a bad port. */
   public Endpoint {
     if (host.isEmpty() || port < 0 || port > MAX_PORT) {
       throw malformed(host + ":" + port);
@@ -20,9 +20,9 @@ public record Endpoint(String host, int port) {
   }
 
   /**
-   * Returns the endpoint of {@code host:port}, or of {@code [address]:port} for IPv6.
+   * Parses {@code host:port}, or {@code [address]:port} for IPv6.
    *
-   * @throws KvException INVALID_ARGUMENT if the text is not of this form
+   * @throws KvException {@code INVALID_ARGUMENT} if the text is malformed
    */
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');

@@ -1,14 +1,14 @@
 package dev.quoin.kv.spi.transport;
 
-/** Who a node has found to be at the other end of a connection. */
+/** The authenticated identity of a client. */
 @FunctionalInterface
 public interface Identity {
-  /** The keyspace in which nodes keep whom they know: no data, and not to be emptied with it. */
+  /** The system keyspace that stores accounts. Commands that clear user data must skip it. */
   String ACCOUNTS = "quoin.security";
 
-  /** Whoever has not said who he is. */
+  /** The identity of an unauthenticated client. */
   Identity NOBODY = () -> "";
 
-  /** Returns his name, empty for {@link #NOBODY}. */
+  /** Returns the user name, which is empty for {@link #NOBODY}. */
   String name();
 }

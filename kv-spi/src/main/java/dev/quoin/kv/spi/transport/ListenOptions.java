@@ -5,22 +5,23 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to listen. Immutable; read as {@code ListenOptions.at(endpoint).maxConnections(100)}.
+ * Immutable options for a listener, for example {@code
+ * ListenOptions.at(endpoint).maxConnections(100)}.
  *
- * @param endpoint where; with port 0 any that is free
- * @param clusterId who is meant: a client that names another cluster is refused; empty to take
- *     whatever a client names
- * @param maxFrameBytes the longest request; a connection that sends a longer one is closed with an
- *     error; 20 MiB unless told otherwise
- * @param maxConnections how many connections are taken at once; further ones are told so and
- *     closed; 16,384 unless told otherwise
- * @param handshakeTimeout how long the first request of a connection may take to arrive, from its
- *     first byte; 10 seconds unless told otherwise. Whether somebody may stay who says nothing is
- *     the transport's to decide, as long as he takes no place that is needed
- * @param writeStallTimeout how long a connection may leave unread what was sent to it before it is
- *     closed; 30 seconds unless told otherwise
- * @param tls by which certificates TLS is spoken; null, as it is unless told otherwise, for none. A
- *     transport that has no TLS refuses it
+ * @param endpoint the address to bind; port 0 selects any free port
+ * @param clusterId the ID of this cluster, so that a client that expects another one is rejected;
+ *     empty to accept any ID
+ * @param maxFrameBytes the maximum request size, 20 MiB by default. A larger request closes its
+ *     connection with an error.
+ * @param maxConnections the maximum number of open connections, 16,384 by default. Further
+ *     connections receive an error and are closed.
+ * @param handshakeTimeout the time limit for a connection's first request, counted from its first
+ *     byte; 10 seconds by default. A transport may keep a connection that has sent nothing, as long
+ *     as no other client needs its slot.
+ * @param writeStallTimeout how long a client may leave responses unread before its connection is
+ *     closed; 30 seconds by default
+ * @param tls the TLS configuration, or null (the default) for plaintext. A transport without TLS
+ *     support rejects a non-null value.
  */
 public record ListenOptions(
     Endpoint endpoint,
@@ -30,10 +31,10 @@ public record ListenOptions(
     Duration handshakeTimeout,
     Duration writeStallTimeout,
     @Nullable Tls tls) {
-  /** The longest request unless told otherwise. */
+  /** The default maximum request size: 20 MiB. */
   public static final int DEFAULT_MAX_FRAME_BYTES = 20 << 20;
 
-  /** Refuses what makes no sense with an IllegalArgumentException. */
+  /** Creates options, throwing {@link IllegalArgumentException} unless all limits are positive. */
   public ListenOptions {
     positive("maxFrameBytes", maxFrameBytes);
     positive("maxConnections", maxConnections);
@@ -41,7 +42,7 @@ public record ListenOptions(
     positive("writeStallTimeout", writeStallTimeout.toNanos());
   }
 
-  /** Makes options without TLS. */
+  /** Creates options without TLS. */
   public ListenOptions(
       Endpoint endpoint,
       String clusterId,
@@ -65,7 +66,7 @@ public record ListenOptions(
     }
   }
 
-  /** Returns options to listen at an endpoint as one does unless told otherwise. */
+  /** Returns the default options for listening at an endpoint. */
   public static ListenOptions at(Endpoint endpoint) {
     return new ListenOptions(
         endpoint,
@@ -76,31 +77,31 @@ public record ListenOptions(
         Duration.ofSeconds(30));
   }
 
-  /** Returns the same options for the members of a cluster. */
+  /** Returns a copy of these options with the given cluster ID. */
   public ListenOptions clusterId(String id) {
     return new ListenOptions(
         endpoint, id, maxFrameBytes, maxConnections, handshakeTimeout, writeStallTimeout, tls);
   }
 
-  /** Returns the same options with another limit for requests. */
+  /** Returns a copy of these options with the given maximum request size. */
   public ListenOptions maxFrameBytes(int bytes) {
     return new ListenOptions(
         endpoint, clusterId, bytes, maxConnections, handshakeTimeout, writeStallTimeout, tls);
   }
 
-  /** Returns the same options with another limit for connections. */
+  /** Returns a copy of these options with the given connection limit. */
   public ListenOptions maxConnections(int connections) {
     return new ListenOptions(
         endpoint, clusterId, maxFrameBytes, connections, handshakeTimeout, writeStallTimeout, tls);
   }
 
-  /** Returns the same options with other patience: with new connections, and with slow readers. */
+  /** Returns a copy of these options with the given handshake and write-stall timeouts. */
   public ListenOptions timeouts(Duration handshake, Duration writeStall) {
     return new ListenOptions(
         endpoint, clusterId, maxFrameBytes, maxConnections, handshake, writeStall, tls);
   }
 
-  /** Returns the same options for a listener that speaks TLS only, or null for none. */
+  /** Returns a copy of these options that requires TLS, or uses plaintext if given null. */
   public ListenOptions tls(@Nullable Tls certificates) {
     return new ListenOptions(
         endpoint,

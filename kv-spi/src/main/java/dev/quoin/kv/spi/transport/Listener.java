@@ -2,23 +2,23 @@ package dev.quoin.kv.spi.transport;
 
 import java.time.Duration;
 
-/** Somebody who listens. Thread-safe. */
+/** A bound server socket and the connections it has accepted. Thread-safe. */
 public interface Listener extends AutoCloseable {
-  /** Returns where, with the port that was chosen. */
+  /** Returns the bound endpoint, with the actual port if port 0 was requested. */
   Endpoint endpoint();
 
-  /** Returns how many connections there are. */
+  /** Returns the number of open connections. */
   int connections();
 
   /**
-   * Takes no more connections, tells those there are to make no more calls, lets what is under way
-   * be answered, and closes. Blocks for at most {@code timeout}.
+   * Shuts down gracefully: stops accepting connections, notifies clients to send no more calls,
+   * waits up to {@code timeout} for calls in flight, and then closes.
    *
-   * @return whether everything under way was answered in time
+   * @return whether all calls in flight finished in time
    */
   boolean drain(Duration timeout);
 
-  /** Closes everything at once; returns when the port is free. May be called twice. */
+  /** Closes all connections at once and waits for the port to be free. Idempotent. */
   @Override
   void close();
 }

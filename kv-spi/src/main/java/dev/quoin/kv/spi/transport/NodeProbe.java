@@ -1,13 +1,13 @@
 package dev.quoin.kv.spi.transport;
 
 /**
- * How the node behind a wire is doing, for a wire over which machines look after it, such as HTTP.
- * Thread-safe; does not block.
+ * Exposes a node's readiness and metrics to transports that serve monitoring endpoints, such as
+ * HTTP. Thread-safe and non-blocking.
  */
 public interface NodeProbe {
-  /** Returns whether requests can be carried out now: an orchestrator sends none else. */
+  /** Returns whether the node can serve requests now, as for a Kubernetes readiness probe. */
   boolean isReady();
 
-  /** Returns the node's metrics in the text format of Prometheus; empty if it has none. */
+  /** Returns the node's metrics in Prometheus text format, or an empty string if it has none. */
   String metrics();
 }

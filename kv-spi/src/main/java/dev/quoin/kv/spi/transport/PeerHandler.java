@@ -2,17 +2,15 @@ package dev.quoin.kv.spi.transport;
 
 import dev.quoin.kv.Bytes;
 
-/**
- * Who hears other nodes. Thread-safe; called on a thread of the transport, which must not block.
- */
+/** Receives messages from other nodes, on transport threads. Must be thread-safe and not block. */
 @FunctionalInterface
 public interface PeerHandler {
   /**
-   * Is told a message. Those of one link come in their order.
+   * Handles one message. The messages of one link arrive in order.
    *
-   * @param node the name of the node that sent it
-   * @param group who is meant
-   * @param payload the message; belongs to the handler
+   * @param node the name of the sending node
+   * @param group the number of the destination group on this node
+   * @param payload the message, which the handler owns
    */
   void received(String node, long group, Bytes payload);
 }

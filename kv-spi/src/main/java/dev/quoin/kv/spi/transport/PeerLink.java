@@ -4,34 +4,33 @@ import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to another node for messages of one kind; heartbeats and bulk have a link each. Messages
- * arrive in the order in which they were sent, at most once, or not at all. Thread-safe,
- * non-blocking.
+ * A one-way channel to another node. Heartbeats and bulk data use separate links. Messages are
+ * delivered in order and at most once, and may be lost. Thread-safe and non-blocking.
  */
 public interface PeerLink extends AutoCloseable {
   /**
-   * Sends a message, or drops it where there is no connection or too much waits for it already.
+   * Sends a message, or drops it if the link is disconnected or its send queue is full.
    *
-   * @param group who is meant, on the other node
-   * @param payload the message, in the form that group understands
-   * @return false if it was dropped here
+   * @param group the number of the destination group on the other node
+   * @param payload the encoded message
+   * @return false if the message was dropped locally; true does not guarantee delivery
    */
   boolean send(long group, Bytes payload);
 
-  /** Returns whether there is a connection now, as far as that can be told at once. */
+  /** Returns whether the link is currently connected, as far as is known without blocking. */
   default boolean isConnected() {
     return true;
   }
 
   /**
-   * Returns why the last handshake failed, for example because of a certificate; null if it did
-   * not, or if the other node was merely unreachable.
+   * Returns why the last handshake failed, such as a rejected certificate. Returns null if it did
+   * not fail, or if the other node was merely unreachable.
    */
   default @Nullable String problem() {
     return null;
   }
 
-  /** Ends the link; what was not sent is dropped. May be called twice; does not block. */
+  /** Closes the link without blocking, and drops any unsent messages. Idempotent. */
   @Override
   void close();
 }

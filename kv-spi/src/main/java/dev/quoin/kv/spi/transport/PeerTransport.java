@@ -1,28 +1,27 @@
 package dev.quoin.kv.spi.transport;
 
 /**
- * What nodes say to each other: one-way messages that may be lost, on a listener and threads of
- * their own, so that clients never hold them up. Thread-safe; owns its threads.
+ * The transport between nodes, which carries one-way messages that may be lost. It has its own
+ * listener and threads, so client traffic cannot delay it. Implementations must be thread-safe.
  */
 public interface PeerTransport extends AutoCloseable {
   /**
-   * Begins to listen to other nodes; on return their links are taken.
+   * Starts listening for other nodes. Links are accepted as soon as this method returns.
    *
-   * @throws dev.quoin.kv.KvException IN_USE, INVALID_ARGUMENT, IO_ERROR as {@link
-   *     ServerTransport#listen}
+   * @throws dev.quoin.kv.KvException for the same reasons as {@link ServerTransport#listen}
    */
   Listener listen(ListenOptions options, PeerHandler handler);
 
   /**
-   * Returns a link to another node, which connects when it is first used and again whenever the
-   * connection breaks, with growing pauses.
+   * Returns a link to another node. The link connects on first use, and reconnects with backoff
+   * whenever its connection breaks.
    *
-   * @param clusterId the cluster both belong to; a node of another one refuses the link
-   * @param self the name of the node that speaks
+   * @param clusterId the ID of this cluster; a node of another cluster rejects the link
+   * @param self the name of this node
    */
   PeerLink link(Endpoint endpoint, String clusterId, String self);
 
-  /** Closes links and listeners; returns when the threads have ended. May be called twice. */
+  /** Closes all links and listeners, and waits for the transport's threads to exit. Idempotent. */
   @Override
   void close();
 }

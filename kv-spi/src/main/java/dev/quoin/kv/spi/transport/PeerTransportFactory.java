@@ -6,23 +6,25 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.tls.Tls;
 
 /**
- * Makes the wire between nodes by name. Found by {@link java.util.ServiceLoader}, or handed in.
- * Whoever knows the wire at compile time makes it with its own typed options instead.
+ * Creates the peer transport that a node's configuration names. Discovered through {@link
+ * java.util.ServiceLoader} or supplied explicitly. Code that knows its transport at compile time
+ * should create it directly with typed options instead.
  */
 public interface PeerTransportFactory {
-  /** Returns the name of the wire, as in a node's configuration: lower case, no spaces. */
+  /** Returns the transport's name in the node configuration: lower case, no spaces. */
   String name();
 
-  /** Makes a transport, which is the caller's to close. */
+  /** Creates a plaintext transport. The caller must close it. */
   PeerTransport create(Platform platform);
 
   /**
-   * Makes a transport that speaks TLS, and to nobody without a certificate of the authority.
+   * Creates a transport that uses mutual TLS and accepts only peers certified by the CA.
    *
-   * @throws KvException UNSUPPORTED if this wire has no TLS
+   * @throws KvException {@code UNSUPPORTED} if this transport does not support TLS
    */
   default PeerTransport create(Platform platform, Tls tls) {
     throw KvException.notApplied(
-        ErrorCode.UNSUPPORTED, "wire " + name() + " has no TLS between nodes (expected: netty)");
+        ErrorCode.UNSUPPORTED,
+        "transport " + name() + " does not support TLS between nodes; use netty");
   }
 }

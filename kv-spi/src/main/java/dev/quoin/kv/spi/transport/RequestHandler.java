@@ -8,26 +8,28 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Who answers requests. Thread-safe. */
+/** Handles the requests that a server transport receives. Implementations must be thread-safe. */
 @FunctionalInterface
 public interface RequestHandler {
   /**
-   * Takes a request and sees to it that its responder is told exactly one end, now or later, here
-   * or on another thread. Called on a thread of the transport, for the requests of one connection
-   * in the order in which they came; whether it may block is between the handler and whoever made
-   * it: while it does, the connections of that thread wait.
+   * Handles a request. The handler must give the responder exactly one final response or failure,
+   * which it may do later and from any thread.
    *
-   * @param context its deadline is on the clock that the transport was made with
-   * @param request the request; it and its bytes belong to the handler
+   * <p>This method is called on a transport thread, in arrival order for each connection. Blocking
+   * is allowed, but it stalls every connection of that thread.
+   *
+   * @param context the request's context, whose deadline uses the transport's clock
+   * @param request the request, which the handler owns, including its bytes
    */
   void handle(RequestContext context, Request request, Responder responder);
 
   /**
-   * Takes requests that came together on one connection, in the order in which they came: as {@link
-   * #handle} takes each of them, but a handler that hands them to another thread may do so once for
-   * several. Throws nothing: what goes wrong with one is told to its responder.
+   * Handles requests that arrived together on one connection, in order. This is equivalent to
+   * calling {@link #handle} for each, but lets a handler pass them all to another thread at once.
+   * It must not throw; a failure goes to the responder of the affected request.
    *
-   * @param arrivals for the time of this call; what is in it belongs to the handler
+   * @param arrivals the requests. The list is valid only during this call, but the handler owns its
+   *     elements.
    */
   default void handleAll(List<Arrival> arrivals) {
     for (Arrival arrival : arrivals) {
@@ -39,46 +41,47 @@ public interface RequestHandler {
     }
   }
 
-  /** Returns whether those who make requests have to say who they are, by {@link #identify}. */
+  /** Returns whether clients must authenticate through {@link #identify}. */
   default boolean asksForIdentity() {
     return false;
   }
 
   /**
-   * Finds out who makes requests; the transport tells it of each by {@link Responder#identity}.
-   * Does not block.
+   * Authenticates a client without blocking. The transport then reports the result for each of the
+   * client's requests through {@link Responder#identity}.
    *
-   * @param client from where the caller comes, as {@link Responder#client}
-   * @return who it is, or a {@link dev.quoin.kv.KvException}, NOT_APPLIED: UNAUTHENTICATED if the
-   *     credentials are not right; UNAVAILABLE, OVERLOADED if that cannot be told now
+   * @param client the client's address, as in {@link Responder#client}
+   * @return a future for the identity. It fails with a {@link dev.quoin.kv.KvException} whose
+   *     outcome is {@code NOT_APPLIED}: {@code UNAUTHENTICATED} for invalid credentials, or {@code
+   *     UNAVAILABLE} or {@code OVERLOADED} if they cannot be checked now.
    */
   default CompletableFuture<Identity> identify(Credentials credentials, String client) {
     return CompletableFuture.completedFuture(Identity.NOBODY);
   }
 
   /**
-   * Returns who somebody is that has shown a certificate which an authority of the listener vouches
-   * for, until he says more by {@link #identify}.
+   * Returns the identity for a client certificate that the listener has verified against its CA. It
+   * applies until the client authenticates through {@link #identify}.
    *
-   * @param client from where he comes, as {@link Responder#client}
+   * @param client the client's address, as in {@link Responder#client}
    */
   default Identity identifyCertificate(X509Certificate certificate, String client) {
     return Identity.NOBODY;
   }
 
   /**
-   * Returns why a caller may not make a request, without making it, or null if it may. A command
-   * that takes several requests asks first, so that it is never rejected halfway. A rejection is
-   * audited.
+   * Checks whether a client may make a request, without executing it. A command that needs several
+   * requests checks them all first, so that it is never rejected halfway. Rejections are audited.
    *
-   * @param client where the caller comes from, as {@link Responder#client}
+   * @param client the client's address, as in {@link Responder#client}
+   * @return the rejection, or null if the request is allowed
    */
   default @Nullable KvException authorize(Identity who, String client, Request request) {
     return null;
   }
 
   /**
-   * Is told that a transport has rejected a command because the caller is not authenticated.
+   * Called when a transport has itself rejected a command from an unauthenticated client.
    *
    * @param command the command's name in the transport's protocol
    */

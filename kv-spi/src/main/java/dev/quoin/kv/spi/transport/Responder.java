@@ -4,15 +4,16 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * The way back to whoever made a request. Non-blocking; for any thread, one at a time. What is said
- * after the end, or when nobody waits any more, goes nowhere.
+ * Sends the responses to one request back to the client. Methods do not block, and may be called
+ * from any thread, but not concurrently. Responses are discarded once the call has ended or been
+ * cancelled.
  */
 public interface Responder {
   /**
-   * Sends an answer.
+   * Sends a response.
    *
-   * @param response the answer; its bytes must not change any more
-   * @param last whether the call ends with it
+   * @param response the response, whose bytes must not be modified afterwards
+   * @param last whether this response ends the call
    */
   void answer(Response response, boolean last);
 
@@ -20,64 +21,59 @@ public interface Responder {
   void fail(KvException failure);
 
   /**
-   * Returns whether another answer of a stream may be sent now: the caller has let it come, and
-   * what was sent before does not pile up here. False when nobody waits any more. One answer may
-   * always be sent.
+   * Returns whether another response of a stream may be sent now: the client has requested it, and
+   * earlier responses are not backed up. Returns false once the call is cancelled. The first
+   * response may always be sent.
    */
   boolean isReady();
 
   /**
-   * Has {@code task} run, on a thread of the transport, each time {@link #isReady} turns true, and
-   * once more when the caller gives up or goes away, so that a stream which waits for room learns
-   * that none will come. Of a deadline that passes it is not told. To be set before the first
-   * answer, once.
+   * Registers a task that runs on a transport thread each time {@link #isReady} becomes true. It
+   * also runs when the client cancels or disconnects, so that a waiting stream can end, but not
+   * when the deadline passes. Call this at most once, before the first response.
    */
   void onReady(Runnable task);
 
-  /** Returns whether nobody waits any more: cancelled, past its deadline or disconnected. */
+  /** Returns whether the client has cancelled or disconnected, or the deadline has passed. */
   boolean isCancelled();
 
   /**
-   * Runs a task, here and now, and has what is said meanwhile on this one's connection go together
-   * when it is done, at the latest. Unlike everything else here it may be called on any number of
-   * threads at a time.
+   * Runs a task on the calling thread, and batches the responses sent on this connection meanwhile
+   * so that they are flushed by the time the task ends. Unlike the other methods, this one may be
+   * called concurrently.
    */
   default void together(Runnable task) {
     task.run();
   }
 
-  /**
-   * Returns from where the request came, as far as the transport can tell clients apart: the
-   * address of the host, or an empty text.
-   */
+  /** Returns the client's host address, or an empty string if it is unknown. */
   default String client() {
     return "";
   }
 
-  /** Returns what the caller speaks, such as {@code resp}; an empty text if that is not known. */
+  /** Returns the name of the client's protocol, such as {@code resp}, or an empty string. */
   default String wire() {
     return "";
   }
 
-  /** Returns who made the request, as {@link RequestHandler#identify} has found. */
+  /** Returns the client's identity, as determined by {@link RequestHandler#identify}. */
   default Identity identity() {
     return Identity.NOBODY;
   }
 
   /**
-   * Returns whether a request that came without a trace begins one. Not where Quoin's own clients
-   * ask, who send none for what is not to be recorded.
+   * Returns whether a request without a trace context should start a new trace. This is false for
+   * Quoin's own clients, which omit the context from calls that are not sampled.
    */
   default boolean beginsTrace() {
     return false;
   }
 
   /**
-   * Returns for how long the request has waited by now, at least, what it waited in the transport
-   * before it was handed on included: so that who is late to read still knows whom it is late for.
-   * 0 where the transport cannot tell.
+   * Returns a lower bound on how long the request has waited, or 0 if unknown. It includes time
+   * spent queued in the transport, so that an overloaded node can detect stale requests.
    *
-   * @param nowNanos the time on the clock that the transport was made with
+   * @param nowNanos the current time on the transport's clock
    */
   default long waitedNanos(long nowNanos) {
     return 0;

@@ -1,27 +1,27 @@
 package dev.quoin.kv.spi.transport;
 
-/** The answering end of a wire. Thread-safe. */
+/** The server side of a transport. Implementations must be thread-safe. */
 public interface ServerTransport {
-  /** Returns the name of the wire, as in a node's configuration: lower case, no spaces. */
+  /** Returns the transport's name in the node configuration: lower case, no spaces. */
   String name();
 
-  /** Returns whether {@link ListenOptions#tls} is heeded; else nobody may ask for it. */
+  /** Returns whether this transport supports {@link ListenOptions#tls}; if not, it must be null. */
   default boolean hasTls() {
     return false;
   }
 
   /**
-   * Begins to listen; on return connections are taken.
+   * Starts listening. Connections are accepted as soon as this method returns.
    *
-   * @param handler is handed every request
-   * @throws dev.quoin.kv.KvException IN_USE if somebody else listens there, INVALID_ARGUMENT if
-   *     there is no such address here, IO_ERROR
+   * @param handler receives every request
+   * @throws dev.quoin.kv.KvException {@code IN_USE} if the port is taken, {@code INVALID_ARGUMENT}
+   *     if the address does not belong to this machine, or {@code IO_ERROR}
    */
   Listener listen(ListenOptions options, RequestHandler handler);
 
   /**
-   * Begins to listen, as {@link #listen(ListenOptions, RequestHandler)}, on a wire that may also
-   * tell how the node is doing.
+   * Starts listening like {@link #listen(ListenOptions, RequestHandler)}, with a probe for
+   * transports that serve readiness and metrics. By default the probe is ignored.
    */
   default Listener listen(ListenOptions options, RequestHandler handler, NodeProbe node) {
     return listen(options, handler);

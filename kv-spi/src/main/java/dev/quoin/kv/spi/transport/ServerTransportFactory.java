@@ -4,22 +4,22 @@ import dev.quoin.kv.spi.runtime.Platform;
 import java.util.Map;
 
 /**
- * Makes the answering end of one wire by name, for a node that learns from its configuration which
- * wires it is to speak. Found by {@link java.util.ServiceLoader}, or handed in. Whoever knows the
- * wire at compile time makes it with its own typed options instead.
+ * Creates a server transport that a node's configuration names. Discovered through {@link
+ * java.util.ServiceLoader} or supplied explicitly. Code that knows its transport at compile time
+ * should create it directly with typed options instead.
  */
 public interface ServerTransportFactory {
-  /** Returns the name of the wire, as in a node's configuration: lower case, no spaces. */
+  /** Returns the transport's name in the node configuration: lower case, no spaces. */
   String name();
 
   /**
-   * Makes a transport, which takes no resources before its first {@link ServerTransport#listen} and
-   * lets go of them when its last listener is closed.
+   * Creates a transport. It must acquire no resources before its first {@link
+   * ServerTransport#listen}, and must release them when its last listener closes.
    *
-   * @param platform its clock is the one on which the deadlines of requests are
-   * @param settings settings of this wire by name; what is left out has its default
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT for an unknown setting or value, with what
-   *     was expected
+   * @param platform supplies the clock for request deadlines
+   * @param settings transport-specific settings by name; omitted settings keep their defaults
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} for an unknown setting or an invalid
+   *     value
    */
   ServerTransport create(Platform platform, Map<String, String> settings);
 }

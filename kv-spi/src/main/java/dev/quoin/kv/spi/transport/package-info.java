@@ -1,10 +1,11 @@
 /**
- * The contract of a wire between a client and a node, and between nodes.
+ * The SPI for network transports, both between clients and nodes and among nodes.
  *
- * <p>Start at {@link dev.quoin.kv.spi.transport.ClientTransport} and {@link
- * dev.quoin.kv.spi.transport.ServerTransport}; {@link dev.quoin.kv.spi.transport.PeerTransport} is
- * what nodes say to each other. May use {@code dev.quoin.kv}, {@code spi.message} and {@code
- * spi.runtime}. {@code TransportTck} in kv-tck is this contract as tests.
+ * <p>Start with {@link dev.quoin.kv.spi.transport.ClientTransport} and {@link
+ * dev.quoin.kv.spi.transport.ServerTransport}, or with {@link
+ * dev.quoin.kv.spi.transport.PeerTransport} for traffic among nodes. {@code TransportTck} in kv-tck
+ * tests an implementation. May depend on {@code dev.quoin.kv}, {@code spi.message}, {@code
+ * spi.runtime} and {@code spi.tls}.
  */
 @NullMarked
 package dev.quoin.kv.spi.transport;

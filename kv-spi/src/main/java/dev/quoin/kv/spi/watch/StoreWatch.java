@@ -22,15 +22,16 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch on a store that is asked again and again, each time from where the last answer ended: so
- * that it goes on whatever happens to nodes and connections, and nothing comes that has no room.
+ * A {@link Watch} that long-polls its store, starting each request where the previous response
+ * ended. The watch therefore survives node and connection failures, and fetches changes only as
+ * fast as its consumer takes them.
  */
 public final class StoreWatch implements Watch {
-  /** How long a store is to wait for a change before it says that there is none. */
-  static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  /** The maximum time that the store holds a poll open before returning an empty response. */
+  static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   private final WatchableStore store;
   private final Platform platform;
@@ -38,20 +39,20 @@ public final class StoreWatch implements Watch {
   private final KeyRange range;
   private final boolean previous;
 
-  /** What was answered and not handed over; with the rest for the one who reads. */
-  private final Queue<Change> told = new ArrayDeque<>();
+  /** Fetched but undelivered changes. Only the consumer accesses this and the next four fields. */
+  private final Queue<Change> buffer = new ArrayDeque<>();
 
-  /** How far the answers have come. */
-  private WatchToken asked;
+  /** The position after the last fetched change, where the next poll starts. */
+  private WatchToken fetchedUpTo;
 
-  /** What was handed over last, if more of its answer is left. */
+  /** The last delivered change, or null if the buffer has been drained since. */
   private @Nullable Change last;
 
-  /** How far the watch had come before that. */
-  private WatchToken reached;
+  /** The position at which the buffer was last empty. */
+  private WatchToken deliveredUpTo;
 
   private Duration pause = FIRST_PAUSE;
-  private volatile @Nullable CompletableFuture<Response.Changes> question;
+  private volatile @Nullable CompletableFuture<Response.Changes> pendingPoll;
   private volatile @Nullable WatchSubscription subscription;
   private volatile boolean closed;
 
@@ -66,11 +67,12 @@ public final class StoreWatch implements Watch {
     this.keyspace = keyspace;
     this.range = range;
     this.previous = options.isWithPrevious();
-    this.asked = options.token().isEmpty() ? WatchToken.NOW : WatchToken.parse(options.token());
-    this.reached = asked;
+    this.fetchedUpTo =
+        options.token().isEmpty() ? WatchToken.NOW : WatchToken.parse(options.token());
+    this.deliveredUpTo = fetchedUpTo;
   }
 
-  /** Begins a watch, as {@link dev.quoin.kv.Keyspace#watch(KeyRange, WatchOptions)}. */
+  /** Opens a watch; implements {@link dev.quoin.kv.Keyspace#watch(KeyRange, WatchOptions)}. */
   public static Watch begin(
       WatchableStore store,
       Platform platform,
@@ -78,66 +80,66 @@ public final class StoreWatch implements Watch {
       KeyRange range,
       WatchOptions options) {
     StoreWatch watch = new StoreWatch(store, platform, keyspace, range, options);
-    watch.take(store.await(store.ask(watch.request(Duration.ZERO))));
+    watch.accept(store.await(store.ask(watch.request(Duration.ZERO))));
     return watch;
   }
 
   private Request.Watch request(Duration wait) {
-    Bytes token = asked.encode();
+    Bytes token = fetchedUpTo.encode();
     return new Request.Watch(keyspace, range, token, previous, (int) wait.toMillis());
   }
 
-  /** Takes the answer to the last question. */
-  void take(Response.Changes answer) {
-    told.addAll(ToldChanges.of(asked, answer));
-    asked = asked.after(answer);
+  /** Buffers the changes in the response to the last poll. */
+  void accept(Response.Changes response) {
+    buffer.addAll(ToldChanges.of(fetchedUpTo, response));
+    fetchedUpTo = fetchedUpTo.after(response);
     pause = FIRST_PAUSE;
-    reached = told.isEmpty() ? asked : reached;
+    deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;
   }
 
-  /** Returns a change that is there, or null. */
+  /** Removes and returns the next buffered change, or null if the buffer is empty. */
   @Nullable Change poll() {
-    Change next = told.poll();
-    last = told.isEmpty() ? null : next;
-    reached = told.isEmpty() ? asked : reached;
+    Change next = buffer.poll();
+    last = buffer.isEmpty() ? null : next;
+    deliveredUpTo = buffer.isEmpty() ? fetchedUpTo : deliveredUpTo;
     return next;
   }
 
   @Override
-  public Optional<Change> next(Duration time) {
-    return await(time) ? Optional.ofNullable(poll()) : Optional.empty();
+  public Optional<Change> next(Duration timeout) {
+    return await(timeout) ? Optional.ofNullable(poll()) : Optional.empty();
   }
 
-  /** Waits for a change, which is left here; returns whether there is one. */
+  /** Waits until a change is buffered, without consuming it. Returns false on timeout or close. */
   private boolean await(Duration time) {
     long end = platform.clock().nanos() + Arguments.nanos(time);
-    KvException setback = null;
-    boolean hasAsked = false;
+    KvException lastFailure = null;
+    boolean hasPolled = false;
     while (!closed) {
-      if (!told.isEmpty()) {
+      if (!buffer.isEmpty()) {
         return true;
       }
       long left = end - platform.clock().nanos();
-      if (left <= 0 && hasAsked) {
-        if (setback != null) {
-          throw setback;
+      if (left <= 0 && hasPolled) {
+        if (lastFailure != null) {
+          throw lastFailure;
         }
         return false;
       }
-      hasAsked = true;
+      hasPolled = true;
       try {
-        take(store.await(ask(Duration.ofNanos(Math.max(0, left)))));
-        setback = null;
+        accept(store.await(sendPoll(Duration.ofNanos(Math.max(0, left)))));
+        lastFailure = null;
       } catch (CancellationException e) {
-        // Only close() gives questions up.
+        // Only close() cancels a poll.
         return false;
       } catch (KvException e) {
         if (closed) {
           return false;
         }
-        Duration nap = pauseAfter(e);
-        setback = e;
-        store.pause(nap.toNanos() < left ? nap : Duration.ofNanos(Math.max(1, left)));
+        Duration backoff = pauseAfter(e);
+        lastFailure = e;
+        store.pause(backoff.toNanos() < left ? backoff : Duration.ofNanos(Math.max(1, left)));
       }
     }
     return false;
@@ -145,7 +147,7 @@ public final class StoreWatch implements Watch {
 
   private boolean awaitOrRetry() {
     try {
-      return await(LONGEST_WAIT);
+      return await(MAX_WAIT);
     } catch (KvException e) {
       if (e.code().isRetryable()) {
         return false;
@@ -154,31 +156,31 @@ public final class StoreWatch implements Watch {
     }
   }
 
-  /** Asks for what comes next. */
-  CompletableFuture<Response.Changes> ask(Duration time) {
-    Duration wait = time.compareTo(LONGEST_WAIT) < 0 ? time : LONGEST_WAIT;
+  /** Sends a poll for the next changes. */
+  CompletableFuture<Response.Changes> sendPoll(Duration time) {
+    Duration wait = time.compareTo(MAX_WAIT) < 0 ? time : MAX_WAIT;
     CompletableFuture<Response.Changes> next = store.ask(request(wait));
-    question = next;
+    pendingPoll = next;
     if (closed) {
       next.cancel(true);
     }
     return next;
   }
 
-  /** Returns how long to wait before the same is asked again; throws what is no use to repeat. */
+  /** Returns the backoff before retrying a failed poll, or rethrows a failure that is permanent. */
   Duration pauseAfter(KvException failure) {
     if (!failure.code().isRetryable()) {
       throw failure;
     }
     Duration now = pause;
-    pause = now.multipliedBy(2).compareTo(LONGEST_PAUSE) < 0 ? now.multipliedBy(2) : LONGEST_PAUSE;
+    pause = now.multipliedBy(2).compareTo(MAX_PAUSE) < 0 ? now.multipliedBy(2) : MAX_PAUSE;
     return now;
   }
 
   @Override
   public String token() {
     Change change = last;
-    return change == null ? reached.text() : change.token();
+    return change == null ? deliveredUpTo.text() : change.token();
   }
 
   @Override
@@ -186,11 +188,11 @@ public final class StoreWatch implements Watch {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
-        boolean isThere = false;
-        while (!isThere && !closed) {
-          isThere = awaitOrRetry();
+        boolean isAvailable = false;
+        while (!isAvailable && !closed) {
+          isAvailable = awaitOrRetry();
         }
-        return isThere;
+        return isAvailable;
       }
 
       @Override
@@ -206,16 +208,16 @@ public final class StoreWatch implements Watch {
 
   @Override
   public void subscribe(Flow.Subscriber<? super Change> subscriber) {
-    WatchSubscription mine = new WatchSubscription(this, subscriber, platform.scheduler());
+    WatchSubscription created = new WatchSubscription(this, subscriber, platform.scheduler());
     boolean isFirst;
     synchronized (this) {
       isFirst = subscription == null;
-      subscription = isFirst ? mine : subscription;
+      subscription = isFirst ? created : subscription;
     }
     if (isFirst) {
-      mine.begin();
+      created.begin();
     } else {
-      WatchSubscription.refuse(subscriber);
+      WatchSubscription.reject(subscriber);
     }
   }
 
@@ -226,7 +228,7 @@ public final class StoreWatch implements Watch {
   @Override
   public void close() {
     closed = true;
-    CompletableFuture<Response.Changes> open = question;
+    CompletableFuture<Response.Changes> open = pendingPoll;
     if (open != null) {
       open.cancel(true);
     }

@@ -15,24 +15,25 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * All changes of a range for a caller who wants them as one stream, until he goes away: what a wire
- * makes of the requests of a watch. Holds no thread; asks for more only when the caller has room.
+ * Turns repeated watch requests into one continuous stream, for transports that push changes to a
+ * client until it disconnects. The stream holds no thread, and fetches more changes only when the
+ * client is ready for them.
  */
 public final class WatchStream {
-  /** How often a caller hears something, though nothing changes. */
-  private static final Duration SILENCE = Duration.ofSeconds(5);
+  /** The longest time without a message to the client; idle streams get an empty batch. */
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
-  private static final Duration ANSWER = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /** Hands changes to the caller. */
+  /** Receives batches of changes and sends them to the client. */
   @FunctionalInterface
   public interface Teller {
     /**
-     * Is told what has changed, by one thread at a time.
+     * Sends one batch to the client. Called by one thread at a time.
      *
-     * @param changes the changes in order; none if nothing has changed for a while
-     * @param token from where another watch goes on after them
+     * @param changes the changes in order; empty for a heartbeat
+     * @param token the token that resumes after these changes
      */
     void tell(List<Change> changes, String token);
   }
@@ -42,10 +43,10 @@ public final class WatchStream {
   private final Request.Watch request;
   private final Platform platform;
   private final Teller teller;
-  private final SerialTask turns = new SerialTask(this::turn);
+  private final SerialTask pollTask = new SerialTask(this::poll);
   private WatchToken token;
-  private boolean begun;
-  private volatile boolean asking;
+  private boolean started;
+  private volatile boolean polling;
   private volatile boolean ended;
 
   private WatchStream(
@@ -63,11 +64,12 @@ public final class WatchStream {
   }
 
   /**
-   * Begins to tell.
+   * Starts a stream and returns without waiting for changes.
    *
-   * @param node answers the requests
-   * @param caller says whether there is room, and is told a failure; answers go to {@code teller}
-   * @param request from where, and what; how long it waits is seen to here
+   * @param node executes the watch requests
+   * @param caller provides flow control and receives a failure that ends the stream
+   * @param request the range and starting token; its wait time is ignored
+   * @param teller receives the changes
    */
   public static void start(
       RequestHandler node,
@@ -76,45 +78,45 @@ public final class WatchStream {
       Platform platform,
       Teller teller) {
     WatchStream stream = new WatchStream(node, caller, request, platform, teller);
-    caller.onReady(stream.turns::run);
-    stream.turns.run();
+    caller.onReady(stream.pollTask::run);
+    stream.pollTask.run();
   }
 
-  private void turn() {
-    if (ended || asking || caller.isCancelled() || (begun && !caller.isReady())) {
+  private void poll() {
+    if (ended || polling || caller.isCancelled() || (started && !caller.isReady())) {
       return;
     }
-    asking = true;
-    // The first answer says from where, so that the caller knows that the watch has begun.
-    int wait = begun ? (int) SILENCE.toMillis() : 0;
+    polling = true;
+    // The first poll returns at once, to confirm the watch and give the client its token.
+    int wait = started ? (int) HEARTBEAT_INTERVAL.toMillis() : 0;
     Request.Watch next =
         new Request.Watch(
             request.keyspace(), request.range(), token.encode(), request.previous(), wait);
-    long deadline = platform.clock().nanos() + ANSWER.toNanos();
-    node.handleAll(List.of(new Arrival(RequestContext.until(deadline), next, new Answer())));
+    long deadline = platform.clock().nanos() + POLL_TIMEOUT.toNanos();
+    node.handleAll(List.of(new Arrival(RequestContext.until(deadline), next, new PollResponder())));
   }
 
-  private void goOn() {
-    asking = false;
-    turns.run();
+  private void resume() {
+    polling = false;
+    pollTask.run();
   }
 
-  /** Takes the answer to one request. */
-  private final class Answer implements Responder {
+  /** Receives the response to one poll. */
+  private final class PollResponder implements Responder {
     @Override
     public void answer(Response response, boolean last) {
       Response.Changes changes = (Response.Changes) response;
       WatchToken before = token;
       token = before.after(changes);
-      begun = true;
+      started = true;
       teller.tell(ToldChanges.of(before, changes), token.text());
-      goOn();
+      resume();
     }
 
     @Override
     public void fail(KvException failure) {
       if (failure.code().isRetryable()) {
-        var unused = platform.scheduler().schedule(WatchStream.this::goOn, PAUSE);
+        var unused = platform.scheduler().schedule(WatchStream.this::resume, RETRY_DELAY);
       } else {
         ended = true;
         caller.fail(failure);

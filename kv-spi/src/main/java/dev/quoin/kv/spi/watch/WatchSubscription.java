@@ -13,22 +13,22 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Hands the changes of a watch to its subscriber; holds a thread only while he takes them. */
+/** Delivers a watch's changes to its subscriber. Occupies a thread only during delivery. */
 final class WatchSubscription implements Flow.Subscription {
   private final StoreWatch watch;
   private final Flow.Subscriber<? super Change> subscriber;
   private final Scheduler scheduler;
-  private final AtomicLong wanted = new AtomicLong();
-  private final SerialTask turns;
+  private final AtomicLong demand = new AtomicLong();
+  private final SerialTask drainTask;
 
-  /** What is asked for before that must not be answered yet. */
-  private volatile boolean begun;
+  /** Set once onSubscribe has returned. Demand that is signalled earlier must wait until then. */
+  private volatile boolean started;
 
-  private volatile boolean refused;
+  private volatile boolean hasInvalidDemand;
   private volatile boolean pausing;
 
-  // For the turns alone.
-  private @Nullable CompletableFuture<Response.Changes> question;
+  // Accessed only by the serial task.
+  private @Nullable CompletableFuture<Response.Changes> pendingPoll;
   private boolean ended;
 
   WatchSubscription(
@@ -36,17 +36,17 @@ final class WatchSubscription implements Flow.Subscription {
     this.watch = watch;
     this.subscriber = subscriber;
     this.scheduler = scheduler;
-    this.turns = new SerialTask(scheduler::execute, this::turn);
+    this.drainTask = new SerialTask(scheduler::execute, this::drain);
   }
 
   void begin() {
     subscriber.onSubscribe(this);
-    begun = true;
-    turns.run();
+    started = true;
+    drainTask.run();
   }
 
-  /** Tells a second subscriber that there is one, as the rules of reactive streams ask for. */
-  static void refuse(Flow.Subscriber<? super Change> other) {
+  /** Rejects an additional subscriber in the way that Reactive Streams requires. */
+  static void reject(Flow.Subscriber<? super Change> other) {
     other.onSubscribe(
         new Flow.Subscription() {
           @Override
@@ -56,22 +56,21 @@ final class WatchSubscription implements Flow.Subscription {
           public void cancel() {}
         });
     other.onError(
-        new IllegalStateException(
-            "the watch has a subscriber (expected: one; begin another watch)"));
+        new IllegalStateException("the watch already has a subscriber; open another watch"));
   }
 
   void wake() {
-    turns.run();
+    drainTask.run();
   }
 
   @Override
   public void request(long count) {
     if (count <= 0) {
-      refused = true;
+      hasInvalidDemand = true;
     } else {
-      wanted.accumulateAndGet(count, (now, more) -> now + more < 0 ? Long.MAX_VALUE : now + more);
+      demand.accumulateAndGet(count, (now, more) -> now + more < 0 ? Long.MAX_VALUE : now + more);
     }
-    turns.run();
+    drainTask.run();
   }
 
   @Override
@@ -79,21 +78,21 @@ final class WatchSubscription implements Flow.Subscription {
     watch.close();
   }
 
-  private void turn() {
-    if (ended || !begun) {
+  private void drain() {
+    if (ended || !started) {
       return;
     }
     try {
-      if (refused) {
-        throw new IllegalArgumentException("requested: 0 or less (expected: more)");
+      if (hasInvalidDemand) {
+        throw new IllegalArgumentException("the number of requested changes must be positive");
       }
-      while (!watch.isClosed() && wanted.get() > 0 && !pausing && isAnswered()) {
+      while (!watch.isClosed() && demand.get() > 0 && !pausing && isPollDone()) {
         Change next = watch.poll();
         if (next != null) {
-          wanted.decrementAndGet();
+          demand.decrementAndGet();
           subscriber.onNext(next);
         } else {
-          ask();
+          fetch();
         }
       }
       if (watch.isClosed()) {
@@ -107,25 +106,25 @@ final class WatchSubscription implements Flow.Subscription {
     }
   }
 
-  private boolean isAnswered() {
-    CompletableFuture<Response.Changes> answer = question;
-    return answer == null || answer.isDone();
+  private boolean isPollDone() {
+    CompletableFuture<Response.Changes> response = pendingPoll;
+    return response == null || response.isDone();
   }
 
-  /** Takes the answer to the last question, or asks one. */
-  private void ask() {
-    CompletableFuture<Response.Changes> answer = question;
-    question = null;
-    if (answer == null) {
-      CompletableFuture<Response.Changes> next = watch.ask(StoreWatch.LONGEST_WAIT);
-      question = next;
-      var unused = next.whenComplete((changes, failure) -> turns.run());
+  /** Consumes the response to the pending poll, or sends a poll if none is pending. */
+  private void fetch() {
+    CompletableFuture<Response.Changes> response = pendingPoll;
+    pendingPoll = null;
+    if (response == null) {
+      CompletableFuture<Response.Changes> next = watch.sendPoll(StoreWatch.MAX_WAIT);
+      pendingPoll = next;
+      var unused = next.whenComplete((changes, failure) -> drainTask.run());
       return;
     }
     try {
-      watch.take(answer.join());
+      watch.accept(response.join());
     } catch (CancellationException e) {
-      // Only the end of the watch gives questions up.
+      // Only closing the watch cancels a poll.
       return;
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof KvException known)) {
@@ -133,12 +132,12 @@ final class WatchSubscription implements Flow.Subscription {
       }
       Duration pause = watch.pauseAfter(known);
       pausing = true;
-      var unused = scheduler.schedule(this::goOn, pause);
+      var unused = scheduler.schedule(this::resume, pause);
     }
   }
 
-  private void goOn() {
+  private void resume() {
     pausing = false;
-    turns.run();
+    drainTask.run();
   }
 }

@@ -12,37 +12,42 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How far a watch has come. Immutable. To a client it is an opaque text.
+ * The position of a watch in the change history. Immutable. Clients see it as an opaque string.
  *
  * @param keyspace the number of the keyspace, or {@link #NO_KEYSPACE}
- * @param positions the last position that was looked at, by the number of the group
+ * @param positions the last history position that was read, for each replica group
  */
 public record WatchToken(int keyspace, ReadToken positions) {
-  /** There was none of its name yet. */
+  /** The keyspace number in a token for a keyspace that does not exist yet. */
   public static final int NO_KEYSPACE = 0;
 
-  /** Where a watch begins that has seen nothing. */
+  /** The token that starts a watch at the current time. */
   public static final WatchToken NOW = new WatchToken(NO_KEYSPACE, ReadToken.NOTHING);
 
   private static final int FORMAT = 1;
 
-  /** Throws NOT_FOUND if it is of a keyspace that was dropped, whatever has its name now. */
+  /**
+   * Checks that this token belongs to the keyspace with the given number.
+   *
+   * @throws KvException {@code NOT_FOUND} if it does not, for example because the keyspace was
+   *     dropped and created again
+   */
   public void check(String name, int number) {
     if (keyspace != number && keyspace != NO_KEYSPACE) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "keyspace %s was dropped since the watch began, or the token is of another one"
+          "keyspace %s was dropped since the watch began, or the token belongs to another keyspace;"
                   .formatted(name)
-              + " (expected: that it is still there); read the entries anew, and watch from then on");
+              + " start a new watch and scan the range again");
     }
   }
 
-  /** Returns how far it has come with one change of a group. */
+  /** Returns this token advanced to {@code position} in one group. */
   public WatchToken with(long group, long position) {
     return new WatchToken(keyspace, positions.with(group, position));
   }
 
-  /** Returns how far it has come with all that an answer tells. */
+  /** Returns this token advanced past everything in a response. */
   public WatchToken after(Response.Changes changes) {
     Map<Long, Long> seen = new TreeMap<>(positions.seen());
     for (Response.Changes.Part part : changes.parts()) {
@@ -53,7 +58,7 @@ public record WatchToken(int keyspace, ReadToken positions) {
     return new WatchToken(changes.keyspace(), new ReadToken(seen));
   }
 
-  /** Returns the binary form; {@link #NOW} is empty. */
+  /** Returns the binary encoding, which is empty for {@link #NOW}. */
   public Bytes encode() {
     return equals(NOW)
         ? Bytes.EMPTY
@@ -61,15 +66,16 @@ public record WatchToken(int keyspace, ReadToken positions) {
   }
 
   /**
-   * Returns the token of a binary form.
+   * Decodes the result of {@link #encode}.
    *
-   * @throws KvException INVALID_ARGUMENT if it is not one, FORMAT_TOO_NEW
+   * @throws KvException {@code INVALID_ARGUMENT} if the input is malformed, or {@code
+   *     FORMAT_TOO_NEW}
    */
   public static WatchToken decode(Bytes input) {
     if (input.isEmpty()) {
       return NOW;
     }
-    BinaryReader in = new BinaryReader(input, "token of a watch");
+    BinaryReader in = new BinaryReader(input, "watch token");
     in.format(FORMAT);
     int keyspace = in.number("keyspace", NO_KEYSPACE, Integer.MAX_VALUE);
     ReadToken positions = ReadToken.decode(in.bytes("positions", in.remaining()));
@@ -77,19 +83,19 @@ public record WatchToken(int keyspace, ReadToken positions) {
     return new WatchToken(keyspace, positions);
   }
 
-  /** Returns the text that people and programs see: letters, digits, hyphens and underscores. */
+  /** Returns the token as applications see it, in URL-safe Base64 without padding. */
   public String text() {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(encode().toByteArray());
   }
 
-  /** Returns the token of a text; INVALID_ARGUMENT if it is not one. */
+  /** Parses the result of {@link #text}, throwing {@code INVALID_ARGUMENT} if it is malformed. */
   public static WatchToken parse(String text) {
     try {
       return decode(Bytes.copyOf(Base64.getUrlDecoder().decode(text.strip())));
     } catch (IllegalArgumentException | KvException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "token: '%s' (expected: one that a watch has told)".formatted(text),
+          "token: '%s' (expected: a token returned by a watch)".formatted(text),
           e);
     }
   }

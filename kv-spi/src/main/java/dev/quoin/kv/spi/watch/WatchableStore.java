@@ -5,22 +5,24 @@ import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** What watches need of a store. Thread-safe. */
+/** The store operations that {@link StoreWatch} needs. Implementations must be thread-safe. */
 public interface WatchableStore {
   /**
-   * Asks what has changed.
+   * Sends a long poll for changes, without waiting for the response.
    *
-   * @return the answer, on a thread that must not be held up; cancelling it gives the question up
+   * @return the response, which may complete on a thread that must not block. Cancelling the future
+   *     cancels the poll.
    */
   CompletableFuture<Response.Changes> ask(Request.Watch request);
 
   /**
-   * Waits for an answer.
+   * Blocks until a future returned by {@link #ask} completes, and returns its response.
    *
-   * @throws dev.quoin.kv.KvException its failure; CANCELLED on an interrupt, whose status is kept
+   * @throws dev.quoin.kv.KvException the failure of the poll, or {@code CANCELLED} if the thread is
+   *     interrupted, in which case its interrupt status stays set
    */
   Response.Changes await(CompletableFuture<Response.Changes> answer);
 
-  /** Waits so long, or less if the store is closed. */
+  /** Sleeps for the given time. May return early if the store is closed. */
   void pause(Duration time);
 }

@@ -1,8 +1,9 @@
 /**
- * Watches, over any store that can be asked what has changed.
+ * Watches for any store that can be polled for changes.
  *
- * <p>Start at {@link dev.quoin.kv.spi.watch.StoreWatch}. May use {@code dev.quoin.kv}, {@code
- * spi.message}, {@code spi.routing} and {@code spi.runtime}.
+ * <p>Start with {@link dev.quoin.kv.spi.watch.StoreWatch}. May depend on {@code dev.quoin.kv},
+ * {@code spi.codec}, {@code spi.message}, {@code spi.routing}, {@code spi.runtime} and {@code
+ * spi.transport}.
  */
 @NullMarked
 package dev.quoin.kv.spi.watch;

@@ -56,11 +56,11 @@ class BinaryTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', it ends here",
-    "80, it ends here",
-    "8000, a number is longer than it need be",
-    "ffffffffffffffffff02, a number is longer than 64 bits",
-    "ffffffffffffffffffff01, a number is longer than 64 bits",
+    "'', unexpected end of input",
+    "80, unexpected end of input",
+    "8000, a varint is not in its shortest form",
+    "ffffffffffffffffff02, a varint is longer than 64 bits",
+    "ffffffffffffffffffff01, a varint is longer than 64 bits",
   })
   void whatIsNoNumberIsRefused(String hex, String why) {
     refuses(hex, BinaryReader::number, why);
@@ -70,13 +70,13 @@ class BinaryTest {
   void boundsAreChecked() {
     refuses("05", in -> in.number("n", 1, 4), "n: 5 (expected: 1 to 4)");
     refuses("02", in -> in.flag("f"), "f: 2 (expected: 0 to 1)");
-    refuses("036162", in -> in.bytes("b", 9), "b of 3 bytes (expected: <= 2, the rest)");
+    refuses("036162", in -> in.bytes("b", 9), "b of 3 bytes is truncated: only 2 bytes remain");
     refuses("036162", in -> in.bytes("b", 2), "b of 3 bytes (expected: <= 2)");
     refuses("ffffffffffffffffff01", in -> in.bytes("b", 2), "b of 18446744073709551615 bytes");
     refuses("0461", in -> in.optional("o", 2), "o of 3 bytes (expected: <= 2)");
     refuses("02c328", in -> in.text("t", 2), "t: \\xc3( (expected: UTF-8)");
     refuses("018080808010", in -> in.version(), "ordinal: 4294967296 (expected: 32 bits)");
-    refuses("0100", BinaryReader::end, "malformed sample at byte 0: 2 bytes follow its end");
+    refuses("0100", BinaryReader::end, "malformed sample at byte 0: 2 unexpected trailing bytes");
   }
 
   private static void refuses(String hex, Consumer<BinaryReader> read, String why) {

@@ -41,14 +41,14 @@ class ReadTokenTest {
 
   @ParameterizedTest
   @CsvSource({
-    "01, it ends here",
+    "01, unexpected end of input",
     "00, format: 0",
-    "0200, read token of format 2 (expected: <= 1)",
+    "0200, read token has format 2 (expected: <= 1)",
     "0101, groups: 1 (expected: 0 to 0)",
     "01010000, index: 0 (expected: >= 1)",
-    "0101ffffffffffffffffff0101, more than 63 bits",
-    "0102ffffffffffffffff7f010001, more than 63 bits",
-    "0100ff, 1 bytes follow its end",
+    "0101ffffffffffffffffff0101, a group number exceeds 63 bits",
+    "0102ffffffffffffffff7f010001, a group number exceeds 63 bits",
+    "0100ff, 1 unexpected trailing bytes",
   })
   void malformedInputIsRefused(String hex, String why) {
     assertThatThrownBy(() -> ReadToken.decode(Bytes.copyOf(HexFormat.of().parseHex(hex))))

@@ -68,7 +68,9 @@ class RouteRuleTest {
     RouteRule.single().checkOneRoute("k", utf8("1"), utf8("2"));
     RouteRule.whole().checkOneRoute("k", utf8("1"), utf8("1"));
     assertThatThrownBy(() -> RouteRule.prefix(2).checkOneRoute("k", utf8("aa1"), utf8("ab1")))
-        .hasMessage("keyspace k, route prefix:2: keys aa1 and ab1 (expected: keys of one route)")
+        .hasMessage(
+            "keyspace k, route prefix:2: keys aa1 and ab1 have different routes and cannot be in"
+                + " one batch; use a transaction")
         .extracting(e -> ((KvException) e).code())
         .isEqualTo(ErrorCode.CROSS_SHARD);
   }

@@ -105,7 +105,7 @@ class ShardMapTest {
   void findsKeyspacesByName() {
     assertThat(SAMPLE.keyspace("users")).isEqualTo(USERS);
     assertThatThrownBy(() -> SAMPLE.keyspace("carts"))
-        .hasMessage("keyspace: carts (expected: one that was created; epoch 9)")
+        .hasMessage("keyspace carts does not exist in the shard map of epoch 9")
         .extracting(e -> ((KvException) e).code())
         .isEqualTo(ErrorCode.NOT_FOUND);
   }
@@ -124,7 +124,7 @@ class ShardMapTest {
   @Test
   void refusesWhatRefersToNothing() {
     Pool pool = new Pool("p", List.of(new Shard(1, List.of("n3"), null)));
-    refused(Map.of("p", pool), Map.of(), "replicas [n3] (expected: another group, nodes of [n1");
+    refused(Map.of("p", pool), Map.of(), "replicas [n3] are not all among the nodes [n1");
     Pool twice =
         new Pool("p", List.of(new Shard(1, List.of(), null), new Shard(1, List.of(), null)));
     refused(Map.of("p", twice), Map.of(), "group 1");
@@ -137,7 +137,7 @@ class ShardMapTest {
     assertThatThrownBy(() -> new Shard(-1, List.of(), null)).hasMessageContaining("group: -1");
     KeyspaceRoute foreign = new KeyspaceRoute("x", 9, "other", RouteRule.whole(), 1, 1);
     assertThatThrownBy(() -> SAMPLE.shard(foreign, utf8("k")))
-        .hasMessageContaining("keyspace of another map");
+        .hasMessageContaining("the keyspace belongs to another shard map");
   }
 
   private static void refused(
@@ -150,8 +150,8 @@ class ShardMapTest {
   @ParameterizedTest
   @CsvSource({
     "01016309" + "7f, nodes: 127 (expected: 0 to 0)",
-    "01016309" + "02026e3100026e31000000, name: n1 after n1 (expected: in order)",
-    "01016309" + "01026e31010161000000, empty host",
+    "01016309" + "02026e3100026e31000000, names are not in ascending order: n1 follows n1",
+    "01016309" + "01026e31010161000000, a host name is empty",
     "01016309" + "01012d00" + "0000, name: \"-\" (expected: 1 to 64",
     "01016309" + "00" + "010170010000000000, bytes after the last keyspace",
     "01016309" + "01026e3100" + "01017001010200000000, replicas: 2 (expected: 0 to 1)",
@@ -159,7 +159,7 @@ class ShardMapTest {
     "01016309" + "01026e3100" + "010170010101000200, leader: 2 (expected: 0 to 1)",
     "01016309" + "00" + "01017002010000010000" + "00, group 1",
     "01016309" + "0000" + "01016b01" + "057768" + "6f6c65" + "0101, pool",
-    "02, shard map of format 2 (expected: <= 1)",
+    "02, shard map has format 2 (expected: <= 1)",
   })
   void malformedInputIsRefused(String hex, String why) {
     assertThatThrownBy(() -> ShardMap.decode(Bytes.copyOf(HexFormat.of().parseHex(hex))))

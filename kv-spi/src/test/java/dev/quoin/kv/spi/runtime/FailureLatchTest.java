@@ -28,7 +28,7 @@ class FailureLatchTest {
     assertThat(latch.failure()).isSameAs(first);
     KvException refused = refusal();
     assertThat(refused)
-        .hasMessageContaining("the log takes no writes")
+        .hasMessageContaining("the log rejects writes")
         .hasMessageContaining("first");
     assertThat(refused.code()).isEqualTo(ErrorCode.DAMAGED);
     assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);

@@ -17,9 +17,9 @@ class FullDiskTest {
 
   @Test
   void aFailureIsThatOfAFullDiskIfThereIsNoRoom() throws IOException {
-    long more = DiskRoom.usableBytes(directory) * 2;
+    long more = DiskSpace.usableBytes(directory) * 2;
     IOException failure = new IOException("Auf dem Gerät ist kein Speicherplatz mehr verfügbar");
-    assertThatThrownBy(() -> DiskRoom.again(directory, more, failure, () -> {}))
+    assertThatThrownBy(() -> DiskSpace.retryUnlessFull(directory, more, failure, () -> {}))
         .isInstanceOf(DiskFullException.class)
         .hasCause(failure);
   }
@@ -27,7 +27,7 @@ class FullDiskTest {
   @Test
   void aStepIsDoneOnceMoreIfThereIsRoom() throws IOException {
     AtomicInteger done = new AtomicInteger();
-    DiskRoom.need(
+    DiskSpace.runChecked(
         directory.resolve("new"),
         () -> {
           if (done.incrementAndGet() == 1) {
@@ -36,21 +36,22 @@ class FullDiskTest {
         });
     assertThat(done).hasValue(2);
     IOException lasting = new IOException("Eingabe-/Ausgabefehler");
-    DiskRoom.Step failing =
+    DiskSpace.Step failing =
         () -> {
           throw lasting;
         };
-    assertThatThrownBy(() -> DiskRoom.need(directory, failing)).isSameAs(lasting);
+    assertThatThrownBy(() -> DiskSpace.runChecked(directory, failing)).isSameAs(lasting);
   }
 
   @Test
   void aFailureWithANameKeepsIt() {
     IOException missing = new NoSuchFileException("f");
-    DiskRoom.Step again =
+    DiskSpace.Step again =
         () -> {
           throw new AssertionError("done again");
         };
-    assertThatThrownBy(() -> DiskRoom.again(directory, Long.MAX_VALUE / 2, missing, again))
+    assertThatThrownBy(
+            () -> DiskSpace.retryUnlessFull(directory, Long.MAX_VALUE / 2, missing, again))
         .isSameAs(missing);
   }
 }

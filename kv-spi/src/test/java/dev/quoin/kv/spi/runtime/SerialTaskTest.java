@@ -55,7 +55,7 @@ class SerialTaskTest {
     assertThatThrownBy(() -> latch.check(Outcome.IN_DOUBT))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR))
-        .hasMessageStartingWith("log x takes no writes until it is reopened")
+        .hasMessageStartingWith("log x rejects writes until it is reopened")
         .hasMessageEndingWith("first");
   }
 

@@ -1,0 +1,85 @@
+package dev.quoin.kv.spi.lease;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The deadline and backoff of a caller that is waiting in a queue. Not thread-safe. */
+final class WaitDeadline {
+  private static final long FIRST_PAUSE_NANOS = 4_000_000;
+
+  /** The maximum pause of the first waiter. Each waiter ahead adds this much again. */
+  private static final long MAX_PAUSE_NANOS = 256_000_000;
+
+  private static final int MAX_DOUBLINGS = 10;
+
+  /** The number of waiters ahead beyond which the pause stops growing. */
+  static final int MAX_WAITERS_AHEAD = 8;
+
+  private final Platform platform;
+  private final Consumer<Duration> pause;
+  private final Duration timeout;
+  private final long end;
+
+  WaitDeadline(Platform platform, Consumer<Duration> pause, Duration timeout) {
+    this.platform = platform;
+    this.pause = pause;
+    this.timeout = timeout;
+    this.end = platform.clock().nanos() + Arguments.nanos(timeout);
+  }
+
+  private long leftNanos() {
+    return end - platform.clock().nanos();
+  }
+
+  /** Returns the remaining time, or throws {@code DEADLINE_EXCEEDED} if there is none. */
+  Duration left(String description) {
+    long left = leftNanos();
+    if (left <= 0) {
+      throw KvException.notApplied(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "timed out after %s waiting for %s, which was held by others"
+              .formatted(timeout, description));
+    }
+    return Duration.ofNanos(left);
+  }
+
+  /**
+   * Sleeps before the next poll, with exponential backoff that grows with the waiters ahead.
+   *
+   * @throws KvException {@code DEADLINE_EXCEEDED} on timeout, or {@code CANCELLED} on an interrupt
+   */
+  void pause(String description, int polls, int waitersAhead) {
+    long left = left(description).toNanos();
+    long maxPause =
+        Math.min(
+            FIRST_PAUSE_NANOS << Math.min(polls, MAX_DOUBLINGS),
+            MAX_PAUSE_NANOS * (1 + Math.min(waitersAhead, MAX_WAITERS_AHEAD)));
+    long half = maxPause / 2;
+    long nanos = half + Math.floorMod(platform.random().nextLong(), half);
+    pause.accept(Duration.ofNanos(Math.min(nanos, left)));
+    if (Thread.currentThread().isInterrupted()) {
+      throw KvException.notApplied(
+          ErrorCode.CANCELLED,
+          "the calling thread was interrupted while waiting for " + description);
+    }
+  }
+
+  /** Runs a step, retrying transient failures until the deadline. */
+  <T> T retry(String description, Supplier<T> step) {
+    for (int failures = 0; ; failures++) {
+      try {
+        return step.get();
+      } catch (KvException e) {
+        if (!e.code().isRetryable() || leftNanos() <= 0) {
+          throw e;
+        }
+        pause(description, failures, 0);
+      }
+    }
+  }
+}
