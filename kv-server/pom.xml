@@ -13,7 +13,7 @@
   <artifactId>kv-server</artifactId>
 
   <name>Quoin :: kv-server</name>
-  <description>A node: assembly, dispatch, operations.</description>
+  <description>The server: node assembly, request dispatch, access control and metrics.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.server</quoin.module.name>
@@ -38,7 +38,7 @@
       <artifactId>cron-utils</artifactId>
     </dependency>
     <dependency>
-      <!-- Found as a service: what a node of a cluster needs whatever its engine. -->
+      <!-- The replication log, which every cluster node loads as a service. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-log</artifactId>
       <scope>runtime</scope>
@@ -52,7 +52,7 @@
       <artifactId>config</artifactId>
     </dependency>
     <dependency>
-      <!-- Checks JSON web tokens. -->
+      <!-- Verifies JSON Web Tokens. -->
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
     </dependency>
@@ -62,7 +62,7 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Where it is, a node has metrics without being told to. -->
+      <!-- If present, a node exposes Prometheus metrics automatically. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <optional>true</optional>
@@ -85,7 +85,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- Gets the version of the build. -->
+        <!-- Filtered to insert the project version. -->
         <directory>src/main/resources-filtered</directory>
         <filtering>true</filtering>
       </resource>

@@ -1,9 +1,9 @@
-/** A node: start at {@link dev.quoin.kv.server.Node}. */
+/** The Quoin server. Start at {@link dev.quoin.kv.server.Node}. */
 module dev.quoin.kv.server {
   requires transitive dev.quoin.kv.backup;
   requires transitive dev.quoin.kv.consensus;
   requires com.cronutils;
-  // Guice needs both, and cannot say so as an automatic module.
+  // Guice needs the next two modules, but cannot declare them as an automatic module.
   requires com.google.common;
   requires jakarta.inject;
   requires java.management;

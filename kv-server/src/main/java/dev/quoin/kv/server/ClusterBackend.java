@@ -33,44 +33,49 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The node's part in a cluster. */
+/** The backend of a node that is a member of a cluster. */
 final class ClusterBackend implements NodeBackend {
   private final NodeConfig config;
-  private final ClusterConfig own;
+  private final ClusterConfig clusterConfig;
   private final Platform platform;
   private final Cluster cluster;
   private final ClusterReadiness readiness;
 
-  private ClusterBackend(NodeConfig config, ClusterConfig own, Platform platform, Cluster cluster) {
+  private ClusterBackend(
+      NodeConfig config, ClusterConfig clusterConfig, Platform platform, Cluster cluster) {
     this.config = config;
-    this.own = own;
+    this.clusterConfig = clusterConfig;
     this.platform = platform;
     this.cluster = cluster;
     this.readiness =
-        new ClusterReadiness(cluster, own.founders().containsKey(config.name()), platform.clock());
+        new ClusterReadiness(
+            cluster, clusterConfig.founders().containsKey(config.name()), platform.clock());
   }
 
   static ClusterBackend open(
-      NodeConfig config, ClusterConfig own, NodeParts parts, Closers closers) {
-    PeerTransport peers = peers(own, parts);
-    // The cluster closes it as well, unless it could not be started.
+      NodeConfig config, ClusterConfig clusterConfig, NodeParts parts, Closers closers) {
+    PeerTransport peers = peers(clusterConfig, parts);
+    // The cluster closes the transport too, but only if it has started.
     closers.add(peers::close);
-    Cluster cluster = ClusterNode.start(options(config, own), parts(config, parts, peers));
+    Cluster cluster =
+        ClusterNode.start(options(config, clusterConfig), parts(config, parts, peers));
     closers.add(cluster::close);
-    return new ClusterBackend(config, own, parts.platform(), cluster);
+    return new ClusterBackend(config, clusterConfig, parts.platform(), cluster);
   }
 
-  private static PeerTransport peers(ClusterConfig own, NodeParts parts) {
-    PeerTransportFactory factory = parts.peerTransport(own.peerTransport());
-    return own.tls() == null
+  private static PeerTransport peers(ClusterConfig clusterConfig, NodeParts parts) {
+    PeerTransportFactory factory = parts.peerTransport(clusterConfig.peerTransport());
+    return clusterConfig.tls() == null
         ? factory.create(parts.platform())
-        : factory.create(parts.platform(), Tls.open(own.tls(), parts.platform()));
+        : factory.create(parts.platform(), Tls.open(clusterConfig.tls(), parts.platform()));
   }
 
-  /** See {@link Node#createFrom}. */
-  static List<String> create(NodeConfig config, ClusterConfig own, NodeParts parts, Path store) {
-    try (PeerTransport unused = peers(own, parts)) {
-      return ClusterNode.create(options(config, own), parts(config, parts, unused), store);
+  /** Implements {@link Node#createFrom}. */
+  static List<String> create(
+      NodeConfig config, ClusterConfig clusterConfig, NodeParts parts, Path store) {
+    try (PeerTransport unused = peers(clusterConfig, parts)) {
+      return ClusterNode.create(
+          options(config, clusterConfig), parts(config, parts, unused), store);
     }
   }
 
@@ -81,20 +86,20 @@ final class ClusterBackend implements NodeBackend {
         .listener(parts.clusterListener());
   }
 
-  private static ClusterOptions options(NodeConfig config, ClusterConfig own) {
+  private static ClusterOptions options(NodeConfig config, ClusterConfig clusterConfig) {
     return new ClusterOptions(
         config.name(),
         config.store().data(),
-        own.founders(),
-        own.listen(),
-        own.peer(),
+        clusterConfig.founders(),
+        clusterConfig.listen(),
+        clusterConfig.peer(),
         config.clusterId(),
-        new ClusterOptions.First(own.shards(), config.store().valueLimitBytes()),
-        own.heartbeat(),
-        own.logBytes(),
+        new ClusterOptions.First(clusterConfig.shards(), config.store().valueLimitBytes()),
+        clusterConfig.heartbeat(),
+        clusterConfig.logBytes(),
         ReplicaOptions.defaults().sessions(config.sessions().idle(), config.sessions().limit()),
         GroupOptions.usual(),
-        own.maxClockSkew());
+        clusterConfig.maxClockSkew());
   }
 
   @Override
@@ -131,7 +136,7 @@ final class ClusterBackend implements NodeBackend {
     facts.put("feature_level", Integer.toString(FeatureLevel.LATEST));
     facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
     facts.put("node_feature_levels", featureLevels(catalog));
-    cluster.eventualPools().forEach((pool, said) -> facts.put(PoolMode.FACT + pool, said));
+    cluster.eventualPools().forEach((pool, status) -> facts.put(PoolMode.FACT + pool, status));
     String states =
         catalog.nodes().values().stream()
             .filter(
@@ -170,7 +175,7 @@ final class ClusterBackend implements NodeBackend {
     return isStuck ? step + ", stuck without a majority" : step;
   }
 
-  /** Older releases do not report their own level, but have registered it in the catalog. */
+  /** Reads the levels from the catalog, because older releases do not report their own. */
   private static String featureLevels(CatalogState catalog) {
     return catalog.nodes().values().stream()
         .filter(node -> node.state() != CatalogState.NodeState.REMOVED)
@@ -199,9 +204,10 @@ final class ClusterBackend implements NodeBackend {
   }
 
   @Override
-  public void serves(Map<String, Endpoint> endpoints) {
+  public void advertise(Map<String, Endpoint> endpoints) {
     Map<String, Endpoint> reached = new TreeMap<>();
-    endpoints.forEach((wire, endpoint) -> reached.put(wire, own.reached(endpoint)));
+    endpoints.forEach(
+        (transport, endpoint) -> reached.put(transport, clusterConfig.reached(endpoint)));
     cluster.serves(reached);
   }
 

@@ -18,11 +18,13 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a node's part in a cluster, in a registry of the caller's: {@code
- * quoin.raft.log.sync}, {@code quoin.raft.apply} and {@code quoin.raft.read.round} (timers), {@code
- * quoin.raft.entry.commands} (how many commands were combined), {@code quoin.raft.leader.changes},
- * and gauges of how the replicas are doing. Hand it to the node as a listener, then {@link #watch}
- * its cluster.
+ * Records a cluster node's replication metrics in a Micrometer registry: the timers {@code
+ * quoin.raft.log.sync}, {@code quoin.raft.apply} and {@code quoin.raft.read.round}, {@code
+ * quoin.raft.entry.commands} (commands per log entry), {@code quoin.raft.leader.changes}, and
+ * gauges of the replicas' state.
+ *
+ * <p>Pass an instance to {@link NodeParts#listener}, start the node, and then call {@link #watch}
+ * with the node's cluster.
  */
 public final class ClusterMetrics implements ClusterListener {
   private static final String PREFIX = "quoin.raft.";
@@ -36,27 +38,30 @@ public final class ClusterMetrics implements ClusterListener {
   private final Counter repairedEntries;
   private final Counter repairBytes;
 
-  /** Makes meters in a registry. */
+  /** Registers the timers and counters in {@code registry}. */
   public ClusterMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.syncs = timer("log.sync", "How long the device took to sync the log");
-    this.applies = timer("apply", "How long it took to apply committed entries together");
-    this.readRounds = timer("read.round", "How long rounds for linearizable reads took");
+    this.syncs = timer("log.sync", "Time to sync the replication log to disk");
+    this.applies = timer("apply", "Time to apply a batch of committed entries");
+    this.readRounds =
+        timer("read.round", "Time to confirm leadership for a batch of linearizable reads");
     this.commands =
         DistributionSummary.builder(PREFIX + "entry.commands")
-            .description("Commands that became one entry")
+            .description("Commands per log entry")
             .register(registry);
     this.leaderChanges =
         Counter.builder(PREFIX + "leader.changes")
-            .description("Elections that replicas on this node have seen a leader come out of")
+            .description("Leader changes seen by replicas on this node")
             .register(registry);
     this.repairedEntries =
         Counter.builder("quoin.eventual.repaired.entries")
-            .description("Writes of eventual pools that this node lacked and had from others")
+            .description(
+                "Missed writes in eventual pools that this node repaired from other replicas")
             .register(registry);
     this.repairBytes =
         Counter.builder("quoin.eventual.repair.bytes")
-            .description("What was sent to find out what this node lacked of eventual pools")
+            .description(
+                "Bytes transferred to find the writes that this node missed in eventual pools")
             .baseUnit("bytes")
             .register(registry);
   }
@@ -64,96 +69,104 @@ public final class ClusterMetrics implements ClusterListener {
   private Timer timer(String name, String description) {
     return Timer.builder(PREFIX + name)
         .description(description)
-        .serviceLevelObjectives(Buckets.latencies())
+        .serviceLevelObjectives(LatencyBuckets.latencies())
         .register(registry);
   }
 
   /**
-   * Adds gauges that look at a cluster, until it is closed: {@code quoin.raft.replicas} and how
-   * many of them lead ({@code leaders}), know of no leader ({@code leaderless}) and take over the
-   * state of another one ({@code catching.up}), by how many entries the one that is worst off is
-   * behind in committing ({@code commit.lag}) and in applying ({@code apply.lag}), and {@code
-   * log.bytes}.
+   * Registers gauges for a cluster, which are removed when the cluster is closed.
+   *
+   * <p>Under {@code quoin.raft} they report the number of {@code replicas} on this node, how many
+   * of them are {@code leaders}, are {@code leaderless} or are installing a snapshot ({@code
+   * catching.up}), the largest {@code commit.lag} and {@code apply.lag} in entries, and {@code
+   * log.bytes}. Gauges under {@code quoin.cluster} report the cluster's health and clocks, and
+   * those under {@code quoin.eventual} the state of eventual pools.
    */
   public void watch(Cluster cluster) {
-    Gauges<Recent<List<ReplicaStatus>>> gauges =
-        new Gauges<>(registry, PREFIX, cluster.node(), new Recent<>(cluster::replicas))
-            .add("replicas", "Replicas on this node", its -> its.get().size())
+    Gauges<CachedValue<List<ReplicaStatus>>> gauges =
+        new Gauges<>(registry, PREFIX, cluster.node(), new CachedValue<>(cluster::replicas))
+            .add("replicas", "Replicas on this node", cached -> cached.get().size())
             .add(
                 "leaders",
-                "Replicas that lead their group",
-                its -> count(its, r -> r.role() == ReplicaStatus.Role.LEADER))
+                "Replicas on this node that lead their group",
+                cached -> count(cached, r -> r.role() == ReplicaStatus.Role.LEADER))
             .add(
                 "leaderless",
-                "Replicas that know of no leader",
-                its -> count(its, r -> r.leader() == null))
+                "Replicas on this node that have no known leader",
+                cached -> count(cached, r -> r.leader() == null))
             .add(
                 "catching.up",
-                "Replicas that take over the state of another one",
-                its -> count(its, ReplicaStatus::catchingUp))
+                "Replicas on this node that are installing a snapshot",
+                cached -> count(cached, ReplicaStatus::catchingUp))
             .add(
                 "commit.lag",
-                "Entries that the replica worst off has and does not know to be committed",
-                its -> most(its, r -> r.lastIndex() - r.commitIndex()))
+                "Largest number of entries that a replica has appended but not seen committed",
+                cached -> maxOf(cached, r -> r.lastIndex() - r.commitIndex()))
             .add(
                 "apply.lag",
-                "Committed entries that the replica worst off has yet to apply",
-                its -> most(its, r -> r.commitIndex() - r.appliedIndex()))
-            .add("log.bytes", "What the log takes on disk", its -> cluster.logBytes());
+                "Largest number of committed entries that a replica has not applied yet",
+                cached -> maxOf(cached, r -> r.commitIndex() - r.appliedIndex()))
+            .add("log.bytes", "Size of the replication log on disk", cached -> cluster.logBytes());
     cluster.whenClosed(gauges::remove);
     watchEventualPools(cluster);
     watchHealth(cluster);
   }
 
   private void watchHealth(Cluster cluster) {
-    Gauges<Recent<ClusterHealth>> gauges =
-        new Gauges<>(registry, "quoin.cluster.", cluster.node(), new Recent<>(cluster::health))
+    Gauges<CachedValue<ClusterHealth>> gauges =
+        new Gauges<>(registry, "quoin.cluster.", cluster.node(), new CachedValue<>(cluster::health))
             .add(
                 "nodes.unreachable",
-                "Members that this node does not hear",
-                its -> its.get().unreachable().size())
+                "Cluster members that this node cannot reach",
+                cached -> cached.get().unreachable().size())
             .add(
                 "groups.degraded",
                 "Groups that lack a replica or have one on an unreachable node",
-                its -> its.get().degraded().size())
+                cached -> cached.get().degraded().size())
             .add(
                 "clock.skew.seconds",
                 "How far this node's clock is ahead of the majority's",
-                its -> cluster.time().skewMillis() / 1e3)
+                cached -> cluster.time().skewMillis() / 1e3)
             .add(
                 "clock.ignored",
-                "1 while this node's clock is beyond max-clock-skew",
-                its -> cluster.warnings().containsKey("clock") ? 1 : 0)
+                "1 while this node's clock skew exceeds max-clock-skew",
+                cached -> cluster.warnings().containsKey("clock") ? 1 : 0)
             .add(
                 "time.lead.seconds",
                 "How far hybrid time is ahead of the majority's clock",
-                its -> cluster.time().leadMillis() / 1e3);
+                cached -> cluster.time().leadMillis() / 1e3);
     cluster.whenClosed(gauges::remove);
   }
 
   private void watchEventualPools(Cluster cluster) {
-    Recent<Collection<EventualPoolStatus>> pools =
-        new Recent<>(() -> cluster.eventualStatus().values());
-    Gauges<Recent<Collection<EventualPoolStatus>>> gauges =
+    CachedValue<Collection<EventualPoolStatus>> pools =
+        new CachedValue<>(() -> cluster.eventualStatus().values());
+    Gauges<CachedValue<Collection<EventualPoolStatus>>> gauges =
         new Gauges<>(registry, "quoin.eventual.", cluster.node(), pools)
             .add(
                 "coordinated",
                 "Eventual shards that this node coordinates",
-                its -> its.get().stream().mapToInt(EventualPoolStatus::coordinated).sum())
+                cached -> cached.get().stream().mapToInt(EventualPoolStatus::coordinated).sum())
             .add(
                 "behind",
                 "Eventual replicas on this node that are catching up",
-                its -> its.get().stream().mapToInt(EventualPoolStatus::behind).sum())
+                cached -> cached.get().stream().mapToInt(EventualPoolStatus::behind).sum())
             .add(
                 "suspects",
-                "Nodes with eventual replicas that this node does not hear",
-                its ->
-                    its.get().stream().flatMap(pool -> pool.suspects().stream()).distinct().count())
+                "Nodes with eventual replicas that this node cannot reach",
+                cached ->
+                    cached.get().stream()
+                        .flatMap(pool -> pool.suspects().stream())
+                        .distinct()
+                        .count())
             .add(
                 "comparison.age.seconds",
-                "Time since the last full comparison of the eventual replica that is worst off",
-                its ->
-                    its.get().stream().mapToDouble(ClusterMetrics::comparisonAge).max().orElse(0));
+                "Longest time since an eventual replica was last fully compared with its peers",
+                cached ->
+                    cached.get().stream()
+                        .mapToDouble(ClusterMetrics::comparisonAge)
+                        .max()
+                        .orElse(0));
     cluster.whenClosed(gauges::remove);
   }
 
@@ -163,13 +176,13 @@ public final class ClusterMetrics implements ClusterListener {
   }
 
   private static double count(
-      Recent<List<ReplicaStatus>> replicas, Predicate<ReplicaStatus> which) {
+      CachedValue<List<ReplicaStatus>> replicas, Predicate<ReplicaStatus> which) {
     return replicas.get().stream().filter(which).count();
   }
 
-  private static double most(
-      Recent<List<ReplicaStatus>> replicas, ToDoubleFunction<ReplicaStatus> figure) {
-    return replicas.get().stream().mapToDouble(figure).max().orElse(0);
+  private static double maxOf(
+      CachedValue<List<ReplicaStatus>> replicas, ToDoubleFunction<ReplicaStatus> metric) {
+    return replicas.get().stream().mapToDouble(metric).max().orElse(0);
   }
 
   @Override

@@ -8,29 +8,29 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Whether a node of a cluster is of use to clients. One that has started is once all its replicas
- * take part under a leader, so that a rolling restart leaves no group without its majority. From
- * then on it is as long as any of them has a leader: a group that has lost its majority must not
- * take the others on the same nodes with it. Thread-safe.
+ * Decides whether a cluster node is ready for clients. Thread-safe.
+ *
+ * <p>A starting node becomes ready once all its replicas are caught-up voters with a leader, so
+ * that a rolling restart leaves no group without its majority. It then stays ready as long as any
+ * replica has a leader: one group that loses its majority must not take the node's other groups out
+ * of service.
  */
 final class ClusterReadiness {
-  /** Founders that are started one after the other are started only while the first are ready. */
-  private static final Duration FOUNDING_ALONE = Duration.ofSeconds(10);
+  /**
+   * A founder reports ready after this long even if the cluster has not formed, because an
+   * orchestrator may start the next founder only once the previous one is ready.
+   */
+  private static final Duration FOUNDING_GRACE = Duration.ofSeconds(10);
 
   private final Cluster cluster;
-  private final boolean founds;
+  private final boolean isFounder;
   private final Clock clock;
   private final long startedNanos;
   private volatile boolean hasBeenReady;
 
-  /**
-   * Makes that of a node that has just started.
-   *
-   * @param founds whether it founds the cluster if there is none
-   */
-  ClusterReadiness(Cluster cluster, boolean founds, Clock clock) {
+  ClusterReadiness(Cluster cluster, boolean isFounder, Clock clock) {
     this.cluster = cluster;
-    this.founds = founds;
+    this.isFounder = isFounder;
     this.clock = clock;
     this.startedNanos = clock.nanos();
   }
@@ -41,33 +41,34 @@ final class ClusterReadiness {
     }
     CatalogState catalog = cluster.catalog();
     if (!catalog.isBootstrapped()) {
-      return founds
+      return isFounder
           && cluster.health().rejectedPeers() == 0
-          && clock.nanos() - startedNanos >= FOUNDING_ALONE.toNanos();
+          && clock.nanos() - startedNanos >= FOUNDING_GRACE.toNanos();
     }
-    CatalogState.Node own = catalog.nodes().get(cluster.node());
-    if (own == null
-        || own.state() == CatalogState.NodeState.JOINING
-        || own.state() == CatalogState.NodeState.REMOVED) {
+    CatalogState.Node self = catalog.nodes().get(cluster.node());
+    if (self == null
+        || self.state() == CatalogState.NodeState.JOINING
+        || self.state() == CatalogState.NodeState.REMOVED) {
       return false;
     }
     List<ReplicaStatus> replicas = cluster.replicas();
     if (hasBeenReady) {
       return replicas.isEmpty() || replicas.stream().anyMatch(replica -> replica.leader() != null);
     }
-    hasBeenReady = replicas.size() >= expected() && replicas.stream().allMatch(this::takesPart);
+    hasBeenReady =
+        replicas.size() >= assignedReplicas() && replicas.stream().allMatch(this::isParticipating);
     return hasBeenReady;
   }
 
-  /** Replicas are opened in the background. */
-  private long expected() {
+  /** Returns the number of replicas assigned to this node, including those still being opened. */
+  private long assignedReplicas() {
     return cluster.shardMap().pools().values().stream()
         .flatMap(pool -> pool.shards().stream())
         .filter(shard -> shard.replicas().contains(cluster.node()))
         .count();
   }
 
-  private boolean takesPart(ReplicaStatus replica) {
+  private boolean isParticipating(ReplicaStatus replica) {
     return replica.leader() != null
         && replica.role() != ReplicaStatus.Role.LEARNER
         && !replica.catchingUp();

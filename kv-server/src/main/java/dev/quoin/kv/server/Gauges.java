@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The gauges that look at one object. They take the place of those that looked at another one under
- * the same name, and go when that object has ended.
+ * A set of gauges that observe one object. They replace any registered gauges with the same name
+ * and tags, and should be removed when the object is closed.
  */
 final class Gauges<T> {
   private final MeterRegistry registry;
   private final String prefix;
   private final Tags tags;
   private final T watched;
-  private final List<Gauge> ours = new ArrayList<>();
+  private final List<Gauge> gaugeList = new ArrayList<>();
 
   Gauges(MeterRegistry registry, String prefix, String node, T watched) {
     this.registry = registry;
@@ -26,26 +26,26 @@ final class Gauges<T> {
     this.watched = watched;
   }
 
-  /** Adds a gauge; a registry keeps the one that it has, which is therefore removed first. */
-  synchronized Gauges<T> add(String name, String description, ToDoubleFunction<T> figure) {
+  /** Adds a gauge, first removing any previous one, which the registry would otherwise keep. */
+  synchronized Gauges<T> add(String name, String description, ToDoubleFunction<T> metric) {
     registry.removeByPreFilterId(new Meter.Id(prefix + name, tags, null, null, Meter.Type.GAUGE));
-    ours.add(
-        Gauge.builder(prefix + name, watched, figure)
+    gaugeList.add(
+        Gauge.builder(prefix + name, watched, metric)
             .description(description)
             .tags(tags)
             .register(registry));
     return this;
   }
 
-  /** Removes them, but for those whose place others have taken. */
+  /** Removes these gauges from the registry, but not newer gauges that have replaced them. */
   synchronized void remove() {
-    for (Gauge gauge : ours) {
+    for (Gauge gauge : gaugeList) {
       Meter.Id id = gauge.getId();
       if (registry.find(id.getName()).tags(id.getTags()).gauges().stream()
           .anyMatch(registered -> registered == gauge)) {
         registry.remove(gauge);
       }
     }
-    ours.clear();
+    gaugeList.clear();
   }
 }

@@ -40,23 +40,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server process: a store, and the wires over which it is reached. Running from {@link #start}
- * until {@link #stop}, or until its device fails: then it stops by itself. Thread-safe.
+ * A Quoin server: a store or cluster member, and the listeners that clients connect to. A node runs
+ * from {@link #start} until {@link #stop}, and stops by itself if its storage device fails.
+ * Thread-safe.
  */
 public final class Node implements AutoCloseable {
-  /** What the transports are given beyond the patience they were asked for. */
+  /** Extra time that the listeners get beyond the drain timeout. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** How long calls under way have when the device has failed. */
+  /** The maximum time that in-flight requests get after a device failure. */
   private static final Duration FAILED_TIMEOUT = Duration.ofSeconds(2);
 
   private final NodeConfig config;
   private final Platform platform;
-  private final Events events;
+  private final NodeEvents events;
   private final Dispatcher dispatcher;
   private final NodeFacts facts;
   private final Map<String, Listener> listeners;
-  private final NodeBackend backing;
+  private final NodeBackend backend;
   private final Probe probe;
   private final Closers closers;
   private final AtomicBoolean stopping = new AtomicBoolean();
@@ -65,11 +66,11 @@ public final class Node implements AutoCloseable {
   private Node(
       NodeConfig config,
       Platform platform,
-      Events events,
+      NodeEvents events,
       Dispatcher dispatcher,
       NodeFacts facts,
       Map<String, Listener> listeners,
-      NodeBackend backing,
+      NodeBackend backend,
       Probe probe,
       Closers closers) {
     this.config = config;
@@ -78,17 +79,17 @@ public final class Node implements AutoCloseable {
     this.dispatcher = dispatcher;
     this.facts = facts;
     this.listeners = listeners;
-    this.backing = backing;
+    this.backend = backend;
     this.probe = probe;
     this.closers = closers;
   }
 
   /**
-   * Starts a node: opens its store, then listens. What was opened is closed again if that fails.
+   * Opens the store and starts the listeners. If a step fails, everything opened so far is closed.
    *
-   * @throws KvException NOT_APPLIED: INVALID_ARGUMENT if an engine or wire is not there or does not
-   *     take its settings, IN_USE if somebody else has the directory or listens there,
-   *     WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED, IO_ERROR
+   * @throws KvException with outcome NOT_APPLIED: INVALID_ARGUMENT if an engine or transport is not
+   *     available or rejects its settings; IN_USE if the directory is locked or a port is taken;
+   *     WRONG_ENGINE, FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the store cannot be opened
    */
   public static Node start(NodeConfig config, NodeParts parts) {
     Closers closers = new Closers();
@@ -101,10 +102,10 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Starts a node of what the modules bind and what is on the class path.
+   * Starts a node with the components that Guice modules bind, and those on the class path.
    *
-   * @param modules may bind engines, transports and listeners as {@link NodeModule} says
-   * @throws KvException as {@link #start(NodeConfig, NodeParts)}
+   * @param modules may bind engines, transports and listeners, as described in {@link NodeModule}
+   * @throws KvException as for {@link #start(NodeConfig, NodeParts)}
    */
   public static Node start(NodeConfig config, Module... modules) {
     List<Module> all = new ArrayList<>(List.of(modules));
@@ -114,76 +115,80 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Makes the directory of a node that begins a cluster with what an embedded store has; {@link
-   * #start} goes on from there. The store stays as it is, and nobody has it open meanwhile. Blocks.
+   * Initializes the data directory of a new cluster's first node from an embedded store. Call
+   * {@link #start} afterwards to run the node. The store is not modified, and must not be open
+   * during the call. Blocks.
    *
-   * @param config of a member of a cluster, whose {@code quoin.store.data} is empty
-   * @param store the directory of the store, of the engine that {@code config} names
-   * @return the names of the keyspaces
-   * @throws KvException as {@link #start(NodeConfig, NodeParts)}; it may be tried again then
+   * @param store the directory of a store that uses the engine named in {@code config}
+   * @param config the configuration of a cluster node whose {@code quoin.store.data} directory is
+   *     empty
+   * @return the names of the imported keyspaces
+   * @throws KvException as for {@link #start(NodeConfig, NodeParts)}; the call may then be retried
    */
   public static List<String> createFrom(Path store, NodeConfig config, NodeParts parts) {
     ClusterConfig cluster = config.cluster();
     if (cluster == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "quoin.cluster.founders: none (expected: at least this node, %s)"
+          "quoin.cluster.founders is empty; it must list at least this node, %s"
               .formatted(config.name()));
     }
     return ClusterBackend.create(config, cluster, parts, store);
   }
 
-  private static Node open(NodeConfig config, NodeParts given, Closers closers) {
-    Platform platform = given.platform();
+  private static Node open(NodeConfig config, NodeParts supplied, Closers closers) {
+    Platform platform = supplied.platform();
     Telemetry telemetry = Telemetry.of(config);
     closers.add(telemetry::close);
-    Tracer tracer = given.platform().tracer().with("quoin.node", config.name());
-    NodeParts parts = telemetry.parts(given.tracer(tracer));
-    Events events = new Events(config.name(), telemetry.requests(), parts.dispatchListeners());
-    List<Wire> wires = config.listeners().stream().map(each -> Wire.of(each, parts)).toList();
-    NodeBackend backing =
+    Tracer tracer = supplied.platform().tracer().with("quoin.node", config.name());
+    NodeParts parts = telemetry.parts(supplied.tracer(tracer));
+    NodeEvents events =
+        new NodeEvents(config.name(), telemetry.requests(), parts.dispatchListeners());
+    List<ListenerTransport> transports =
+        config.listeners().stream().map(each -> ListenerTransport.of(each, parts)).toList();
+    NodeBackend backend =
         config.cluster() == null
-            ? StoreBackend.open(config, parts, events, closers)
+            ? StandaloneBackend.open(config, parts, events, closers)
             : ClusterBackend.open(config, config.cluster(), parts, closers);
-    NodeFacts facts = new NodeFacts(config, backing::facts, platform.clock());
+    NodeFacts facts = new NodeFacts(config, backend::facts, platform.clock());
     BackupConfig backup = config.backup();
     if (backup != null) {
       NodeStorage storage =
           new NodeStorage(
               platform,
-              // A single node never opens one, and may have none.
-              (directory, world) -> given.log().open(directory, world),
-              given.engine(config.store().engine()),
+              // Resolved lazily: a standalone node needs no log implementation.
+              (directory, world) -> supplied.log().open(directory, world),
+              supplied.engine(config.store().engine()),
               config.store().settings());
       NodeBackups backups =
           new NodeBackups(
-              backup, config.store().data(), backing.export(), backing.cluster(), storage);
+              backup, config.store().data(), backend.export(), backend.cluster(), storage);
       closers.add(backups::close);
       facts.add(backups::facts);
       telemetry.watch(backups);
     }
-    CompletableFuture<Dispatcher> made = new CompletableFuture<>();
-    Supplier<Map<String, String>> described = () -> describe(facts, made.join());
-    Map<String, Endpoint> served = new ConcurrentHashMap<>();
+    CompletableFuture<Dispatcher> dispatcherFuture = new CompletableFuture<>();
+    Supplier<Map<String, String>> described = () -> describe(facts, dispatcherFuture.join());
+    Map<String, Endpoint> clientEndpoints = new ConcurrentHashMap<>();
     Overviews requests =
         Overviews.start(
-            new ExportRequests(backing.requests(described), backing.export()),
+            new ExportRequests(backend.requests(described), backend.export()),
             new Overviews.Self(
                 config.name(),
                 described,
-                () -> served,
+                () -> clientEndpoints,
                 telemetry,
-                () -> made.join().slowest(),
-                backing.cluster()),
+                () -> dispatcherFuture.join().slowest(),
+                backend.cluster()),
             platform);
     closers.add(requests::close);
     Dispatcher dispatcher = Dispatcher.start(requests, platform, config.dispatch(), events);
     closers.add(() -> dispatcher.close(Duration.ZERO));
-    made.complete(dispatcher);
+    dispatcherFuture.complete(dispatcher);
     Map<String, Listener> listeners = new LinkedHashMap<>();
-    RequestHandler entrance = TracedRequests.before(dispatcher, tracer);
+    RequestHandler handler = TracedRequests.before(dispatcher, tracer);
     if (config.security().enabled()) {
-      AccessControl control = AccessControl.start(entrance, config.security(), platform, events);
+      AccessControl control = AccessControl.start(handler, config.security(), platform, events);
       closers.add(control::close);
       facts.add(
           () ->
@@ -193,29 +198,29 @@ public final class Node implements AutoCloseable {
                       ClusterStatus.WARNING_FACT + "audit",
                       "node %s could not write %s lines of its audit log; check the disk"
                           .formatted(config.name(), control.lostAuditLines())));
-      entrance = control;
+      handler = control;
     }
     ClusterConfig membership = config.cluster();
-    Cluster cluster = backing.cluster();
+    Cluster cluster = backend.cluster();
     if (membership != null && cluster != null) {
-      entrance = new MembershipGate(entrance, cluster, membership);
+      handler = new MembershipGate(handler, cluster, membership);
     }
-    Probe probe = new Probe(backing, telemetry);
-    Descriptors descriptors = Descriptors.now(config.listeners().size());
-    for (Wire wire : wires) {
-      ListenerConfig each = wire.config();
-      Listener listener = wire.listen(descriptors.options(each), entrance, probe);
+    Probe probe = new Probe(backend, telemetry);
+    FileDescriptorBudget descriptors = FileDescriptorBudget.now(config.listeners().size());
+    for (ListenerTransport transport : transports) {
+      ListenerConfig each = transport.config();
+      Listener listener = transport.listen(descriptors.options(each), handler, probe);
       closers.add(listener::close);
-      facts.listens(listener);
+      facts.addListener(listener);
       listeners.put(each.name(), listener);
-      served.putIfAbsent(each.transport(), listener.endpoint());
+      clientEndpoints.putIfAbsent(each.transport(), listener.endpoint());
     }
-    backing.serves(served);
-    Exposure.warn(config);
+    backend.advertise(clientEndpoints);
+    SecurityWarnings.warn(config);
     Node node =
-        new Node(config, platform, events, dispatcher, facts, listeners, backing, probe, closers);
-    telemetry.watch(node, backing, probe);
-    var unused = backing.failure().thenRun(() -> platform.scheduler().execute(node::close));
+        new Node(config, platform, events, dispatcher, facts, listeners, backend, probe, closers);
+    telemetry.watch(node, backend, probe);
+    var unused = backend.failure().thenRun(() -> platform.scheduler().execute(node::close));
     return node;
   }
 
@@ -228,76 +233,75 @@ public final class Node implements AutoCloseable {
     return config.name();
   }
 
-  /** Returns where each listener listens, by its name, with the ports that were chosen. */
+  /** Returns each listener's bound endpoint, by listener name. */
   public Map<String, Endpoint> endpoints() {
     Map<String, Endpoint> endpoints = new LinkedHashMap<>();
     listeners.forEach((name, listener) -> endpoints.put(name, listener.endpoint()));
     return Collections.unmodifiableMap(endpoints);
   }
 
-  /** Returns what this node says of itself, as it answers {@code Describe}. */
+  /** Returns this node's version, state and load, as in a {@code Describe} response. */
   public Map<String, String> facts() {
     return describe(facts, dispatcher);
   }
 
-  /** Returns its part in a cluster, which it closes itself; null if it is a store of its own. */
+  /** Returns this node's view of its cluster, or null for a standalone node. The node closes it. */
   public @Nullable Cluster cluster() {
-    return backing.cluster();
+    return backend.cluster();
   }
 
-  /** Returns how many connections there are. */
+  /** Returns the number of open client connections. */
   public int connections() {
     return facts.connections();
   }
 
-  /** Returns how many requests are under way. */
+  /** Returns the number of in-flight requests. */
   public int requestsUnderWay() {
     return dispatcher.requestsUnderWay();
   }
 
-  /** Returns about how many bytes the requests under way take. */
+  /** Returns the estimated size of the in-flight requests, in bytes. */
   public long bytesUnderWay() {
     return dispatcher.bytesUnderWay();
   }
 
-  /** Returns how many requests wait for a thread. */
+  /** Returns the number of requests that are waiting for a thread. */
   public int requestsWaiting() {
     return dispatcher.waiting();
   }
 
   /**
-   * Returns what is completed when the device under the store has failed, so that what was written
-   * last may not be durable: with IN_DOUBT and one sentence that says so. The node then stops by
-   * itself, taking no more connections and calls at once; {@link #stop} waits for that.
+   * Returns a future that completes with an IN_DOUBT exception when the storage device fails. The
+   * latest writes may then not be durable. The node immediately rejects new connections and
+   * requests and stops by itself; call {@link #stop} to wait until it has stopped.
    */
   public CompletableFuture<KvException> deviceFailure() {
-    return backing.failure().copy();
+    return backend.failure().copy();
   }
 
   /**
-   * Stops gracefully: takes no more connections and calls, has what is under way answered, and then
-   * closes the store, which makes everything durable that was written and lets go of its directory.
-   * Blocks for about {@code timeout} at most; what was not answered until then fails. May be called
-   * twice: the second caller waits for the first.
+   * Stops the node gracefully: rejects new connections and requests, waits for in-flight requests,
+   * and closes the store, which makes all writes durable and releases the directory. Requests still
+   * in flight after about {@code timeout} fail. Idempotent; a second call waits for the first.
    *
-   * @return whether everything under way was answered, and the device has not failed
-   * @throws KvException what closing the store failed with, unless that was the device
+   * @return whether all in-flight requests completed and the storage device has not failed
+   * @throws KvException if closing the store fails for a reason other than a device failure
    */
   public boolean stop(Duration timeout) {
-    probe.stops();
+    probe.markStopping();
     if (stopping.compareAndSet(false, true)) {
       try {
-        long began = platform.clock().nanos();
-        boolean hopeless = backing.failure().isDone() && timeout.compareTo(FAILED_TIMEOUT) > 0;
-        Duration most = hopeless ? FAILED_TIMEOUT : timeout;
+        long startNanos = platform.clock().nanos();
+        boolean isFailed = backend.failure().isDone() && timeout.compareTo(FAILED_TIMEOUT) > 0;
+        Duration limit = isFailed ? FAILED_TIMEOUT : timeout;
         dispatcher.endWatches();
-        boolean answered = drain(most);
-        Duration left = most.minusNanos(platform.clock().nanos() - began);
+        boolean answered = drain(limit);
+        Duration left = limit.minusNanos(platform.clock().nanos() - startNanos);
         answered &= dispatcher.close(left.isNegative() ? Duration.ZERO : left);
         closers.close();
-        stopped.complete(answered && !backing.failure().isDone());
+        stopped.complete(answered && !backend.failure().isDone());
       } catch (RuntimeException | Error e) {
-        if (!backing.failure().isDone()) {
+        if (!backend.failure().isDone()) {
           stopped.completeExceptionally(e);
           throw e;
         }
@@ -307,7 +311,7 @@ public final class Node implements AutoCloseable {
     return Futures.join(stopped);
   }
 
-  /** All at once, so that none takes calls while another one is drained. */
+  /** Drains all listeners in parallel, so that none accepts requests while another is draining. */
   private boolean drain(Duration timeout) {
     CountDownLatch drained = new CountDownLatch(listeners.size());
     AtomicBoolean answered = new AtomicBoolean(true);
@@ -336,12 +340,12 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** Runs a task when this has stopped; at once if it has. */
+  /** Runs a task when the node has stopped, or immediately if it already has. */
   void whenStopped(Runnable task) {
     var unused = stopped.whenComplete((answered, failure) -> task.run());
   }
 
-  /** Stops gracefully, with the patience of the configuration. */
+  /** Calls {@link #stop} with the timeout {@code quoin.shutdown.patience}. */
   @Override
   public void close() {
     stop(config.shutdownPatience());

@@ -10,36 +10,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a node answers from: a store of its own, or its part in a cluster. Thread-safe. */
+/** The source of a node's data: a local store or a cluster. Thread-safe. */
 interface NodeBackend {
-  /**
-   * Returns what carries requests out.
-   *
-   * @param facts what the node says of itself
-   */
+  /** Returns the service that executes requests. It answers Describe with {@code facts}. */
   RequestService requests(Supplier<Map<String, String>> facts);
 
-  /** Returns what is to be said of this, in the order in which it is to be shown. */
+  /** Returns this backend's part of the {@code Describe} response, in display order. */
   Map<String, String> facts();
 
-  /** Returns whether requests can be carried out, as far as it can be told without trying. */
+  /** Returns whether the backend expects to be able to execute requests. */
   boolean isReady();
 
-  /** Returns how many sessions of clients there are. */
+  /** Returns the number of client sessions. */
   int sessions();
 
-  /** Returns the store or the cluster, as backups read it. */
+  /** Returns the view of the data that backups read. */
   Export export();
 
-  /** Returns the cluster, or null if this is a store of the node's own. */
+  /** Returns the cluster, or null for a standalone node. */
   @Nullable Cluster cluster();
 
-  /** Takes note of where the node listens, by the name of the wire. */
-  void serves(Map<String, Endpoint> endpoints);
+  /** Publishes the node's client endpoints, by transport name. */
+  void advertise(Map<String, Endpoint> endpoints);
 
   /**
-   * Returns what is completed when the node has to stop, on the thread that found it out: with
-   * IN_DOUBT and a sentence for people.
+   * Returns a future that completes with an IN_DOUBT exception when a failure forces the node to
+   * stop. It completes on the thread that detected the failure.
    */
   CompletableFuture<KvException> failure();
 }

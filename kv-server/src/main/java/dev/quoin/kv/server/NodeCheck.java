@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds what would keep a node from starting, without opening its store or a port. It writes
- * nothing, so it can run beside the node itself.
+ * Finds problems that would prevent a node from starting. The check opens neither the store nor a
+ * port and writes nothing, so it can run while the node is running.
  */
 public final class NodeCheck {
   private final NodeConfig config;
@@ -43,29 +43,29 @@ public final class NodeCheck {
 
   private List<KvException> run() {
     check(() -> parts.engine(config.store().engine()).checkSettings(config.store().settings()));
-    check(this::directory);
-    config.listeners().forEach(listener -> check(() -> Wire.of(listener, parts)));
+    check(this::checkDirectory);
+    config.listeners().forEach(listener -> check(() -> ListenerTransport.of(listener, parts)));
     for (ListenerConfig listener : config.listeners()) {
       TlsFiles tls = listener.tls();
       if (tls != null && problems.isEmpty()) {
         check(() -> Tls.open(tls, parts.platform()).checkValidity());
       }
     }
-    check(this::endpoints);
+    check(this::checkEndpoints);
     ClusterConfig cluster = config.cluster();
     if (cluster != null) {
       check(parts::log);
-      check(() -> peers(cluster));
+      check(() -> checkPeers(cluster));
     }
     if (config.security().enabled()) {
       check(() -> AccessControl.checkKeys(config.security(), parts.platform()));
-      check(this::administrator);
+      check(this::checkAdministrator);
     }
     BackupConfig backup = config.backup();
     if (backup != null) {
       check(() -> backup.target().apply(parts.platform()).close());
     }
-    Exposure.warn(config);
+    SecurityWarnings.warn(config);
     return List.copyOf(problems);
   }
 
@@ -77,7 +77,7 @@ public final class NodeCheck {
     }
   }
 
-  private void peers(ClusterConfig cluster) {
+  private void checkPeers(ClusterConfig cluster) {
     parts.peerTransport(cluster.peerTransport());
     if (cluster.tls() != null) {
       Tls tls = Tls.open(cluster.tls(), parts.platform());
@@ -86,15 +86,16 @@ public final class NodeCheck {
     }
   }
 
-  /** An existing store may have users, and a node that joins a cluster gets them from there. */
-  private void administrator() {
+  /** Checks that a user can log in. An existing store or cluster may already have users. */
+  private void checkAdministrator() {
     SecurityConfig security = config.security();
     ClusterConfig cluster = config.cluster();
     boolean joins = cluster != null && !cluster.founders().containsKey(config.name());
     if (security.password().isEmpty() && security.tokens().keys() == null && !joins && isNew()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "security is enabled, but a new store has no users and nobody could log in; set quoin.security.administrator.password or quoin.security.tokens.keys");
+          "security is enabled, but a new store has no users who could log in; set"
+              + " quoin.security.administrator.password or quoin.security.tokens.keys");
     }
   }
 
@@ -104,12 +105,12 @@ public final class NodeCheck {
     try {
       return !files.exists(data) || NewDirectory.content(files, data).isEmpty();
     } catch (IOException e) {
-      // Reported by the check of the directory.
+      // checkDirectory reports this.
       return false;
     }
   }
 
-  private void directory() {
+  private void checkDirectory() {
     FileStore files = parts.platform().files();
     Path data = config.store().data();
     if (!files.exists(data)) {
@@ -120,7 +121,7 @@ public final class NodeCheck {
     } catch (IOException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "quoin.store.data: %s %s (expected: a directory that the node may use)"
+          "quoin.store.data: %s %s; it must be a directory that the node can access"
               .formatted(data, e instanceof NotDirectoryException ? "is a file" : "cannot be read"),
           e);
     }
@@ -128,12 +129,12 @@ public final class NodeCheck {
     if (engine != null && !engine.equals(config.store().engine())) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
-          "quoin.store.engine: %s (expected: %s, whose data is in %s)"
-              .formatted(config.store().engine(), engine, data));
+          "quoin.store.engine is %s, but the data in %s was written by %s"
+              .formatted(config.store().engine(), data, engine));
     }
   }
 
-  private void endpoints() {
+  private void checkEndpoints() {
     Map<Endpoint, String> taken = new LinkedHashMap<>();
     if (config.cluster() != null) {
       taken.put(config.cluster().listen(), "quoin.cluster.peer");
@@ -146,7 +147,7 @@ public final class NodeCheck {
             if (collide(endpoint, other)) {
               throw KvException.notApplied(
                   ErrorCode.INVALID_ARGUMENT,
-                  "%s.endpoint: %s, where %s listens too (expected: a port of its own)"
+                  "%s.endpoint: %s is also used by %s; choose another port"
                       .formatted(name, endpoint, owner));
             }
           });

@@ -14,7 +14,7 @@ import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/** What a node says of itself. Thread-safe; who listens is told while it starts. */
+/** Collects the name-value pairs of a node's {@code Describe} response. Thread-safe. */
 final class NodeFacts {
   private final NodeConfig config;
   private final List<Supplier<Map<String, String>>> sources = new CopyOnWriteArrayList<>();
@@ -22,9 +22,9 @@ final class NodeFacts {
   private final long startedNanos;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  NodeFacts(NodeConfig config, Supplier<Map<String, String>> backing, Clock clock) {
+  NodeFacts(NodeConfig config, Supplier<Map<String, String>> backend, Clock clock) {
     this.config = config;
-    sources.add(backing);
+    sources.add(backend);
     this.clock = clock;
     this.startedNanos = clock.nanos();
   }
@@ -33,7 +33,7 @@ final class NodeFacts {
     sources.add(source);
   }
 
-  void listens(Listener listener) {
+  void addListener(Listener listener) {
     listeners.add(listener);
   }
 
@@ -41,7 +41,7 @@ final class NodeFacts {
     return listeners.stream().mapToInt(Listener::connections).sum();
   }
 
-  /** Returns the facts, the load as it is now among them. */
+  /** Returns all facts, including the given current load. */
   Map<String, String> describe(int requestsUnderWay, long bytesUnderWay) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("version", version());
@@ -58,7 +58,7 @@ final class NodeFacts {
     return facts;
   }
 
-  /** A jar that was put together anew may have lost the file: that keeps no node from starting. */
+  /** Returns the build's version, or "unknown" if repackaging has dropped build.properties. */
   static String version() {
     Properties build = new Properties();
     try (InputStream in = NodeFacts.class.getResourceAsStream("build.properties")) {
@@ -66,7 +66,7 @@ final class NodeFacts {
         build.load(in);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("build.properties cannot be read", e);
+      throw new UncheckedIOException("cannot read build.properties", e);
     }
     return build.getProperty("version", "unknown");
   }

@@ -14,11 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a node in a registry of the caller's: {@code quoin.server.requests} (a timer by
- * kind and outcome), {@code quoin.server.queue} (how long requests waited for a thread), {@code
- * quoin.server.refused} by kind and reason, {@code quoin.server.together} (the parts of requests of
- * the kind many), {@code quoin.server.defects}, and gauges of what is under way. Hand it to the
- * node as a listener, then {@link #watch} the node.
+ * Records a node's request metrics in a Micrometer registry: {@code quoin.server.requests} (latency
+ * by kind and outcome), {@code quoin.server.queue} (time spent waiting for a thread), {@code
+ * quoin.server.refused} (rejections by kind and reason), {@code quoin.server.together} (operations
+ * within {@code many} requests), {@code quoin.server.defects} (internal errors), and gauges of the
+ * current load.
+ *
+ * <p>Add an instance to {@link NodeParts#dispatchListeners}, start the node, and then call {@link
+ * #watch}.
  */
 public final class NodeMetrics implements DispatchListener {
   private static final String PREFIX = "quoin.server.";
@@ -28,7 +31,7 @@ public final class NodeMetrics implements DispatchListener {
   private final Counter readsTogether;
   private final Counter writesTogether;
 
-  /** Makes meters in a registry. */
+  /** Registers the timers and counters in {@code registry}. */
   public NodeMetrics(MeterRegistry registry) {
     this.registry = registry;
     for (RequestKind kind : RequestKind.values()) {
@@ -40,45 +43,42 @@ public final class NodeMetrics implements DispatchListener {
 
   private Counter together(String access) {
     return Counter.builder(PREFIX + "together")
-        .description("Reads and writes that came together in requests of the kind many")
+        .description("Reads and writes received inside requests of kind many")
         .tag("access", access)
         .register(registry);
   }
 
-  /** Returns how many reads came together with others. */
+  /** Returns the number of reads received inside {@code many} requests. */
   long readsTogether() {
     return (long) readsTogether.count();
   }
 
-  /** Returns how many writes came together with others. */
+  /** Returns the number of writes received inside {@code many} requests. */
   long writesTogether() {
     return (long) writesTogether.count();
   }
 
-  /** Returns how many requests were turned away. */
+  /** Returns the number of rejected requests. */
   long refused() {
     return meters.values().stream().mapToLong(Meters::refused).sum();
   }
 
-  /** Adds gauges that look at a node, until it has stopped. */
+  /** Registers gauges of a node's connections and load, which are removed when the node stops. */
   public void watch(Node node) {
     Gauges<Node> gauges =
         new Gauges<>(registry, PREFIX, node.name(), node)
-            .add("connections", "Connections of clients", Node::connections)
-            .add(
-                "requests.under.way",
-                "Requests that were let in and not answered yet",
-                Node::requestsUnderWay)
-            .add("requests.waiting", "Requests that wait for a thread", Node::requestsWaiting)
-            .add("bytes.under.way", "About what the requests under way take", Node::bytesUnderWay);
+            .add("connections", "Open client connections", Node::connections)
+            .add("requests.under.way", "In-flight requests", Node::requestsUnderWay)
+            .add("requests.waiting", "Requests waiting for a thread", Node::requestsWaiting)
+            .add("bytes.under.way", "Estimated size of in-flight requests", Node::bytesUnderWay);
     node.whenStopped(gauges::remove);
   }
 
   @Override
   public void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {
-    Meters its = of(kind);
-    its.queue.record(queuedNanos, TimeUnit.NANOSECONDS);
-    its.ended(failure).record(nanos, TimeUnit.NANOSECONDS);
+    Meters kindMeters = of(kind);
+    kindMeters.queue.record(queuedNanos, TimeUnit.NANOSECONDS);
+    kindMeters.ended(failure).record(nanos, TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -98,45 +98,45 @@ public final class NodeMetrics implements DispatchListener {
   }
 
   private Meters of(RequestKind kind) {
-    Meters its = meters.get(kind);
-    if (its == null) {
+    Meters kindMeters = meters.get(kind);
+    if (kindMeters == null) {
       throw new IllegalStateException("no meters for " + kind);
     }
-    return its;
+    return kindMeters;
   }
 
-  /** The meters of one kind. Those of failures are made when there is one: most never are. */
+  /** The meters of one request kind. Failure meters are created on first use. */
   private static final class Meters {
     final Timer queue;
     final Counter defects;
     private final MeterRegistry registry;
     private final RequestKind kind;
-    private final Timer answered;
+    private final Timer succeeded;
     private final Map<ErrorCode, Timer> failed = new ConcurrentHashMap<>();
     private final Map<ErrorCode, Counter> refused = new ConcurrentHashMap<>();
 
     Meters(MeterRegistry registry, RequestKind kind) {
       this.registry = registry;
       this.kind = kind;
-      this.answered = requests("ok");
+      this.succeeded = requests("ok");
       this.queue =
           Timer.builder(PREFIX + "queue")
-              .description("How long requests waited for a thread")
+              .description("Time that requests waited for a thread")
               .tag("kind", kind.label())
-              .serviceLevelObjectives(Buckets.latencies())
+              .serviceLevelObjectives(LatencyBuckets.latencies())
               .register(registry);
       this.defects =
           Counter.builder(PREFIX + "defects")
-              .description("Requests that met a defect of the node")
+              .description("Requests that failed with an internal error")
               .tag("kind", kind.label())
               .register(registry);
-      // Alerts see a counter grow only from a first value on.
+      // Registered eagerly, because an alert cannot see an increase without an initial sample.
       refused(ErrorCode.OVERLOADED);
     }
 
     Timer ended(@Nullable ErrorCode failure) {
       return failure == null
-          ? answered
+          ? succeeded
           : failed.computeIfAbsent(failure, code -> requests(label(code)));
     }
 
@@ -145,7 +145,7 @@ public final class NodeMetrics implements DispatchListener {
           why,
           code ->
               Counter.builder(PREFIX + "refused")
-                  .description("Requests that were turned away before they were carried out")
+                  .description("Requests rejected before execution")
                   .tag("kind", kind.label())
                   .tag("reason", label(code))
                   .register(registry));
@@ -157,10 +157,10 @@ public final class NodeMetrics implements DispatchListener {
 
     private Timer requests(String outcome) {
       return Timer.builder(PREFIX + "requests")
-          .description("How long requests took, from their arrival to their last answer")
+          .description("Request latency, from arrival to the last response")
           .tag("kind", kind.label())
           .tag("outcome", outcome)
-          .serviceLevelObjectives(Buckets.latencies())
+          .serviceLevelObjectives(LatencyBuckets.latencies())
           .register(registry);
     }
 

@@ -13,13 +13,13 @@ import dev.quoin.kv.spi.transport.ServerTransportFactory;
 import java.util.Set;
 
 /**
- * Binds {@link NodeParts}. Other modules may add to the sets of {@link StorageEngineFactory},
- * {@link ServerTransportFactory} and {@link DispatchListener} with a {@link Multibinder}, and bind
- * another {@link Platform} or {@link StorageListener} with an {@link OptionalBinder}. Nothing is
- * opened, and nothing else of the injector is decided.
+ * A Guice module that binds {@link NodeParts}. Other modules may contribute a {@link
+ * StorageEngineFactory}, {@link ServerTransportFactory} or {@link DispatchListener} with a {@link
+ * Multibinder}, and replace the {@link Platform} or {@link StorageListener} with an {@link
+ * OptionalBinder}. The module opens no resources and changes no injector options.
  */
 public final class NodeModule extends AbstractModule {
-  /** Makes a module. */
+  /** Creates the module. */
   public NodeModule() {}
 
   @Override

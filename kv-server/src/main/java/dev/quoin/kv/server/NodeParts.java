@@ -19,16 +19,17 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What a node is made of, beside its configuration. Immutable.
+ * The pluggable components of a node. If two factories in a list have the same name, the first is
+ * used. Immutable.
  *
- * @param platform time, threads, randomness and files
- * @param engines the kinds of engines it may open; of two with one name the first is taken
- * @param transports the wires it may speak; of two with one name the first is taken
- * @param logs what opens the log of a cluster's node; the first is taken
- * @param peerTransports the wires between nodes; of two with one name the first is taken
- * @param dispatchListeners are told what becomes of requests
- * @param storageListener is told what the engine does
- * @param clusterListener is told what happens to the replicas of a cluster's node
+ * @param platform the clock, threads, randomness and file system
+ * @param engines the available storage engines
+ * @param transports the available client transports
+ * @param logs the available replication logs; a cluster node uses the first
+ * @param peerTransports the available transports between nodes
+ * @param dispatchListeners are notified of the outcome of each request
+ * @param storageListener is notified of storage engine events
+ * @param clusterListener is notified of replication events on a cluster node
  */
 public record NodeParts(
     Platform platform,
@@ -39,7 +40,7 @@ public record NodeParts(
     List<DispatchListener> dispatchListeners,
     StorageListener storageListener,
     ClusterListener clusterListener) {
-  /** Keeps copies of the lists. */
+  /** Copies the lists. */
   public NodeParts {
     engines = List.copyOf(engines);
     transports = List.copyOf(transports);
@@ -48,7 +49,7 @@ public record NodeParts(
     dispatchListeners = List.copyOf(dispatchListeners);
   }
 
-  /** Returns what is handed in and, after it, what {@link ServiceLoader} finds. */
+  /** Returns the given components, followed by those that {@link ServiceLoader} finds. */
   public static NodeParts discovered(
       Platform platform,
       Collection<StorageEngineFactory> engines,
@@ -70,10 +71,7 @@ public record NodeParts(
         ClusterListener.NONE);
   }
 
-  /**
-   * Looks where the application's thread does, and if there is nothing, where this class is from:
-   * in a plugin or a web application the two may differ.
-   */
+  /** Tries the context class loader, then this class's; they can differ in a plugin or web app. */
   private static <T> List<T> found(Class<T> service) {
     List<T> found = new ArrayList<>();
     ServiceLoader.load(service).forEach(found::add);
@@ -83,7 +81,7 @@ public record NodeParts(
     return found;
   }
 
-  /** Returns the same parts with somebody who records what the node does for a trace. */
+  /** Returns a copy that records spans with the given tracer. */
   public NodeParts tracer(Tracer other) {
     return new NodeParts(
         platform.withTracer(other),
@@ -96,7 +94,7 @@ public record NodeParts(
         clusterListener);
   }
 
-  /** Returns the same parts with somebody who is told what happens to the replicas. */
+  /** Returns a copy with the given cluster listener. */
   public NodeParts listener(ClusterListener other) {
     return new NodeParts(
         platform,
@@ -109,7 +107,7 @@ public record NodeParts(
         other);
   }
 
-  /** Returns what {@link ServiceLoader} finds, in the real world, with nobody listening. */
+  /** Returns the components that {@link ServiceLoader} finds, on the system platform. */
   public static NodeParts discovered() {
     return discovered(Platform.system(), List.of(), List.of(), List.of(), StorageListener.NONE);
   }
@@ -134,7 +132,8 @@ public record NodeParts(
             () ->
                 KvException.notApplied(
                     ErrorCode.INVALID_ARGUMENT,
-                    "quoin.cluster: no log is on the class path (expected: one, such as kv-storage-mmap has)"));
+                    "quoin.cluster requires a replication log, but none is on the class path; add"
+                        + " kv-log"));
   }
 
   private static <T> T named(String setting, String name, List<T> all, Function<T, String> nameOf) {
@@ -144,9 +143,9 @@ public record NodeParts(
     if (found == null) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s: %s (expected: what is on the class path: %s)"
+          "%s: %s is not on the class path (available: %s)"
               .formatted(
-                  setting, name, known.isEmpty() ? "nothing" : String.join(", ", known.keySet())));
+                  setting, name, known.isEmpty() ? "none" : String.join(", ", known.keySet())));
     }
     return found;
   }

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Remembers the engines that a node opens, one for each replica, to add up their figures. */
+/** Tracks the engines that a node opens, one per replica, to sum their statistics. */
 final class OpenEngines {
-  /** Weak, as nobody says when one is closed. */
+  /** Weak references, because this class is not notified when an engine is closed. */
   private final Queue<WeakReference<StorageEngine>> engines = new ConcurrentLinkedQueue<>();
 
-  /** Returns a factory whose engines are remembered. */
+  /** Wraps a factory so that the engines it opens are tracked. */
   StorageEngineFactory of(StorageEngineFactory factory) {
     return new StorageEngineFactory() {
       @Override
@@ -40,7 +40,7 @@ final class OpenEngines {
     };
   }
 
-  /** Returns the sums over all that are open. */
+  /** Returns the statistics summed over all open engines. */
   EngineStatistics statistics() {
     long entries = 0;
     long live = 0;
@@ -54,12 +54,12 @@ final class OpenEngines {
           all.remove();
           continue;
         }
-        EngineStatistics its = engine.statistics();
-        entries += its.entries();
-        live += its.liveBytes();
-        disk += its.diskBytes();
-        index += its.indexBytes();
-        pending += its.pendingBytes();
+        EngineStatistics engineStatistics = engine.statistics();
+        entries += engineStatistics.entries();
+        live += engineStatistics.liveBytes();
+        disk += engineStatistics.diskBytes();
+        index += engineStatistics.indexBytes();
+        pending += engineStatistics.pendingBytes();
       } catch (KvException e) {
         if (e.code() != ErrorCode.CLOSED) {
           throw e;

@@ -2,25 +2,25 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.spi.transport.NodeProbe;
 
-/** What machines that look after a node are told of it. */
+/** Supplies a node's readiness and metrics endpoints. */
 final class Probe implements NodeProbe {
-  private final NodeBackend backing;
+  private final NodeBackend backend;
   private final Telemetry telemetry;
   private volatile boolean isStopping;
 
-  Probe(NodeBackend backing, Telemetry telemetry) {
-    this.backing = backing;
+  Probe(NodeBackend backend, Telemetry telemetry) {
+    this.backend = backend;
     this.telemetry = telemetry;
   }
 
-  /** Takes note that the node stops: whoever sends it requests is to turn to others. */
-  void stops() {
+  /** Reports the node as not ready from now on, so that load balancers stop routing to it. */
+  void markStopping() {
     isStopping = true;
   }
 
   @Override
   public boolean isReady() {
-    return !isStopping && backing.isReady();
+    return !isStopping && backend.isReady();
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The meters of what a node runs on: its build, its process and JVM, and the disk of its data. */
+/** Metrics of the node's build, process, JVM and data disk. */
 final class ProcessMetrics implements AutoCloseable {
   private static final double NANOS = 1e9;
 
@@ -26,17 +26,17 @@ final class ProcessMetrics implements AutoCloseable {
   static ProcessMetrics in(MeterRegistry registry, Path data) {
     ProcessMetrics metrics = new ProcessMetrics();
     Gauge.builder("quoin.build.info", () -> 1)
-        .description("The version of the node, and of Java")
+        .description("Versions of Quoin and Java")
         .tag("version", NodeFacts.version())
         .tag("java", Runtime.version().toString())
         .register(registry);
-    // Micrometer's own has nanoseconds.
+    // Micrometer's built-in meter reports nanoseconds rather than seconds.
     FunctionCounter.builder(
             "process.cpu",
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class),
             system -> system.getProcessCpuTime() / NANOS)
         .baseUnit("seconds")
-        .description("Processor time that the process has taken")
+        .description("CPU time used by the process")
         .register(registry);
     Stream.<MeterBinder>of(
             metrics.pauses,
@@ -50,12 +50,12 @@ final class ProcessMetrics implements AutoCloseable {
     Gauge.builder("disk.free", directory::getUsableSpace)
         .tag("path", "data")
         .baseUnit("bytes")
-        .description("Usable space on the disk of the data")
+        .description("Usable space on the data disk")
         .register(registry);
     Gauge.builder("disk.total", directory::getTotalSpace)
         .tag("path", "data")
         .baseUnit("bytes")
-        .description("Size of the disk of the data")
+        .description("Size of the data disk")
         .register(registry);
     return metrics;
   }

@@ -18,30 +18,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's own registry. Requests, of which there are many, are counted from the first time that
- * somebody reads it: a node whose metrics nobody reads pays nothing for them.
+ * A node's built-in Prometheus registry. Requests are timed only once the metrics have been read,
+ * so an unmonitored node does not pay for them.
  */
 final class PrometheusTelemetry implements Telemetry, DispatchListener {
-  /** Those that {@link RequestTimes} has, as timers would cost more than some requests. */
+  /**
+   * The meters that {@link RequestHistograms} replaces, because Micrometer timers can cost more
+   * than a request.
+   */
   private static final Set<String> TIMED = Set.of("quoin.server.requests", "quoin.server.queue");
 
   private final NodeConfig config;
   private final PrometheusMeterRegistry registry;
-  private final RequestTimes times = new RequestTimes();
+  private final RequestHistograms histograms = new RequestHistograms();
   private final NodeMetrics requests;
   private final StorageMetrics storage;
   private final OpenEngines engines = new OpenEngines();
   private final @Nullable ClusterMetrics replication;
   private final Closers closers = new Closers();
-  private volatile boolean isRead;
-  private volatile Runnable beforeReading = () -> {};
+  private volatile boolean isEnabled;
+  private volatile Runnable beforeScrape = () -> {};
 
   PrometheusTelemetry(NodeConfig config) {
     this.config = config;
     this.registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     closers.add(registry::close);
     registry.config().meterFilter(MeterFilter.deny(id -> TIMED.contains(id.getName())));
-    registry.getPrometheusRegistry().register(times);
+    registry.getPrometheusRegistry().register(histograms);
     this.requests = new NodeMetrics(registry);
     this.storage = new StorageMetrics(registry);
     this.replication = config.cluster() == null ? null : new ClusterMetrics(registry);
@@ -58,7 +61,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
         given.peerTransports(),
         given.dispatchListeners(),
         StorageListener.both(storage, given.storageListener()),
-        replication == null ? listener : new BothClusterListeners(replication, listener));
+        replication == null ? listener : new CompositeClusterListener(replication, listener));
   }
 
   @Override
@@ -67,19 +70,22 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   }
 
   @Override
-  public void watch(Node node, NodeBackend backing, Probe probe) {
+  public void watch(Node node, NodeBackend backend, Probe probe) {
     requests.watch(node);
-    Gauges<Node> own =
+    Gauges<Node> nodeGauges =
         new Gauges<>(registry, "quoin.server.", node.name(), node)
-            .add("ready", "1 if requests can be carried out", its -> probe.isReady() ? 1 : 0)
-            .add("sessions", "Sessions of clients", its -> backing.sessions());
-    node.whenStopped(own::remove);
+            .add(
+                "ready",
+                "1 if the node is ready to serve requests",
+                source -> probe.isReady() ? 1 : 0)
+            .add("sessions", "Client sessions", source -> backend.sessions());
+    node.whenStopped(nodeGauges::remove);
     node.whenStopped(storage.watch(node.name(), engines)::remove);
-    Cluster cluster = backing.cluster();
+    Cluster cluster = backend.cluster();
     if (cluster != null && replication != null) {
       replication.watch(cluster);
       ReplicaGauges replicas = new ReplicaGauges(registry);
-      beforeReading = () -> replicas.set(cluster.replicas());
+      beforeScrape = () -> replicas.set(cluster.replicas());
     }
     closers.add(ProcessMetrics.in(registry, config.store().data())::close);
   }
@@ -90,20 +96,20 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
         new Gauges<>(registry, "quoin.backup.", config.name(), backups)
             .add(
                 "failing",
-                "How many of backup, archiving and trial restore are failing",
-                its -> its.status().failures().size())
+                "Number of failing backup tasks (backup, archiving, trial restore)",
+                source -> source.status().failures().size())
             .add(
                 "gaps",
-                "How often changes were gone before this node could archive them",
-                its -> (double) its.status().gaps())
+                "Times that changes were discarded before this node could archive them",
+                source -> (double) source.status().gaps())
             .add(
                 "latest.timestamp.seconds",
-                "The moment of the newest backup; 0 on nodes that are not on duty",
-                its -> seconds(its.status().backup()))
+                "Time of the latest backup; 0 on nodes that do not run the backups",
+                source -> seconds(source.status().backup()))
             .add(
                 "archived.timestamp.seconds",
-                "Up to when changes are archived; 0 on nodes that are not on duty",
-                its -> seconds(its.status().archived()));
+                "Time up to which changes are archived; 0 on nodes that do not run the backups",
+                source -> seconds(source.status().archived()));
     closers.add(gauges::remove);
   }
 
@@ -113,32 +119,32 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
 
   @Override
   public String text() {
-    isRead = true;
-    beforeReading.run();
+    isEnabled = true;
+    beforeScrape.run();
     return registry.scrape();
   }
 
   @Override
   public void begin() {
-    isRead = true;
+    isEnabled = true;
   }
 
   @Override
   public @Nullable RequestTotals totals() {
-    return isRead ? times.totals(requests) : null;
+    return isEnabled ? histograms.totals(requests) : null;
   }
 
   @Override
   public void endedTogether(int reads, int writes) {
-    if (isRead) {
+    if (isEnabled) {
       requests.endedTogether(reads, writes);
     }
   }
 
   @Override
   public void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {
-    if (isRead) {
-      times.ended(kind, failure, queuedNanos, nanos);
+    if (isEnabled) {
+      histograms.ended(kind, failure, queuedNanos, nanos);
     }
   }
 

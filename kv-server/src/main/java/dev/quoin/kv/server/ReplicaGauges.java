@@ -9,41 +9,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Gauges of each replica on a node, {@code quoin.raft.replica.*}, which come and go with it. */
+/** The per-replica gauges {@code quoin.raft.replica.*}, which exist as long as the replica does. */
 final class ReplicaGauges {
   private final Map<MultiGauge, ToLongFunction<ReplicaStatus>> gauges = new LinkedHashMap<>();
 
   ReplicaGauges(MeterRegistry registry) {
     add(registry, "leads", "1 if this replica leads its group", ReplicaGauges::leads);
-    add(registry, "term", "The term; it grows with each election", ReplicaStatus::term);
+    add(registry, "term", "Current Raft term", ReplicaStatus::term);
     add(
         registry,
         "commit.index",
-        "The last entry that is known to be committed",
+        "Index of the last entry known to be committed",
         ReplicaStatus::commitIndex);
-    add(registry, "applied.index", "The last entry that was applied", ReplicaStatus::appliedIndex);
+    add(registry, "applied.index", "Index of the last applied entry", ReplicaStatus::appliedIndex);
   }
 
   private void add(
       MeterRegistry registry,
       String name,
       String description,
-      ToLongFunction<ReplicaStatus> figure) {
+      ToLongFunction<ReplicaStatus> metric) {
     gauges.put(
         MultiGauge.builder("quoin.raft.replica." + name)
             .description(description)
             .register(registry),
-        figure);
+        metric);
   }
 
   private static long leads(ReplicaStatus replica) {
     return replica.role() == ReplicaStatus.Role.LEADER ? 1 : 0;
   }
 
-  /** Sets all to how the replicas are doing. */
+  /** Updates all gauges from the replicas' current status. */
   void set(List<ReplicaStatus> replicas) {
     gauges.forEach(
-        (gauge, figure) ->
+        (gauge, metric) ->
             gauge.register(
                 replicas.stream()
                     .map(
@@ -54,7 +54,7 @@ final class ReplicaGauges {
                                     Long.toString(replica.group()),
                                     "pool",
                                     replica.pool()),
-                                figure.applyAsLong(replica)))
+                                metric.applyAsLong(replica)))
                     .toList(),
                 true));
   }

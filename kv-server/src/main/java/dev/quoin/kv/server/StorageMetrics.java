@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of a node's engines together, {@code quoin.storage.*}. */
+/** The {@code quoin.storage.*} metrics, aggregated over all engines of a node. */
 final class StorageMetrics implements StorageListener {
   private static final String PREFIX = "quoin.storage.";
 
@@ -26,22 +26,22 @@ final class StorageMetrics implements StorageListener {
     this.registry = registry;
     this.syncs =
         Timer.builder(PREFIX + "sync")
-            .description("How long the device took to sync an engine's files")
-            .serviceLevelObjectives(Buckets.latencies())
+            .description("Time to sync an engine's files to disk")
+            .serviceLevelObjectives(LatencyBuckets.latencies())
             .register(registry);
     this.compactions =
         Timer.builder(PREFIX + "compaction")
-            .description("How long compactions took")
+            .description("Duration of compactions")
             .register(registry);
-    this.compactionRead = bytes("compaction.read", "What compactions have read");
-    this.compactionWritten = bytes("compaction.written", "What compactions have kept");
+    this.compactionRead = bytes("compaction.read", "Bytes read by compactions");
+    this.compactionWritten = bytes("compaction.written", "Bytes written by compactions");
     this.stalls =
         Timer.builder(PREFIX + "stall")
-            .description("How long writers had to wait for background work")
+            .description("Time that writes were stalled by background work")
             .register(registry);
-    this.damages = counter("damages", "Places where an engine has found damage");
-    this.failures = counter("background.failures", "Failures of background work");
-    this.indexWarnings = counter("index.warnings", "How often memory for the index ran low");
+    this.damages = counter("damages", "Corruptions detected by the engines");
+    this.failures = counter("background.failures", "Failures of background tasks");
+    this.indexWarnings = counter("index.warnings", "Times that index memory ran low");
   }
 
   private Counter counter(String name, String description) {
@@ -55,22 +55,20 @@ final class StorageMetrics implements StorageListener {
         .register(registry);
   }
 
-  /** Adds gauges of what the engines hold, until they are removed. */
-  Gauges<Recent<EngineStatistics>> watch(String node, OpenEngines engines) {
-    return new Gauges<>(registry, PREFIX, node, new Recent<>(engines::statistics))
-        .add("entries", "Entries of all replicas, or about so many", of(EngineStatistics::entries))
-        .add("live.bytes", "Keys and values that can be read", of(EngineStatistics::liveBytes))
-        .add("disk.bytes", "What the engines take on disk", of(EngineStatistics::diskBytes))
-        .add("index.bytes", "Memory that grows with the keys", of(EngineStatistics::indexBytes))
+  /** Registers gauges of the engines' statistics. The caller must remove them. */
+  Gauges<CachedValue<EngineStatistics>> watch(String node, OpenEngines engines) {
+    return new Gauges<>(registry, PREFIX, node, new CachedValue<>(engines::statistics))
         .add(
-            "pending.bytes",
-            "What compaction has yet to rewrite or drop",
-            of(EngineStatistics::pendingBytes));
+            "entries", "Estimated number of entries in all replicas", of(EngineStatistics::entries))
+        .add("live.bytes", "Size of live keys and values", of(EngineStatistics::liveBytes))
+        .add("disk.bytes", "Size of the engines' files on disk", of(EngineStatistics::diskBytes))
+        .add("index.bytes", "Memory used by key indexes", of(EngineStatistics::indexBytes))
+        .add("pending.bytes", "Bytes awaiting compaction", of(EngineStatistics::pendingBytes));
   }
 
-  private static ToDoubleFunction<Recent<EngineStatistics>> of(
-      ToDoubleFunction<EngineStatistics> figure) {
-    return recent -> figure.applyAsDouble(recent.get());
+  private static ToDoubleFunction<CachedValue<EngineStatistics>> of(
+      ToDoubleFunction<EngineStatistics> metric) {
+    return recent -> metric.applyAsDouble(recent.get());
   }
 
   @Override

@@ -8,9 +8,9 @@ import dev.quoin.kv.server.overview.RequestTotals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a node measures by itself, for those who look after it. Thread-safe. */
+/** A node's built-in metrics. Thread-safe. */
 interface Telemetry extends RequestCounts, AutoCloseable {
-  /** Measures nothing. */
+  /** Records no metrics. */
   Telemetry NONE =
       new Telemetry() {
         @Override
@@ -24,9 +24,7 @@ interface Telemetry extends RequestCounts, AutoCloseable {
         }
 
         @Override
-        public void watch(Node node, NodeBackend backing, Probe probe) {
-          // Nothing is measured.
-        }
+        public void watch(Node node, NodeBackend backend, Probe probe) {}
 
         @Override
         public String text() {
@@ -34,9 +32,7 @@ interface Telemetry extends RequestCounts, AutoCloseable {
         }
 
         @Override
-        public void begin() {
-          // Nothing is counted.
-        }
+        public void begin() {}
 
         @Override
         public @Nullable RequestTotals totals() {
@@ -44,12 +40,10 @@ interface Telemetry extends RequestCounts, AutoCloseable {
         }
 
         @Override
-        public void close() {
-          // Nothing was opened.
-        }
+        public void close() {}
       };
 
-  /** Returns one for Prometheus where Micrometer's registry for it can be used. */
+  /** Returns Prometheus telemetry, or {@link #NONE} if its libraries are missing. */
   static Telemetry of(NodeConfig config) {
     try {
       return new PrometheusTelemetry(config);
@@ -58,24 +52,24 @@ interface Telemetry extends RequestCounts, AutoCloseable {
     }
   }
 
-  /** Returns the parts of the node with listeners that measure. */
+  /** Returns a copy of the parts with listeners that record metrics. */
   NodeParts parts(NodeParts given);
 
-  /** Returns who is told what becomes of requests; it never throws. */
+  /** Returns the listener that records request metrics. It never throws. */
   DispatchListener requests();
 
-  /** Measures what can be seen of a node that runs. */
-  void watch(Node node, NodeBackend backing, Probe probe);
+  /** Registers the gauges of a running node. */
+  void watch(Node node, NodeBackend backend, Probe probe);
 
-  /** Measures how the backups of a node are going. */
+  /** Registers the gauges of scheduled backups. */
   default void watch(NodeBackups backups) {}
 
-  /** Returns all in the text format of Prometheus. */
+  /** Returns all metrics in the Prometheus text format. */
   String text();
 
   @Override
   default List<Long> boundNanos() {
-    return Buckets.latencyNanos();
+    return LatencyBuckets.latencyNanos();
   }
 
   @Override

@@ -16,8 +16,8 @@ import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
 
 /**
- * Records requests that are part of a trace, from their arrival to their last answer. Behind the
- * control of access: strangers are to fill nobody's traces.
+ * Records a span for each traced request, from its arrival to its last response. Runs after access
+ * control, so that unauthenticated clients cannot create spans.
  */
 final class TracedRequests implements RequestHandler {
   private final RequestHandler next;
@@ -28,7 +28,7 @@ final class TracedRequests implements RequestHandler {
     this.tracer = tracer;
   }
 
-  /** Returns who answers requests, behind one of these if there is somebody who records them. */
+  /** Wraps a handler, or returns it unchanged if tracing is disabled. */
   static RequestHandler before(RequestHandler next, Tracer tracer) {
     return tracer == Tracer.NONE ? next : new TracedRequests(next, tracer);
   }
@@ -47,7 +47,7 @@ final class TracedRequests implements RequestHandler {
   public void handleAll(List<Arrival> arrivals) {
     for (Arrival each : arrivals) {
       if (isTraced(each.context(), each.request(), each.responder())) {
-        next.handleAll(arrivals.stream().map(this::tracedIfAsked).toList());
+        next.handleAll(arrivals.stream().map(this::tracedIfNeeded).toList());
         return;
       }
     }
@@ -55,12 +55,12 @@ final class TracedRequests implements RequestHandler {
   }
 
   private static boolean isTraced(RequestContext context, Request request, Responder responder) {
-    // Monitoring polls the node all the time, so only requests for entries start a trace.
+    // Monitoring polls the node constantly, so only data requests start a trace.
     return context.trace() != null
         || (responder.beginsTrace() && RequestType.of(request).accessesEntries());
   }
 
-  private Arrival tracedIfAsked(Arrival arrival) {
+  private Arrival tracedIfNeeded(Arrival arrival) {
     return isTraced(arrival.context(), arrival.request(), arrival.responder())
         ? traced(arrival)
         : arrival;
@@ -73,14 +73,14 @@ final class TracedRequests implements RequestHandler {
     return new Arrival(
         context.withTrace(span.context()),
         request,
-        span == Span.NONE ? arrival.responder() : new Recorded(arrival.responder(), span));
+        span == Span.NONE ? arrival.responder() : new SpanResponder(arrival.responder(), span));
   }
 
-  /** Ends the span before the caller is told, so that it is whole when he knows. */
-  private static final class Recorded extends ForwardingResponder {
+  /** Ends the span before responding, so that it is complete when the client sees the result. */
+  private static final class SpanResponder extends ForwardingResponder {
     private final Span span;
 
-    Recorded(Responder caller, Span span) {
+    SpanResponder(Responder caller, Span span) {
       super(caller);
       this.span = span;
     }

@@ -1,10 +1,10 @@
 /**
- * A node: its assembly, and its face to operations. What it is told is in {@code server.config},
- * how it lets requests in and runs them in {@code server.dispatch}.
+ * Assembles and runs a node, and exposes its metrics. Configuration is in {@code server.config};
+ * admission and execution of requests are in {@code server.dispatch}.
  *
- * <p>Start at {@link dev.quoin.kv.server.Node}. May depend on {@code kv-consensus} and {@code
- * kv-core} and what those depend on. Engines and transports are handed in or discovered, never
- * named here, so that a user ships only the ones he chose.
+ * <p>Start at {@link dev.quoin.kv.server.Node}. May depend on {@code kv-consensus}, {@code kv-core}
+ * and their dependencies. Engines and transports are injected or discovered, never referenced here,
+ * so that applications ship only those they use.
  */
 @NullMarked
 package dev.quoin.kv.server;

@@ -83,7 +83,8 @@ class DeviceFailureTest {
     }
     assertThat(node.deviceFailure())
         .succeedsWithin(TIMEOUT)
-        .satisfies(failure -> assertThat(failure).hasMessageContaining("it was removed"));
+        .satisfies(
+            failure -> assertThat(failure).hasMessageContaining("the directory was removed"));
     node.close();
   }
 
@@ -104,7 +105,7 @@ class DeviceFailureTest {
       assertThat(why.outcome()).isEqualTo(Outcome.IN_DOUBT);
       assertThat(why)
           .hasMessageContaining(directory.toString())
-          .hasMessageContaining("must not be trusted as synced until the node was started again");
+          .hasMessageContaining("its latest writes may not be durable until it is restarted");
       assertThat(told).containsExactly(directory.toString());
       assertThat(node.stop(TIMEOUT)).as("it stopped by itself, and not well").isFalse();
       node.close();

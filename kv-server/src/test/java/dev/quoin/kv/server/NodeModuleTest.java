@@ -42,7 +42,7 @@ class NodeModuleTest {
           .toInstance(new ReferenceEngineFactory());
       Multibinder.newSetBinder(binder(), ServerTransportFactory.class)
           .addBinding()
-          .toInstance(nodes.new Wire());
+          .toInstance(nodes.new ListenerTransport());
       Multibinder.newSetBinder(binder(), DispatchListener.class)
           .addBinding()
           .toInstance(
@@ -73,7 +73,7 @@ class NodeModuleTest {
   void whatIsHandedInGoesBeforeWhatIsFound() {
     Injector injector = Guice.createInjector(Stage.PRODUCTION, new Parts(), new NodeModule());
     NodeParts parts = injector.getInstance(NodeParts.class);
-    assertThat(parts.transports().get(0)).isInstanceOf(Nodes.Wire.class);
+    assertThat(parts.transports().get(0)).isInstanceOf(Nodes.ListenerTransport.class);
     assertThat(parts.engine("reference")).isInstanceOf(ReferenceEngineFactory.class);
     assertThat(parts.storageListener()).isSameAs(storage);
     assertThat(injector.getInstance(NodeParts.class)).isSameAs(parts);

@@ -253,7 +253,7 @@ class NodeTest {
             KvException.class,
             () -> Node.start(Nodes.config(directory, "quoin.store.engine = magic"), nodes.parts()));
     assertThat(engine)
-        .hasMessage("quoin.store.engine: magic (expected: what is on the class path: reference)");
+        .hasMessage("quoin.store.engine: magic is not on the class path (available: reference)");
     KvException wire =
         catchThrowableOfType(
             KvException.class,
@@ -263,7 +263,7 @@ class NodeTest {
                     nodes.parts()));
     assertThat(wire)
         .hasMessage(
-            "quoin.listeners.main.transport: smoke (expected: what is on the class path:"
+            "quoin.listeners.main.transport: smoke is not on the class path (available:"
                 + " loopback)");
     KvException setting =
         catchThrowableOfType(

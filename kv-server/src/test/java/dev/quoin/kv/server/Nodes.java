@@ -35,7 +35,7 @@ final class Nodes {
   final LoopbackTransport network = LoopbackTransport.in(Platform.system());
 
   /** The wire within the process, as a node finds it. */
-  final class Wire implements ServerTransportFactory {
+  final class ListenerTransport implements ServerTransportFactory {
     @Override
     public String name() {
       return LoopbackTransport.NAME;
@@ -68,7 +68,7 @@ final class Nodes {
     return new NodeParts(
         Platform.system(),
         List.of(new ReferenceEngineFactory()),
-        List.of(new Wire()),
+        List.of(new ListenerTransport()),
         List.of(new MmapLogFactory()),
         List.of(new PeerWire()),
         List.of(listeners),

@@ -30,38 +30,42 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Carries transactions out on the shards of a cluster. One that concerns a single group is a single
- * command of it. Otherwise all groups but the last are prepared, one after the other in the order
- * of their numbers, so that nobody waits in a circle; the last one checks its own part, does it and
- * decides, in one entry of its log; the others are told afterwards.
+ * Coordinates the two-phase commit of transactions that span several Raft groups. A transaction
+ * within one group needs no coordinator; see {@link TransactionPlan#ofOneGroup}.
  *
- * <p>Whatever happens to this node, what is prepared is resolved by the groups themselves.
+ * <p>All participants except the last are prepared one at a time, in order of group number, which
+ * prevents deadlocks. The last participant, the <i>decider</i>, evaluates its checks, executes its
+ * steps and records the decision in a single log entry. The coordinator then sends the outcome to
+ * the prepared participants.
+ *
+ * <p>If the coordinator fails, the prepared participants resolve the transaction by asking the
+ * decider.
  */
 public final class TransactionCoordinator {
-  /** How long a transaction may be prepared before it can be decided no more. */
-  private static final Duration DECIDING = Duration.ofSeconds(10);
+  /** The time after its start within which an attempt can commit. */
+  private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration TELLING = Duration.ofSeconds(5);
+  private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How many decisions are forgotten at once. */
-  private static final int TOGETHER = 16;
+  /** The number of decision records to delete in one batch. */
+  private static final int FORGET_BATCH_SIZE = 16;
 
   /**
-   * Added to the number of the check that did not hold where a session remembers it: other answers
-   * of the group that decides count the checks of its own part.
+   * Added to the index of a failed check that is stored in a session by {@link Command.Decline}. It
+   * marks the index as relative to the request; the decider's other results index its own checks.
    */
-  private static final int REMEMBERED = 1 << 24;
+  private static final int DECLINED_OFFSET = 1 << 24;
 
-  private record Heard(long decider, TransactionId id) {}
+  private record Resolved(long decider, TransactionId id) {}
 
   private final Cluster cluster;
   private final Clock clock;
 
-  /** With the time beside them no other node has the same, and none before a restart. */
+  /** Transaction numbers. Combined with the deadline, they are unique across nodes and restarts. */
   private final AtomicLong numbers;
 
-  /** Decisions that all have heard of. */
-  private final Queue<Heard> heard = new ConcurrentLinkedQueue<>();
+  /** Committed transactions that all participants have resolved. */
+  private final Queue<Resolved> resolved = new ConcurrentLinkedQueue<>();
 
   public TransactionCoordinator(Cluster cluster, Clock clock) {
     this.cluster = cluster;
@@ -71,8 +75,8 @@ public final class TransactionCoordinator {
 
   /** Commits a transaction over several groups, of which {@code decider} has the highest number. */
   public CompletableFuture<Answer> commit(
-      RoutingContext asked, Request.Transact request, long decider) {
-    return new Attempt(asked, request, decider, Result.Transacted.ALL_HOLD).begin();
+      RoutingContext routing, Request.Transact request, long decider) {
+    return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD).begin();
   }
 
   private CompletableFuture<Applied> send(long group, Submission submission, long deadlineNanos) {
@@ -80,26 +84,27 @@ public final class TransactionCoordinator {
   }
 
   /**
-   * Has a group forget a decision that all have heard of: several together, which are then one
-   * entry of its log. The group itself sees to what is left here.
+   * Queues the deletion of a decision record that no participant needs any more. Deletions are sent
+   * in batches, so that they can share a log entry. The decider itself deletes any that are never
+   * sent.
    */
   private void forget(long decider, TransactionId id) {
-    heard.add(new Heard(decider, id));
-    if (heard.size() < TOGETHER) {
+    resolved.add(new Resolved(decider, id));
+    if (resolved.size() < FORGET_BATCH_SIZE) {
       return;
     }
-    long deadline = clock.nanos() + TELLING.toNanos();
-    for (Heard next = heard.poll(); next != null; next = heard.poll()) {
+    long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
+    for (Resolved next = resolved.poll(); next != null; next = resolved.poll()) {
       var unused = send(next.decider(), Submission.of(new Command.Forget(next.id())), deadline);
     }
   }
 
-  /** One branch of a transaction over several groups. */
+  /** One attempt to commit one branch of a transaction. */
   private final class Attempt {
-    private final RoutingContext asked;
+    private final RoutingContext routing;
     private final Request.Transact request;
     private final long decider;
-    private final int refuted;
+    private final int failedCheck;
     private final TransactionPlan plan;
     private final TransactionId id;
     private final List<Long> prepared = new ArrayList<>();
@@ -110,26 +115,27 @@ public final class TransactionCoordinator {
     private final Runnable stopCoordinating;
 
     /**
-     * Makes one.
+     * Creates an attempt.
      *
-     * @param refuted the check that must not hold, so that the alternative is done
+     * @param failedCheck the check that must still fail for the "otherwise" branch to commit, or
+     *     {@link Result.Transacted#ALL_HOLD} for the "then" branch
      */
-    Attempt(RoutingContext asked, Request.Transact request, long decider, int refuted) {
-      this.asked = asked;
+    Attempt(RoutingContext routing, Request.Transact request, long decider, int failedCheck) {
+      this.routing = routing;
       this.request = request;
       this.decider = decider;
-      this.refuted = refuted;
-      this.plan = TransactionPlan.of(asked, request.checks(), steps(), refuted, decider);
+      this.failedCheck = failedCheck;
+      this.plan = TransactionPlan.of(routing, request.checks(), steps(), failedCheck, decider);
       this.id =
           new TransactionId(
-              HybridLogicalClock.at(cluster.time().latestMillis() + DECIDING.toMillis()),
+              HybridLogicalClock.at(cluster.time().latestMillis() + DECISION_TIMEOUT.toMillis()),
               numbers.getAndIncrement());
       this.results = new ArrayList<>(Collections.nCopies(steps().size(), new Result.Done()));
       this.stopCoordinating = cluster.coordinate(id);
     }
 
     private List<Request> steps() {
-      return refuted == Result.Transacted.ALL_HOLD ? request.then() : request.otherwise();
+      return failedCheck == Result.Transacted.ALL_HOLD ? request.then() : request.otherwise();
     }
 
     CompletableFuture<Answer> begin() {
@@ -138,7 +144,7 @@ public final class TransactionCoordinator {
           .thenCompose(this::prepareNext)
           .exceptionallyCompose(
               failure -> {
-                giveUp();
+                recoverOutcome();
                 return CompletableFuture.failedFuture(failure);
               });
     }
@@ -149,7 +155,7 @@ public final class TransactionCoordinator {
       }
       long group = groups.remove(0);
       TransactionPlan.Part part = plan.of(group);
-      // It may be prepared although nobody has said so.
+      // Added before sending, because the prepare may succeed even if its response is lost.
       prepared.add(group);
       Command prepare =
           new Command.Prepare(
@@ -158,10 +164,10 @@ public final class TransactionCoordinator {
               part.checks(),
               part.steps(),
               cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level());
-      return send(group, Submission.of(prepare), asked.deadlineNanos())
+      return send(group, Submission.of(prepare), routing.deadlineNanos())
           .thenCompose(
               applied -> {
-                see(group, applied);
+                advanceReadToken(group, applied);
                 Result result = applied.result();
                 if (result instanceof Result.Prepared timed) {
                   preparedAt = Math.max(preparedAt, timed.time());
@@ -169,33 +175,33 @@ public final class TransactionCoordinator {
                 }
                 if (result instanceof Result.Transacted done) {
                   if (done.failedCheck() != Result.Transacted.ALL_HOLD) {
-                    return failed(part.checkOf().get(done.failedCheck()));
+                    return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
                   }
-                  take(part, done);
+                  collectResults(part, done);
                   return prepareNext(groups);
                 }
-                return otherwise(applied.result());
+                return finishOrRetry(applied.result());
               });
     }
 
-    private void see(long group, Applied applied) {
-      if (asked.context().readToken() != null) {
+    private void advanceReadToken(long group, Applied applied) {
+      if (routing.context().readToken() != null) {
         seen = seen.merge(new ReadToken(Map.of(group, applied.index())));
       }
     }
 
-    /** Takes note of what a group has answered: first what it has measured, then its steps. */
-    private void take(TransactionPlan.Part part, Result.Transacted done) {
+    /** Records a participant's range measurements, followed by its step results. */
+    private void collectResults(TransactionPlan.Part part, Result.Transacted done) {
       int next = 0;
       for (int i = 0; i < part.checks().size(); i++) {
         if (isMeasured(part.checks().get(i))) {
           measured.merge(
-              part.checkOf().get(i),
+              part.checkIndexes().get(i),
               (Result.Measured) done.results().get(next++),
               (a, b) -> new Result.Measured(a.count() + b.count(), a.digest() + b.digest()));
         }
       }
-      for (int place : part.stepOf()) {
+      for (int place : part.stepIndexes()) {
         results.set(place, done.results().get(next++));
       }
     }
@@ -208,69 +214,83 @@ public final class TransactionCoordinator {
     private CompletableFuture<Answer> decide() {
       TransactionPlan.Part part = plan.of(decider);
       for (int check : measured.keySet()) {
-        if (!part.checkOf().contains(check) && !isAsMeasured(check)) {
-          return failed(check);
+        if (!part.checkIndexes().contains(check) && !isAsMeasured(check)) {
+          return onFailedCheck(check);
         }
       }
       List<Precondition> checks = new ArrayList<>();
       for (int i = 0; i < part.checks().size(); i++) {
         Precondition check = part.checks().get(i);
         checks.add(
-            isMeasured(check) ? rest((Precondition.OfRange) check, part.checkOf().get(i)) : check);
+            isMeasured(check)
+                ? deciderShare((Precondition.OfRange) check, part.checkIndexes().get(i))
+                : check);
       }
       Command decide =
           new Command.Decide(
-              id, prepared, refuted, checks, part.steps(), results, part.stepOf(), preparedAt);
-      return send(decider, asked.submission(decide), asked.deadlineNanos())
+              id,
+              prepared,
+              failedCheck,
+              checks,
+              part.steps(),
+              results,
+              part.stepIndexes(),
+              preparedAt);
+      return send(decider, routing.submission(decide), routing.deadlineNanos())
           .thenCompose(
               applied -> {
-                see(decider, applied);
+                advanceReadToken(decider, applied);
                 if (applied.result() instanceof Result.Transacted done) {
-                  if (done.failedCheck() < REMEMBERED) {
-                    return failed(part.checkOf().get(done.failedCheck()));
+                  if (done.failedCheck() < DECLINED_OFFSET) {
+                    return onFailedCheck(part.checkIndexes().get(done.failedCheck()));
                   }
-                  release(0);
+                  resolve(0);
                   return CompletableFuture.completedFuture(declined(done));
                 }
-                return otherwise(applied.result());
+                return finishOrRetry(applied.result());
               });
     }
 
-    /** Returns the answer of the attempt that a session remembers. */
-    private Answer declined(Result.Transacted remembered) {
-      int check = remembered.failedCheck();
+    /** Returns the response for a failed check that the session has recorded. */
+    private Answer declined(Result.Transacted stored) {
+      int check = stored.failedCheck();
       return answer(
-          new Result.Transacted(check < REMEMBERED ? check : check - REMEMBERED, List.of()));
+          new Result.Transacted(
+              check < DECLINED_OFFSET ? check : check - DECLINED_OFFSET, List.of()));
     }
 
-    /** Ends with a decision, or begins again if somebody has given this up. */
-    private CompletableFuture<Answer> otherwise(Result result) {
+    /** Finishes with a decision, or retries if the attempt was aborted. */
+    private CompletableFuture<Answer> finishOrRetry(Result result) {
       if (result instanceof Result.Decided decided) {
-        // An earlier attempt of the same call may have been decided, and this one must not be.
-        release(decided.id().equals(id) ? decided.time() : 0);
+        // If the decision belongs to an earlier attempt of the same request, abort this attempt.
+        resolve(decided.id().equals(id) ? decided.time() : 0);
         return CompletableFuture.completedFuture(answer(decided.done()));
       } else if (result instanceof Result.GivenUp) {
-        release(0);
-        return new Attempt(asked, request, decider, refuted).begin();
+        resolve(0);
+        return new Attempt(routing, request, decider, failedCheck).begin();
       } else if (result instanceof Result.Refused refused) {
         throw refused.toException();
       }
-      throw new IllegalStateException("a part of a transaction came to " + result);
+      throw new IllegalStateException(
+          "unexpected result from a transaction participant: " + result);
     }
 
     private Answer answer(Result.Transacted done) {
       return new Answer(done.toAnswer(request), seen);
     }
 
-    /** Returns whether a range is as it must be that the last group has no part of. */
+    /** Returns whether a range check that does not involve the decider permits this branch. */
     private boolean isAsMeasured(int check) {
       Check.RangeUnchanged all = (Check.RangeUnchanged) request.checks().get(check);
       Result.Measured expected = new Result.Measured(all.count(), all.digest());
-      return expected.equals(measured.get(check)) == (refuted == Result.Transacted.ALL_HOLD);
+      return expected.equals(measured.get(check)) == (failedCheck == Result.Transacted.ALL_HOLD);
     }
 
-    /** Returns what must be in the last group, if that in the others is known. */
-    private Precondition rest(Precondition.OfRange check, int index) {
+    /**
+     * Returns the decider's share of a range check: the expected totals minus those of the other
+     * participants.
+     */
+    private Precondition deciderShare(Precondition.OfRange check, int index) {
       Check.RangeUnchanged all = (Check.RangeUnchanged) request.checks().get(index);
       Result.Measured others = measured.getOrDefault(index, new Result.Measured(0, 0));
       return new Precondition.OfRange(
@@ -278,25 +298,25 @@ public final class TransactionCoordinator {
           check.range(),
           Math.max(0, all.count() - others.count()),
           all.digest() - others.digest(),
-          refuted != Result.Transacted.ALL_HOLD);
+          failedCheck != Result.Transacted.ALL_HOLD);
     }
 
-    /** A check does not hold: so it is the other branch's turn, if there is something in it. */
-    private CompletableFuture<Answer> failed(int check) {
-      release(0);
-      if (refuted != Result.Transacted.ALL_HOLD) {
-        // What did not hold does so again.
-        return new Attempt(asked, request, decider, Result.Transacted.ALL_HOLD).begin();
+    /** Aborts this attempt after a failed check, and tries the other branch if there is one. */
+    private CompletableFuture<Answer> onFailedCheck(int check) {
+      resolve(0);
+      if (failedCheck != Result.Transacted.ALL_HOLD) {
+        // The check that failed earlier holds now, so start over.
+        return new Attempt(routing, request, decider, Result.Transacted.ALL_HOLD).begin();
       } else if (!request.otherwise().isEmpty()) {
-        return new Attempt(asked, request, decider, check).begin();
+        return new Attempt(routing, request, decider, check).begin();
       }
       Result.Transacted done = new Result.Transacted(check, List.of());
-      return asked.context().session() == RequestContext.NO_SESSION
+      return routing.context().session() == RequestContext.NO_SESSION
           ? CompletableFuture.completedFuture(answer(done))
           : send(
                   decider,
-                  asked.submission(new Command.Decline(REMEMBERED + check)),
-                  asked.deadlineNanos())
+                  routing.submission(new Command.Decline(DECLINED_OFFSET + check)),
+                  routing.deadlineNanos())
               .thenApply(
                   applied -> {
                     if (applied.result() instanceof Result.Refused refused) {
@@ -308,33 +328,33 @@ public final class TransactionCoordinator {
                   });
     }
 
-    /** Whether this was decided is not known: the group that decides says so, or that it is not. */
-    private void giveUp() {
+    /** Resolves an in-doubt attempt: the decider returns its decision, or aborts the attempt. */
+    private void recoverOutcome() {
       stopCoordinating.run();
       if (!prepared.isEmpty()) {
-        long deadline = clock.nanos() + TELLING.toNanos();
+        long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
         var unused =
             submit(decider, new Command.Abort(id), deadline)
                 .thenAccept(
                     applied ->
-                        release(
+                        resolve(
                             applied.result() instanceof Result.Decided decided
                                 ? decided.time()
                                 : 0));
       }
     }
 
-    /** Tells all who are prepared what was decided; if they do not hear, they will ask. */
-    private void release(long time) {
+    /** Sends the commit time, or 0 to abort. A participant that misses it asks the decider. */
+    private void resolve(long time) {
       stopCoordinating.run();
-      long deadline = clock.nanos() + TELLING.toNanos();
-      CompletableFuture<?>[] told =
+      long deadline = clock.nanos() + RESOLVE_TIMEOUT.toNanos();
+      CompletableFuture<?>[] resolutions =
           prepared.stream()
               .map(group -> submit(group, new Command.Resolve(id, time), deadline))
               .toArray(CompletableFuture[]::new);
       prepared.clear();
       if (time != 0) {
-        var unused = CompletableFuture.allOf(told).thenRun(() -> forget(decider, id));
+        var unused = CompletableFuture.allOf(resolutions).thenRun(() -> forget(decider, id));
       }
     }
 

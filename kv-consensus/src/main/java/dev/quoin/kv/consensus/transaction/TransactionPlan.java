@@ -21,24 +21,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which group does what for one branch of a transaction.
+ * The division of one branch of a transaction among its participant groups.
  *
- * @param parts what each group does, by its number; the last one decides
+ * @param parts each participant's work, by group number; the last participant is the decider
  */
 public record TransactionPlan(SortedMap<Long, Part> parts) {
   /**
-   * What one group does.
+   * The work of one participant.
    *
-   * @param checks what must hold there
-   * @param checkOf which check of the request each of them is, or a part of
-   * @param steps what is done there
-   * @param stepOf which part of the request each of them is
+   * @param checks the preconditions to evaluate in this group
+   * @param checkIndexes for each precondition, the index of the request's check that it comes from
+   * @param steps the operations to execute in this group
+   * @param stepIndexes for each operation, its index in the branch
    */
   record Part(
       List<Precondition> checks,
-      List<Integer> checkOf,
+      List<Integer> checkIndexes,
       List<Operation> steps,
-      List<Integer> stepOf) {
+      List<Integer> stepIndexes) {
     Part() {
       this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
@@ -47,36 +47,41 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
   /**
    * Plans a branch.
    *
-   * @param refuted the check that must not hold, for the alternative; or -1 if all must
-   * @param decider the group that decides, whatever it has to do
+   * @param failedCheck the check that must fail for the "otherwise" branch, or -1 if all checks
+   *     must hold
+   * @param decider the group that records the decision; it takes part even if it has no work
    */
   static TransactionPlan of(
-      RoutingContext asked, List<Check> checks, List<Request> steps, int refuted, long decider) {
+      RoutingContext routing,
+      List<Check> checks,
+      List<Request> steps,
+      int failedCheck,
+      long decider) {
     TransactionPlan plan = new TransactionPlan(new TreeMap<>());
     plan.at(decider);
     for (int i = 0; i < checks.size(); i++) {
-      if (refuted < 0 || refuted == i) {
-        plan.add(asked, checks.get(i), i, refuted >= 0);
+      if (failedCheck < 0 || failedCheck == i) {
+        plan.add(routing, checks.get(i), i, failedCheck >= 0);
       }
     }
     for (int i = 0; i < steps.size(); i++) {
       Request step = steps.get(i);
-      KeyspaceRoute keyspace = asked.keyspace(String.valueOf(step.keyspace()));
-      Part part = plan.at(group(asked, keyspace, Objects.requireNonNull(step.key())));
+      KeyspaceRoute keyspace = routing.keyspace(String.valueOf(step.keyspace()));
+      Part part = plan.at(group(routing, keyspace, Objects.requireNonNull(step.key())));
       part.steps().add(Operation.step(keyspace, step));
-      part.stepOf().add(i);
+      part.stepIndexes().add(i);
     }
     return plan;
   }
 
-  /** Returns what a group does that has a part in this. */
+  /** Returns the work of a participant. */
   Part of(long group) {
     return Objects.requireNonNull(parts.get(group));
   }
 
-  private void add(RoutingContext asked, Check check, int index, boolean isNegated) {
-    KeyspaceRoute keyspace = asked.keyspace(check.keyspace());
-    List<Long> groups = groups(asked, check);
+  private void add(RoutingContext routing, Check check, int index, boolean isNegated) {
+    KeyspaceRoute keyspace = routing.keyspace(check.keyspace());
+    List<Long> groups = groups(routing, check);
     for (long group : groups) {
       Part part = at(group);
       part.checks()
@@ -84,11 +89,11 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
               groups.size() == 1
                   ? Precondition.of(keyspace, check, isNegated)
                   : measured(keyspace, (Check.RangeUnchanged) check));
-      part.checkOf().add(index);
+      part.checkIndexes().add(index);
     }
   }
 
-  /** What is in several groups is added up, and checked where it is decided. */
+  /** Each group measures its part of a multi-group range; the sum is checked at commit. */
   private static Precondition measured(KeyspaceRoute keyspace, Check.RangeUnchanged check) {
     return new Precondition.OfRange(
         keyspace.number(), check.range(), Precondition.OfRange.MEASURED, 0, false);
@@ -107,36 +112,36 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
   }
 
   /** Returns the groups that a transaction reads or writes. */
-  public static SortedSet<Long> groups(RoutingContext asked, Request.Transact request) {
+  public static SortedSet<Long> groups(RoutingContext routing, Request.Transact request) {
     SortedSet<Long> groups = new TreeSet<>();
-    request.checks().forEach(check -> groups.addAll(groups(asked, check)));
+    request.checks().forEach(check -> groups.addAll(groups(routing, check)));
     for (Request part : request.parts()) {
-      KeyspaceRoute keyspace = asked.keyspace(String.valueOf(part.keyspace()));
-      groups.add(group(asked, keyspace, Objects.requireNonNull(part.key())));
+      KeyspaceRoute keyspace = routing.keyspace(String.valueOf(part.keyspace()));
+      groups.add(group(routing, keyspace, Objects.requireNonNull(part.key())));
     }
     return groups;
   }
 
   /** Returns the single operation that executes a transaction confined to one group. */
-  public static Operation ofOneGroup(RoutingContext asked, Request.Transact request, long group) {
+  public static Operation ofOneGroup(RoutingContext routing, Request.Transact request, long group) {
     Part then =
-        of(asked, request.checks(), request.then(), Result.Transacted.ALL_HOLD, group).of(group);
+        of(routing, request.checks(), request.then(), Result.Transacted.ALL_HOLD, group).of(group);
     Part otherwise =
-        of(asked, List.of(), request.otherwise(), Result.Transacted.ALL_HOLD, group).of(group);
+        of(routing, List.of(), request.otherwise(), Result.Transacted.ALL_HOLD, group).of(group);
     return new TransactOperation(then.checks(), then.steps(), otherwise.steps());
   }
 
-  /** Returns the groups that a check concerns. */
-  private static List<Long> groups(RoutingContext asked, Check check) {
-    KeyspaceRoute keyspace = asked.keyspace(check.keyspace());
+  /** Returns the groups that a check reads. */
+  private static List<Long> groups(RoutingContext routing, Check check) {
+    KeyspaceRoute keyspace = routing.keyspace(check.keyspace());
     return check instanceof Check.Unchanged one
-        ? List.of(group(asked, keyspace, one.key()))
-        : asked.map().shards(keyspace, ((Check.RangeUnchanged) check).range()).stream()
+        ? List.of(group(routing, keyspace, one.key()))
+        : routing.map().shards(keyspace, ((Check.RangeUnchanged) check).range()).stream()
             .map(ShardMap.Shard::group)
             .toList();
   }
 
-  private static long group(RoutingContext asked, KeyspaceRoute keyspace, Bytes key) {
-    return asked.map().shard(keyspace, key).group();
+  private static long group(RoutingContext routing, KeyspaceRoute keyspace, Bytes key) {
+    return routing.map().shard(keyspace, key).group();
   }
 }

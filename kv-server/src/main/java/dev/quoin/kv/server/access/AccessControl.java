@@ -29,20 +29,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before whoever answers requests, and lets through what the caller may do: once, for all
- * wires. Accounts are read from the store, or the cluster, twice a second. Thread-safe.
+ * Authenticates clients and authorizes their requests, for all transports, before passing the
+ * requests to the next handler. Accounts are reloaded from the store or cluster twice a second.
+ * Thread-safe.
  */
 public final class AccessControl implements RequestHandler, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AccessControl.class.getName());
   private static final Duration PERIOD = Duration.ofMillis(500);
 
-  /** As long as a check of a real one takes, so that nobody learns who is a user. */
-  private static final String NOBODYS = PasswordHash.of("nobody's");
+  /** Checked for unknown users, so that response times do not reveal which users exist. */
+  private static final String DUMMY_HASH = PasswordHash.of("nobody's");
 
-  /** What is said beside a token where a name must be: "default" is that of Redis clients. */
+  /** User names accepted with any token. Redis clients send "default". */
   private static final Set<String> ANY_NAME = Set.of("", "default");
 
-  private static final int MAX_PROVEN = 10_000;
+  private static final int MAX_VERIFIED = 10_000;
+  private static final String NO_CREDENTIALS =
+      "authentication required; provide a user name and password, or a token";
 
   private final RequestHandler node;
   private final SecurityConfig config;
@@ -50,20 +53,18 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   private final AuditLog audit;
   private final DispatchListener listener;
   private final PasswordChecks checks;
-  private final CredentialHasher proofs = new CredentialHasher();
+  private final CredentialHasher hasher = new CredentialHasher();
 
-  /**
-   * Who has said his password or token by what, so that it is not looked at for each connection.
-   */
-  private final ConcurrentHashMap<Bytes, KnownUser> proven = new ConcurrentHashMap<>();
+  /** Verified credentials by their hash, so that they are not checked again for each connection. */
+  private final ConcurrentHashMap<Bytes, AuthenticatedUser> verified = new ConcurrentHashMap<>();
 
   private final @Nullable Tokens tokens;
 
   private volatile @Nullable AccountTable table;
   private volatile @Nullable Cancellable next;
-  private volatile @Nullable Cancellable nextKeys;
+  private volatile @Nullable Cancellable nextKeyRefresh;
   private volatile boolean closed;
-  private volatile boolean isWarned;
+  private volatile boolean hasWarned;
 
   private AccessControl(
       RequestHandler node,
@@ -82,17 +83,17 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   }
 
   /**
-   * Begins to read the accounts; until they are known everybody is told UNAVAILABLE.
+   * Starts loading the accounts. Requests fail with UNAVAILABLE until they are loaded.
    *
-   * @param node answers what is let through
-   * @throws KvException IO_ERROR if the audit log cannot be written; INVALID_ARGUMENT if the keys
-   *     of tokens cannot be read
+   * @param node handles the authorized requests
+   * @throws KvException IO_ERROR if the audit log cannot be opened; INVALID_ARGUMENT if the token
+   *     keys cannot be read
    */
   public static AccessControl start(RequestHandler node, SecurityConfig config, Platform platform) {
     return start(node, config, platform, new DispatchListener() {});
   }
 
-  /** As {@link #start(RequestHandler, SecurityConfig, Platform)}; tells what is refused. */
+  /** Like the three-argument overload, but also reports rejected requests to a listener. */
   public static AccessControl start(
       RequestHandler node, SecurityConfig config, Platform platform, DispatchListener listener) {
     Tokens tokens = Tokens.open(config.tokens(), platform);
@@ -105,12 +106,12 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return control;
   }
 
-  /** Reads the keys of tokens as a start would; throws INVALID_ARGUMENT if they are unusable. */
+  /** Checks that the token keys can be loaded. Throws INVALID_ARGUMENT if they are unusable. */
   public static void checkKeys(SecurityConfig config, Platform platform) {
     Tokens.open(config.tokens(), platform);
   }
 
-  // ---- who somebody is
+  // ---- Authentication
 
   @Override
   public boolean asksForIdentity() {
@@ -121,70 +122,73 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   public CompletableFuture<Identity> identify(Credentials credentials, String client) {
     if (credentials.isNone()) {
       audit.login("", client, false);
-      return CompletableFuture.failedFuture(unknown("nobody has said who calls"));
+      return CompletableFuture.failedFuture(unauthenticated(NO_CREDENTIALS));
     }
     AccountTable known = table;
     if (known == null) {
-      return CompletableFuture.failedFuture(notReadYet());
+      return CompletableFuture.failedFuture(notLoadedYet());
     }
-    Bytes proof = proofs.of(credentials);
-    KnownUser before = proven.get(proof);
+    Bytes fingerprint = hasher.of(credentials);
+    AuthenticatedUser before = verified.get(fingerprint);
     if (before != null && before.rights(known, platform.clock()) != null) {
-      audit.loginAgain(before.name(), client);
+      audit.repeatedLogin(before.name(), client);
       return CompletableFuture.completedFuture(before);
     }
     if (credentials.isToken() || (tokens != null && Tokens.isToken(credentials.password()))) {
-      return byToken(credentials, proof, client);
+      return byToken(credentials, fingerprint, client);
     }
     AccountTable.User user = known.user(credentials.name());
     CompletableFuture<Identity> identified = new CompletableFuture<>();
-    boolean hasRoom =
+    boolean isQueued =
         checks.add(
             client,
             () -> {
-              KnownUser meanwhile = proven.get(proof);
-              if (meanwhile != null && meanwhile.rights(known, platform.clock()) != null) {
-                identified.complete(meanwhile);
+              AuthenticatedUser cachedUser = verified.get(fingerprint);
+              if (cachedUser != null && cachedUser.rights(known, platform.clock()) != null) {
+                identified.complete(cachedUser);
                 return;
               }
-              String hash = user == null ? NOBODYS : user.password();
-              boolean isHe = PasswordHash.matches(hash, credentials.password()) && user != null;
-              audit.login(credentials.name(), client, isHe);
-              if (isHe) {
-                KnownUser found = KnownUser.byPassword(credentials.name(), hash);
-                proven.put(proof, found);
+              String hash = user == null ? DUMMY_HASH : user.password();
+              boolean isValid = PasswordHash.matches(hash, credentials.password()) && user != null;
+              audit.login(credentials.name(), client, isValid);
+              if (isValid) {
+                AuthenticatedUser found = AuthenticatedUser.byPassword(credentials.name(), hash);
+                verified.put(fingerprint, found);
                 identified.complete(found);
               } else {
                 identified.completeExceptionally(
-                    wrong("name or password of '" + credentials.name() + "' is wrong"));
+                    loginFailure("wrong user name or password for '" + credentials.name() + "'"));
               }
             });
-    return hasRoom
+    return isQueued
         ? identified
         : CompletableFuture.failedFuture(
-            KvException.notApplied(ErrorCode.OVERLOADED, "too many passwords wait to be checked"));
+            KvException.notApplied(
+                ErrorCode.OVERLOADED, "too many password checks are queued; try again later"));
   }
 
-  /** A token is looked at here and now, as that takes a ten-thousandth of a second. */
-  private CompletableFuture<Identity> byToken(Credentials said, Bytes proof, String client) {
+  /** Verifies a token on the calling thread, which takes only about 100 µs. */
+  private CompletableFuture<Identity> byToken(
+      Credentials presented, Bytes fingerprint, String client) {
     try {
       if (tokens == null) {
         throw KvException.notApplied(
             ErrorCode.UNAUTHENTICATED,
-            "this node takes no tokens (expected: the name and password of a user, or"
-                + " quoin.security.tokens in its configuration)");
+            "this node does not accept tokens; log in with a user name and password, or configure"
+                + " quoin.security.tokens");
       }
-      KnownUser found = tokens.check(said.password());
-      if (!ANY_NAME.contains(said.name()) && !said.name().equals(found.name())) {
-        throw unknown("the token of '%s' is not one of '%s'".formatted(found.name(), said.name()));
+      AuthenticatedUser found = tokens.check(presented.password());
+      if (!ANY_NAME.contains(presented.name()) && !presented.name().equals(found.name())) {
+        throw unauthenticated(
+            "the token belongs to user '%s', not '%s'".formatted(found.name(), presented.name()));
       }
       audit.login(found.name(), client, true);
-      if (proven.size() < MAX_PROVEN) {
-        proven.put(proof, found);
+      if (verified.size() < MAX_VERIFIED) {
+        verified.put(fingerprint, found);
       }
       return CompletableFuture.completedFuture(found);
     } catch (KvException e) {
-      audit.login(said.name(), client, false);
+      audit.login(presented.name(), client, false);
       listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
       return CompletableFuture.failedFuture(e);
     }
@@ -192,39 +196,37 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   @Override
   public Identity identifyCertificate(X509Certificate certificate, String client) {
-    String name = Certified.name(certificate.getSubjectX500Principal().getName());
+    String name = CertificateNames.name(certificate.getSubjectX500Principal().getName());
     AccountTable known = table;
     audit.login(name, client, known != null && known.user(name) != null);
-    return KnownUser.byCertificate(name, certificate.getNotAfter().toInstant().toEpochMilli());
+    return AuthenticatedUser.byCertificate(
+        name, certificate.getNotAfter().toInstant().toEpochMilli());
   }
 
-  private KvException wrong(String why) {
+  private KvException loginFailure(String reason) {
     listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
-    return unknown(why);
+    return unauthenticated(reason);
   }
 
-  private static KvException unknown(String why) {
-    return KvException.notApplied(
-        ErrorCode.UNAUTHENTICATED,
-        why + " (expected: the name and password of a user, or a token)");
+  private static KvException unauthenticated(String reason) {
+    return KvException.notApplied(ErrorCode.UNAUTHENTICATED, reason);
   }
 
-  private static KvException nobody(Identity who) {
+  private static KvException invalidIdentity(Identity who) {
     return who == Identity.NOBODY
-        ? unknown("nobody has said who calls")
+        ? unauthenticated(NO_CREDENTIALS)
         : KvException.notApplied(
             ErrorCode.UNAUTHENTICATED,
-            ("there is no user '%s', or his password or token is not valid any more (expected: a"
-                    + " user, and what proves who he is now)")
+            "user '%s' does not exist, or the credentials are no longer valid; authenticate again"
                 .formatted(who.name()));
   }
 
-  private static KvException notReadYet() {
+  private static KvException notLoadedYet() {
     return KvException.notApplied(
-        ErrorCode.UNAVAILABLE, "the node does not know its users yet; try again");
+        ErrorCode.UNAVAILABLE, "the node has not loaded its user accounts yet; try again");
   }
 
-  // ---- what he may do
+  // ---- Authorization
 
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
@@ -250,12 +252,12 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   @Override
   public @Nullable KvException authorize(Identity who, String client, Request request) {
-    KvException why = table == null ? notReadYet() : missing(who, request);
-    if (why != null) {
-      listener.refused(RequestKind.of(request), why.code(), 0);
-      audit.note(request, Response.Failed.of(why), who, client);
+    KvException reason = table == null ? notLoadedYet() : missing(who, request);
+    if (reason != null) {
+      listener.refused(RequestKind.of(request), reason.code(), 0);
+      audit.record(request, Response.Failed.of(reason), who, client);
     }
-    return why;
+    return reason;
   }
 
   @Override
@@ -264,7 +266,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     audit.unauthenticated(command, keyspace, client);
   }
 
-  /** Returns what is to be handed on; null if it was refused. */
+  /** Returns the request to pass on, or null if it has been rejected. */
   private @Nullable Arrival admitted(Arrival arrival) {
     Request request = arrival.request();
     RequestType type = RequestType.of(request);
@@ -276,14 +278,15 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       if (type == RequestType.PING) {
         return arrival;
       }
-      refuse(arrival, known == null ? notReadYet() : nobody(who));
+      refuse(arrival, known == null ? notLoadedYet() : invalidIdentity(who));
       return null;
     }
-    Responder told = ReadableKeys.of(request, rights, responder);
+    Responder filtered = ReadableKeys.of(request, rights, responder);
     if (type == RequestType.MANY) {
-      Selection selection = Selection.of((Request.Many) request, rights, who.name());
+      PartialAuthorization selection =
+          PartialAuthorization.of((Request.Many) request, rights, who.name());
       if (selection != null) {
-        return selection.admitted(arrival.context(), audit.watchAll(request, told));
+        return selection.admitted(arrival.context(), audit.auditAlways(request, filtered));
       }
     } else {
       String missing = rights.missing(request);
@@ -292,38 +295,42 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         return null;
       }
     }
-    Responder audited = audit.watch(request, told);
+    Responder audited = audit.auditIfNeeded(request, filtered);
     if (type == RequestType.SCAN || type == RequestType.WATCH) {
       audited =
           new StreamAuthorizer(
-              () -> missing(responder.identity(), request), why -> refuse(arrival, why), audited);
+              () -> missing(responder.identity(), request),
+              reason -> refuse(arrival, reason),
+              audited);
     }
     return audited == responder ? arrival : new Arrival(arrival.context(), request, audited);
   }
 
-  /** Returns what somebody may do now; null if nobody knows him, or the accounts. */
+  /** Returns a user's rights, or null if unauthenticated or the accounts are not loaded. */
   private @Nullable Rights rights(Identity who, @Nullable AccountTable known) {
-    return known != null && who instanceof KnownUser user
+    return known != null && who instanceof AuthenticatedUser user
         ? user.rights(known, platform.clock())
         : null;
   }
 
-  private void refuse(Arrival arrival, KvException why) {
-    listener.refused(RequestKind.of(arrival.request()), why.code(), 0);
-    audit.watchAll(arrival.request(), arrival.responder()).fail(why);
+  private void refuse(Arrival arrival, KvException reason) {
+    listener.refused(RequestKind.of(arrival.request()), reason.code(), 0);
+    audit.auditAlways(arrival.request(), arrival.responder()).fail(reason);
   }
 
-  /** Returns why somebody may not go on with a request that he has begun; null if he may. */
+  /** Returns the error to reject a request with, or null if the user may currently make it. */
   private @Nullable KvException missing(Identity who, Request request) {
     Rights rights = rights(who, table);
     String missing = rights == null ? null : rights.missing(request);
-    return rights == null ? nobody(who) : missing == null ? null : forbidden(who.name(), missing);
+    return rights == null
+        ? invalidIdentity(who)
+        : missing == null ? null : forbidden(who.name(), missing);
   }
 
   static KvException forbidden(String name, String missing) {
     return KvException.notApplied(
         ErrorCode.FORBIDDEN,
-        "user %s may not do this (expected: a role that grants %s)".formatted(name, missing));
+        "permission denied: user %s needs a role that grants %s".formatted(name, missing));
   }
 
   /** Returns how many lines of the audit log could not be written since the start. */
@@ -331,7 +338,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return audit.lost();
   }
 
-  // ---- accounts
+  // ---- Accounts
 
   private void refresh() {
     if (closed) {
@@ -342,15 +349,18 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
             .whenComplete(
                 (entries, failure) -> {
                   if (entries != null) {
-                    learn(entries);
+                    updateAccounts(entries);
                   } else {
-                    LOG.log(System.Logger.Level.DEBUG, "accounts are read later", failure);
+                    LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "failed to load the accounts; will retry",
+                        failure);
                   }
                   next = platform.scheduler().schedule(this::refresh, PERIOD);
                 });
   }
 
-  /** Whether or not accounts can be read, a key that is gone ends its tokens. */
+  /** Reloads the token keys, so that revocation works even while the store is unavailable. */
   private void refreshKeys(Tokens known) {
     if (closed) {
       return;
@@ -358,37 +368,37 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     if (known.refresh()) {
       synchronized (this) {
         AccountTable before = table;
-        // Whoever is known is judged anew by another table.
+        // A new table instance invalidates the rights that each user has cached.
         table = before == null ? null : before.copy();
       }
     }
-    nextKeys = platform.scheduler().schedule(() -> refreshKeys(known), PERIOD);
+    nextKeyRefresh = platform.scheduler().schedule(() -> refreshKeys(known), PERIOD);
   }
 
-  private synchronized void learn(List<Entry> entries) {
+  private synchronized void updateAccounts(List<Entry> entries) {
     AccountTable before = table;
     AccountTable now =
-        before != null && before.isOf(entries) && before.hasAdministrator()
+        before != null && before.isBuiltFrom(entries) && before.hasAdministrator()
             ? before
             : new AccountTable(entries);
-    proven.values().removeIf(user -> user.rights(now, platform.clock()) == null);
+    verified.values().removeIf(user -> user.rights(now, platform.clock()) == null);
     if (now == before) {
       return;
     }
     if (!now.hasAdministrator()) {
-      makeAdministrator(entries);
+      createAdministrator(entries);
     }
     table = now;
   }
 
-  /** There must be somebody who can make the others. */
-  private void makeAdministrator(List<Entry> entries) {
+  /** Creates the configured first administrator, who can then create other users. */
+  private void createAdministrator(List<Entry> entries) {
     if (config.password().isEmpty()) {
-      if (!isWarned) {
-        isWarned = true;
+      if (!hasWarned) {
+        hasWarned = true;
         LOG.log(
             System.Logger.Level.WARNING,
-            "there is no user who may do everything, so that nobody can make others; set"
+            "there is no administrator, so users cannot be managed; set"
                 + " quoin.security.administrator.password, or see docs/security.md");
       }
       return;
@@ -396,7 +406,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     AccountCodec.User first =
         new AccountCodec.User(PasswordHash.of(config.password()), List.of(Accounts.ADMIN));
     Bytes key = Accounts.key(AccountCodec.USER, config.administrator());
-    // Other nodes do the same at the same time, and one of them is enough.
+    // Other nodes may do this concurrently; the condition lets only one of them succeed.
     PutOptions options =
         entries.stream()
             .filter(entry -> entry.key().equals(key))
@@ -404,10 +414,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
             .map(entry -> PutOptions.ifVersion(entry.version()))
             .orElse(PutOptions.ifAbsent());
     Request.Put put = new Request.Put(Accounts.KEYSPACE, key, AccountCodec.encode(first), options);
-    var unused = AccountReader.ask(node, platform.clock(), put);
+    var unused = AccountReader.send(node, platform.clock(), put);
   }
 
-  /** Reads accounts no more, and lets go of the audit log. May be called twice. */
+  /** Stops reloading accounts and closes the audit log. Idempotent. */
   @Override
   public void close() {
     closed = true;
@@ -415,7 +425,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     if (due != null) {
       due.cancel();
     }
-    Cancellable dueKeys = nextKeys;
+    Cancellable dueKeys = nextKeyRefresh;
     if (dueKeys != null) {
       dueKeys.cancel();
     }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Users and roles as entries of {@link Accounts#KEYSPACE}: {@code user/NAME} has {@code
- * {"password":"…","roles":["…"]}}, {@code role/NAME} has {@code {"grants":["…"]}}.
+ * Encodes users and roles as entries of {@link Accounts#KEYSPACE}: {@code user/NAME} maps to {@code
+ * {"password":"…","roles":["…"]}}, and {@code role/NAME} to {@code {"grants":["…"]}}.
  */
 final class AccountCodec {
   static final String USER = "user/";
@@ -27,14 +27,8 @@ final class AccountCodec {
 
   private AccountCodec() {}
 
-  /**
-   * A user.
-   *
-   * @param password the hash of his password
-   * @param roles the names of his roles
-   */
+  /** A stored user: the password hash and the names of the user's roles. */
   record User(String password, List<String> roles) {
-    /** Returns the same without a role. */
     User without(String role) {
       return new User(password, roles.stream().filter(each -> !each.equals(role)).toList());
     }
@@ -52,11 +46,7 @@ final class AccountCodec {
     return Bytes.utf8(ConfigValueFactory.fromMap(fields).render(ConfigRenderOptions.concise()));
   }
 
-  /**
-   * Returns the user that an entry has.
-   *
-   * @throws KvException DAMAGED if it has none
-   */
+  /** Decodes a user. Throws DAMAGED if the value is malformed. */
   static User user(Bytes key, Bytes value) {
     try {
       Config fields = parse(value);
@@ -66,11 +56,7 @@ final class AccountCodec {
     }
   }
 
-  /**
-   * Returns what the role that an entry has grants.
-   *
-   * @throws KvException DAMAGED if it has none
-   */
+  /** Decodes the grants of a role. Throws DAMAGED if the value is malformed. */
   static List<Grant> role(Bytes key, Bytes value) {
     try {
       return parse(value).getStringList(GRANTS).stream().map(Grant::parse).toList();
@@ -87,7 +73,7 @@ final class AccountCodec {
   private static KvException damaged(Bytes key, RuntimeException why) {
     return KvException.notApplied(
         ErrorCode.DAMAGED,
-        "%s of keyspace %s is no account: %s"
+        "entry %s in keyspace %s is not a valid user or role: %s"
             .formatted(key.toUtf8(), Accounts.KEYSPACE, why.getMessage()),
         why);
   }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks a node for its accounts, as a client would. */
+/** Accesses the accounts by sending requests to the local node, as a client would. */
 final class AccountReader implements Responder {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -25,14 +25,14 @@ final class AccountReader implements Responder {
 
   private AccountReader() {}
 
-  /** Returns all entries of {@link Accounts#KEYSPACE}; none if there is no such keyspace. */
+  /** Returns all entries of {@link Accounts#KEYSPACE}, or none if the keyspace does not exist. */
   static CompletableFuture<List<Entry>> read(RequestHandler node, Clock clock) {
-    return ask(
+    return send(
         node, clock, new Request.Scan(Accounts.KEYSPACE, Scan.all(), Request.Scan.ALL_PAGES));
   }
 
-  /** Makes a request; returns the entries of its answers. */
-  static CompletableFuture<List<Entry>> ask(RequestHandler node, Clock clock, Request request) {
+  /** Sends a request and returns the entries in its responses. */
+  static CompletableFuture<List<Entry>> send(RequestHandler node, Clock clock, Request request) {
     AccountReader reader = new AccountReader();
     try {
       node.handle(RequestContext.until(clock.nanos() + TIMEOUT.toNanos()), request, reader);
@@ -42,7 +42,7 @@ final class AccountReader implements Responder {
     return reader.all;
   }
 
-  /** Nobody is to take this for the work of users. */
+  /** Marks the request as internal, which excludes it from request metrics. */
   @Override
   public String wire() {
     return Dispatcher.OWN;
@@ -78,7 +78,7 @@ final class AccountReader implements Responder {
 
   @Override
   public void onReady(Runnable task) {
-    // It is ready from the beginning to the end, so it never turns ready.
+    // This responder is ready until the request ends, so there is no transition to report.
   }
 
   @Override

@@ -9,18 +9,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All users and roles, as they were at one moment. Immutable. */
+/** A snapshot of all users and roles. Immutable. */
 final class AccountTable {
   private static final System.Logger LOG = System.getLogger(AccountTable.class.getName());
-
-  /** Whoever knows nobody. */
-  static final AccountTable EMPTY = new AccountTable(List.of());
 
   private final List<Entry> entries;
   private final Map<String, List<Grant>> roles = new HashMap<>();
   private final Map<String, User> users = new HashMap<>();
 
-  /** A user with all that his roles grant, and the hash of his password. */
+  /** A user's password hash and the combined rights of the user's roles. */
   record User(String password, Rights rights) {}
 
   AccountTable(List<Entry> entries) {
@@ -38,13 +35,16 @@ final class AccountTable {
           found.put(name, AccountCodec.user(entry.key(), entry.value()));
         }
       } catch (KvException e) {
-        LOG.log(System.Logger.Level.WARNING, "{0}; whom it concerns is refused", e.getMessage());
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "{0}; the entry is ignored and grants no access",
+            e.getMessage());
       }
     }
     found.forEach((name, user) -> users.put(name, new User(user.password(), of(user.roles()))));
   }
 
-  /** Returns what several roles grant together; those that there are not grant nothing. */
+  /** Returns the combined rights of some roles. Unknown roles grant nothing. */
   Rights of(Collection<String> names) {
     List<Grant> grants = new ArrayList<>();
     names.forEach(role -> grants.addAll(roles.getOrDefault(role, List.of())));
@@ -55,7 +55,6 @@ final class AccountTable {
     return users.get(name);
   }
 
-  /** Returns whether there is somebody who may make the others. */
   boolean hasAdministrator() {
     return users.values().stream().anyMatch(user -> user.rights().isAdministrator());
   }
@@ -64,8 +63,8 @@ final class AccountTable {
     return new AccountTable(entries);
   }
 
-  /** Returns whether this is what these entries make. */
-  boolean isOf(List<Entry> others) {
+  /** Returns whether this table was built from the given entries. */
+  boolean isBuiltFrom(List<Entry> others) {
     return entries.equals(others);
   }
 }

@@ -18,31 +18,34 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The users and roles of a store: entries of the keyspace {@value #KEYSPACE}, which only
- * administrators may read and write where nodes ask who calls. Changes count within a second.
- * Thread-safe; every method blocks and throws as those of {@link Keyspace}.
+ * Manages the users and roles of a store. They are entries of the keyspace {@value #KEYSPACE},
+ * which only administrators can access when security is enabled. Changes take effect within a
+ * second.
+ *
+ * <p>Thread-safe. All methods block, and may throw the same exceptions as those of {@link
+ * Keyspace}.
  */
 public final class Accounts {
-  /** The keyspace that has them. */
+  /** The keyspace that stores users and roles. */
   public static final String KEYSPACE = Identity.ACCOUNTS;
 
-  /** The role that is always there, and may do everything. */
+  /** The built-in role that has all permissions. */
   public static final String ADMIN = "admin";
 
   private static final int MAX_PASSWORD_BYTES = 1024;
 
   private final Keyspace keyspace;
 
-  /** Makes the accounts of a store that is open, or of nodes. */
+  /** Creates a view of the accounts in an embedded or remote store. */
   public Accounts(Kv kv) {
     this.keyspace = kv.keyspace(KEYSPACE);
   }
 
   /**
-   * Makes a user, or gives one another password and other roles.
+   * Creates a user, or replaces the password and roles of an existing one.
    *
-   * @throws KvException INVALID_ARGUMENT for an empty password, a name that nobody can have, and a
-   *     role that there is not
+   * @throws KvException INVALID_ARGUMENT if the name is invalid, the password is empty or too long,
+   *     or a role does not exist
    */
   public void putUser(String name, String password, Collection<String> roles) {
     Arguments.checkName("user", name);
@@ -52,10 +55,10 @@ public final class Accounts {
   }
 
   /**
-   * Gives a user other roles.
+   * Replaces a user's roles.
    *
-   * @throws KvException NOT_FOUND if there is no such user; INVALID_ARGUMENT for a role that there
-   *     is not
+   * @throws KvException NOT_FOUND if the user does not exist; INVALID_ARGUMENT if a role does not
+   *     exist
    */
   public void changeRoles(String name, Collection<String> roles) {
     checkRoles(roles);
@@ -63,9 +66,10 @@ public final class Accounts {
   }
 
   /**
-   * Gives a user another password. Connections that he has with the old one may do nothing more.
+   * Changes a user's password. Connections authenticated with the old password lose access.
    *
-   * @throws KvException NOT_FOUND if there is no such user; INVALID_ARGUMENT for an empty password
+   * @throws KvException NOT_FOUND if the user does not exist; INVALID_ARGUMENT if the password is
+   *     empty or too long
    */
   public void changePassword(String name, String password) {
     String hash = PasswordHash.of(checked(password));
@@ -81,14 +85,14 @@ public final class Accounts {
       if (!role.equals(ADMIN) && keyspace.get(key(AccountCodec.ROLE, role)).isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "role: %s (expected: admin%s)"
+            "role %s does not exist (available: admin%s)"
                 .formatted(
                     role, String.join("", roles().keySet().stream().map(", "::concat).toList())));
       }
     }
   }
 
-  /** Changes a user from what he is, whatever others change at the same time. */
+  /** Updates a user atomically, retrying after concurrent changes. */
   private void change(String name, UnaryOperator<AccountCodec.User> change) {
     Bytes key = key(AccountCodec.USER, name);
     boolean isDone = false;
@@ -104,7 +108,7 @@ public final class Accounts {
     if (length == 0 || length > MAX_PASSWORD_BYTES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "a password of %s bytes (expected: 1 to %s)".formatted(length, MAX_PASSWORD_BYTES));
+          "password length: %s bytes (expected: 1 to %s)".formatted(length, MAX_PASSWORD_BYTES));
     }
     return password;
   }
@@ -116,15 +120,15 @@ public final class Accounts {
             () ->
                 KvException.notApplied(
                     ErrorCode.NOT_FOUND,
-                    "user: %s (expected: one of %s)".formatted(name, users().keySet())));
+                    "user %s does not exist (users: %s)".formatted(name, users().keySet())));
   }
 
-  /** Removes a user; returns whether there was one. */
+  /** Removes a user, and returns whether the user existed. */
   public boolean removeUser(String name) {
     return keyspace.delete(key(AccountCodec.USER, name));
   }
 
-  /** Returns the roles of all users by their names. */
+  /** Returns each user's roles, by user name. */
   public SortedMap<String, List<String>> users() {
     SortedMap<String, List<String>> users = new TreeMap<>();
     forEach(
@@ -134,32 +138,33 @@ public final class Accounts {
   }
 
   /**
-   * Makes a role, or has one grant something else.
+   * Creates a role, or replaces the grants of an existing one.
    *
-   * @throws KvException INVALID_ARGUMENT for {@value #ADMIN}, and a name that nothing can have
+   * @throws KvException INVALID_ARGUMENT if the name is invalid or is {@value #ADMIN}
    */
   public void putRole(String name, List<Grant> grants) {
     Arguments.checkName("role", name);
     if (name.equals(ADMIN)) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "role: admin (expected: another one, as this may do all)");
+          ErrorCode.INVALID_ARGUMENT,
+          "the built-in role admin cannot be changed; choose another name");
     }
     keyspace.put(key(AccountCodec.ROLE, name), AccountCodec.encode(grants));
   }
 
-  /** Removes a role, from its users too; returns whether there was one. */
+  /** Removes a role and revokes it from all users. Returns whether the role existed. */
   public boolean removeRole(String name) {
     users()
         .forEach(
             (user, roles) -> {
               if (roles.contains(name)) {
-                change(user, had -> had.without(name));
+                change(user, current -> current.without(name));
               }
             });
     return keyspace.delete(key(AccountCodec.ROLE, name));
   }
 
-  /** Returns what all roles but {@value #ADMIN} grant, by their names. */
+  /** Returns the grants of each role except {@value #ADMIN}, by role name. */
   public SortedMap<String, List<Grant>> roles() {
     SortedMap<String, List<Grant>> roles = new TreeMap<>();
     forEach(

@@ -23,19 +23,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who did what, on which keys, from where, and how it ended: a line of JSON each, never with a
- * value or a password. Written down when it has ended, before the caller is told. Thread-safe.
+ * Writes one JSON line per audited request: the user, client address, operation, keys and outcome,
+ * but never a value or a password. The line is written before the client receives the result.
+ * Thread-safe.
  */
 final class AuditLog implements AutoCloseable {
   private static final int SHOWN_KEY_BYTES = 256;
   private static final int SHOWN_KEYS = 16;
-  private static final long AGAIN_MILLIS = 60_000;
+  private static final long LOGIN_INTERVAL_MILLIS = 60_000;
   private static final int MAX_LOGINS = 10_000;
 
   private final @Nullable RotatedFile file;
   private final boolean reads;
 
-  /** When somebody was last noted to have come from a host. */
+  /** The time of the last recorded login, by user and client host. */
   private final ConcurrentHashMap<String, Long> logins = new ConcurrentHashMap<>();
 
   private final Platform platform;
@@ -50,11 +51,7 @@ final class AuditLog implements AutoCloseable {
     this.platform = platform;
   }
 
-  /**
-   * Opens the file, behind what is there; none if the configuration names none.
-   *
-   * @throws KvException IO_ERROR
-   */
+  /** Opens the configured file, if any, for appending. Throws IO_ERROR if that fails. */
   static AuditLog open(SecurityConfig.Audit config, Platform platform) {
     try {
       return new AuditLog(
@@ -66,17 +63,17 @@ final class AuditLog implements AutoCloseable {
           platform);
     } catch (IOException e) {
       throw KvException.notApplied(
-          ErrorCode.IO_ERROR, "the audit log " + config.file() + " cannot be written: " + e, e);
+          ErrorCode.IO_ERROR, "cannot write to the audit log " + config.file() + ": " + e, e);
     }
   }
 
-  /** Returns who answers a request in the place of a responder, so that its end is noted. */
-  Responder watch(Request request, Responder responder) {
-    return isNoted(request) ? watchAll(request, responder) : responder;
+  /** Wraps a responder to record the request's outcome, if this kind of request is audited. */
+  Responder auditIfNeeded(Request request, Responder responder) {
+    return isAudited(request) ? auditAlways(request, responder) : responder;
   }
 
-  /** As {@link #watch}, also for reads, as what is refused is always noted. */
-  Responder watchAll(Request request, Responder responder) {
+  /** Like {@link #auditIfNeeded}, but for any request: rejected reads are always audited. */
+  Responder auditAlways(Request request, Responder responder) {
     if (file == null) {
       return responder;
     }
@@ -84,7 +81,7 @@ final class AuditLog implements AutoCloseable {
       @Override
       public void answer(Response response, boolean last) {
         if (last) {
-          note(
+          record(
               request,
               response instanceof Response.Seen seen ? seen.response() : response,
               identity(),
@@ -95,16 +92,16 @@ final class AuditLog implements AutoCloseable {
 
       @Override
       public void fail(KvException failure) {
-        note(request, Response.Failed.of(failure), identity(), client());
+        record(request, Response.Failed.of(failure), identity(), client());
         super.fail(failure);
       }
     };
   }
 
-  private boolean isNoted(Request request) {
+  private boolean isAudited(Request request) {
     RequestType type = RequestType.of(request);
     return switch (type.scope()) {
-      case PARTS -> RequestType.parts(request).stream().anyMatch(this::isNoted);
+      case PARTS -> RequestType.parts(request).stream().anyMatch(this::isAudited);
       case KEY, KEYS, RANGE -> request.isWrite() || reads;
       case NODE, STORE ->
           type == RequestType.EXPORT
@@ -113,8 +110,8 @@ final class AuditLog implements AutoCloseable {
     };
   }
 
-  /** Records how a request has ended. */
-  void note(Request request, Response response, Identity who, String client) {
+  /** Records the outcome of a request. */
+  void record(Request request, Response response, Identity who, String client) {
     if (file == null) {
       return;
     }
@@ -122,10 +119,10 @@ final class AuditLog implements AutoCloseable {
       case MANY -> {
         List<Request> parts = RequestType.parts(request);
         for (int i = 0; i < parts.size(); i++) {
-          Response its =
+          Response partResponse =
               response instanceof Response.Many answers ? answers.responses().get(i) : response;
-          if (isNoted(parts.get(i)) || isRefusal(its)) {
-            note(parts.get(i), its, who, client);
+          if (isAudited(parts.get(i)) || isDenied(partResponse)) {
+            record(parts.get(i), partResponse, who, client);
           }
         }
       }
@@ -133,26 +130,27 @@ final class AuditLog implements AutoCloseable {
           keysByKeyspace((Request.Transact) request, response)
               .forEach(
                   (keyspace, keys) -> {
-                    Map<String, Object> fields = begin(request, keyspace, who, client);
+                    Map<String, Object> fields = commonFields(request, keyspace, who, client);
                     addKeys(keys, fields);
-                    write(fields, end(response));
+                    write(fields, outcome(response));
                   });
       default -> {
-        Map<String, Object> fields = begin(request, RequestType.keyspace(request), who, client);
+        Map<String, Object> fields =
+            commonFields(request, RequestType.keyspace(request), who, client);
         addKeys(request, fields);
-        write(fields, end(response));
+        write(fields, outcome(response));
       }
     }
   }
 
-  private static boolean isRefusal(Response response) {
+  private static boolean isDenied(Response response) {
     return response instanceof Response.Failed failed
         && (failed.code() == ErrorCode.FORBIDDEN || failed.code() == ErrorCode.UNAUTHENTICATED);
   }
 
-  private Map<String, Object> begin(
+  private Map<String, Object> commonFields(
       Request request, @Nullable String keyspace, Identity who, String client) {
-    Map<String, Object> fields = begin(who.name(), client);
+    Map<String, Object> fields = commonFields(who.name(), client);
     fields.put("what", RequestType.of(request).label());
     if (keyspace != null) {
       fields.put("keyspace", keyspace);
@@ -160,18 +158,18 @@ final class AuditLog implements AutoCloseable {
     return fields;
   }
 
-  /** Returns the keys of what was done, or else of all that was not. */
+  /** Returns the keys of the branch that was executed, or those of both branches if neither was. */
   private Map<String, List<Bytes>> keysByKeyspace(Request.Transact transact, Response response) {
     List<Request> parts = transact.parts();
     if (response instanceof Response.Transacted answer && !answer.responses().isEmpty()) {
       boolean isAlternative = answer.failedCheck() != Response.Transacted.SUCCEEDED;
       parts = isAlternative ? transact.otherwise() : transact.then();
     }
-    boolean isRejected = isRefusal(response);
+    boolean isRejected = isDenied(response);
     Map<String, List<Bytes>> keys = new LinkedHashMap<>();
     for (Request part : parts) {
       Bytes key = part.key();
-      if ((isRejected || isNoted(part)) && key != null) {
+      if ((isRejected || isAudited(part)) && key != null) {
         keys.computeIfAbsent(String.valueOf(part.keyspace()), name -> new ArrayList<>()).add(key);
       }
     }
@@ -186,16 +184,16 @@ final class AuditLog implements AutoCloseable {
     return keys;
   }
 
-  private static String end(Response response) {
+  private static String outcome(Response response) {
     if (response instanceof Response.Failed failed) {
       return failed.code().name();
     }
-    boolean isRefused =
+    boolean conditionFailed =
         response instanceof Response.ConditionFailed
             || (response instanceof Response.Transacted answer
                 && answer.failedCheck() != Response.Transacted.SUCCEEDED
                 && answer.responses().isEmpty());
-    return isRefused ? ErrorCode.CONDITION_FAILED.name() : "OK";
+    return conditionFailed ? ErrorCode.CONDITION_FAILED.name() : "OK";
   }
 
   private static void addKeys(Request request, Map<String, Object> fields) {
@@ -227,44 +225,44 @@ final class AuditLog implements AutoCloseable {
 
   /** Records a command that a transport has rejected because the caller is not authenticated. */
   void unauthenticated(String command, String keyspace, String client) {
-    Map<String, Object> fields = begin("", client);
+    Map<String, Object> fields = commonFields("", client);
     fields.put("what", command.toLowerCase(Locale.ROOT));
     fields.put("keyspace", keyspace);
     write(fields, ErrorCode.UNAUTHENTICATED.name());
   }
 
-  /** Notes that somebody has said who he is, rightly or not. */
-  void login(String name, String client, boolean isRight) {
+  /** Records a successful or failed login. */
+  void login(String name, String client, boolean succeeded) {
     if (file != null) {
-      Map<String, Object> fields = begin(name, client);
+      Map<String, Object> fields = commonFields(name, client);
       fields.put("what", "login");
       if (logins.size() >= MAX_LOGINS) {
         logins.clear();
       }
-      if (isRight) {
+      if (succeeded) {
         logins.put(name + " " + client, platform.clock().wallMillis());
       }
-      write(fields, isRight ? "OK" : ErrorCode.UNAUTHENTICATED.name());
+      write(fields, succeeded ? "OK" : ErrorCode.UNAUTHENTICATED.name());
     }
   }
 
   /**
-   * Notes that somebody has said once more who he is, unless he did so from the same host within a
-   * minute: over HTTP that is part of each request.
+   * Records a login with cached credentials, at most once a minute per user and host, because HTTP
+   * clients authenticate with every request.
    */
-  void loginAgain(String name, String client) {
+  void repeatedLogin(String name, String client) {
     if (file == null) {
       return;
     }
     long now = platform.clock().wallMillis();
     String who = name + " " + client;
     Long before = logins.get(who);
-    if (before == null || now - before >= AGAIN_MILLIS) {
+    if (before == null || now - before >= LOGIN_INTERVAL_MILLIS) {
       login(name, client, true);
     }
   }
 
-  private Map<String, Object> begin(String who, String client) {
+  private Map<String, Object> commonFields(String who, String client) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("time", Instant.ofEpochMilli(platform.clock().wallMillis()).toString());
     fields.put("who", who);
@@ -272,25 +270,25 @@ final class AuditLog implements AutoCloseable {
     return fields;
   }
 
-  private void write(Map<String, Object> fields, String end) {
-    RotatedFile into = file;
-    if (into != null) {
-      fields.put("end", end);
-      append(into, JsonLine.of(fields));
+  private void write(Map<String, Object> fields, String outcome) {
+    RotatedFile target = file;
+    if (target != null) {
+      fields.put("end", outcome);
+      append(target, JsonLine.of(fields));
     }
   }
 
-  /** A line that says how many were lost comes before the first one that can be written again. */
-  private synchronized void append(RotatedFile into, String line) {
+  /** Appends a line. After write failures, it first appends a line that counts the lost ones. */
+  private synchronized void append(RotatedFile target, String line) {
     if (unreported > 0) {
-      Map<String, Object> fields = begin("", "");
+      Map<String, Object> fields = commonFields("", "");
       fields.put("what", "lost");
       fields.put("count", unreported);
-      if (into.append(JsonLine.of(fields))) {
+      if (target.append(JsonLine.of(fields))) {
         unreported = 0;
       }
     }
-    if (unreported > 0 || !into.append(line)) {
+    if (unreported > 0 || !target.append(line)) {
       unreported++;
       lost++;
     }

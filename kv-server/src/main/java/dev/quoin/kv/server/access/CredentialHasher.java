@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
-/** By what credentials are known again, without keeping them. Thread-safe. */
+/** Hashes credentials, so that they can be recognized again without being stored. Thread-safe. */
 final class CredentialHasher {
   private final byte[] salt = new byte[32];
 
@@ -15,7 +15,7 @@ final class CredentialHasher {
     new SecureRandom().nextBytes(salt);
   }
 
-  /** Returns what only the same credentials make, and only here, and from which none are found. */
+  /** Returns a SHA-256 hash with a salt that is unique to this instance. */
   Bytes of(Credentials credentials) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -24,7 +24,7 @@ final class CredentialHasher {
       digest.update((byte) 0);
       return Bytes.copyOf(digest.digest(credentials.password().getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

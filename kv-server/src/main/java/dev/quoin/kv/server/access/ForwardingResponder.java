@@ -5,11 +5,11 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.Responder;
 
-/** Hands everything on, for those who look at some of it. */
+/** A responder that forwards every call to another. Subclasses intercept some calls. */
 public class ForwardingResponder implements Responder {
   private final Responder caller;
 
-  /** Makes one before whoever waits for the answer. */
+  /** Creates a responder that forwards to {@code caller}. */
   protected ForwardingResponder(Responder caller) {
     this.caller = caller;
   }

@@ -12,39 +12,40 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a role allows on some keys. Immutable. Said as {@code read,write:carts/eu-}: on the keys of
- * keyspace {@code carts} that begin with {@code eu-}.
+ * A set of permissions on some keys. For example, {@code read,write:carts/eu-} allows reading and
+ * writing the keys that start with {@code eu-} in the keyspace {@code carts}. Immutable.
  *
- * @param permissions what may be done
+ * @param permissions the permissions granted
  * @param keyspace the name of the keyspace, or {@link #ANY}
- * @param prefix what the keys begin with; empty for all
+ * @param prefix the key prefix; empty for all keys
  */
 public record Grant(Set<Permission> permissions, String keyspace, Bytes prefix) {
-  /** Stands for all keyspaces. */
+  /** Matches all keyspaces. */
   public static final String ANY = "*";
 
-  private static final String FORM =
-      "read, write or admin, then the keyspace or *, as in read,write:carts or read:users/eu-";
+  private static final String SYNTAX =
+      "PERMISSIONS:KEYSPACE[/PREFIX] with read, write or admin, such as read,write:carts,"
+          + " read:users/eu- or admin:*";
 
-  /** Keeps a copy of the permissions. */
+  /** Copies the permissions. */
   public Grant {
     permissions = Collections.unmodifiableSet(EnumSet.copyOf(permissions));
   }
 
-  /** Returns the grant of everything. */
+  /** Returns a grant of all permissions on all keyspaces. */
   static Grant all() {
     return new Grant(EnumSet.allOf(Permission.class), ANY, Bytes.EMPTY);
   }
 
   /**
-   * Returns the grant that a text says.
+   * Parses a grant such as {@code read,write:carts/eu-}.
    *
-   * @throws KvException INVALID_ARGUMENT
+   * @throws KvException INVALID_ARGUMENT if the text is malformed
    */
   public static Grant parse(String text) {
     int colon = text.indexOf(':');
     if (colon < 0) {
-      throw refused(text);
+      throw malformed(text);
     }
     Set<Permission> permissions = EnumSet.noneOf(Permission.class);
     for (String name : text.substring(0, colon).split(",", -1)) {
@@ -60,7 +61,7 @@ public record Grant(Set<Permission> permissions, String keyspace, Bytes prefix) 
     if (!prefix.isEmpty() && permissions.contains(Permission.ADMIN)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "'%s' (expected: admin on whole keyspaces, and not on some of their keys)"
+          "invalid grant '%s': admin applies to whole keyspaces, so it cannot have a key prefix"
               .formatted(text));
     }
     return new Grant(permissions, keyspace, prefix);
@@ -72,12 +73,12 @@ public record Grant(Set<Permission> permissions, String keyspace, Bytes prefix) 
         return permission;
       }
     }
-    throw refused(text);
+    throw malformed(text);
   }
 
-  private static KvException refused(String text) {
+  private static KvException malformed(String text) {
     return KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT, "'" + text + "' (expected: " + FORM + ")");
+        ErrorCode.INVALID_ARGUMENT, "invalid grant '" + text + "' (expected: " + SYNTAX + ")");
   }
 
   boolean covers(Permission permission, String name) {
@@ -92,16 +93,16 @@ public record Grant(Set<Permission> permissions, String keyspace, Bytes prefix) 
     if (!covers(permission, name)) {
       return false;
     }
-    KeyRange ours = KeyRange.prefix(prefix);
-    Bytes least = ours.from();
-    Bytes end = ours.to();
+    KeyRange granted = KeyRange.prefix(prefix);
+    Bytes start = granted.from();
+    Bytes end = granted.to();
     Bytes from = range.from();
     Bytes to = range.to();
-    return (least == null || (from != null && from.compareTo(least) >= 0))
+    return (start == null || (from != null && from.compareTo(start) >= 0))
         && (end == null || (to != null && to.compareTo(end) <= 0));
   }
 
-  /** Returns the text that {@link #parse} takes. */
+  /** Returns the grant in the format that {@link #parse} accepts. */
   @Override
   public String toString() {
     return permissions.stream()

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes fields of texts, numbers and lists of texts as one line of JSON. */
+/** Formats strings, numbers and lists of strings as a JSON object on one line. */
 final class JsonLine {
   private JsonLine() {}
 

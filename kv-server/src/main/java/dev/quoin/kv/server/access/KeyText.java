@@ -6,14 +6,14 @@ import dev.quoin.kv.KvException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Keys as text that says every byte: those that are no printable ASCII stand as {@code %E4}. */
+/** Percent-encodes keys. Bytes other than visible ASCII characters are written like {@code %E4}. */
 final class KeyText {
   private KeyText() {}
 
-  /** Returns the text of a key, or of its first bytes and an ellipsis if it has more than that. */
-  static String of(Bytes key, int mostBytes) {
+  /** Encodes a key, truncating it with an ellipsis after {@code maxBytes} bytes. */
+  static String of(Bytes key, int maxBytes) {
     StringBuilder text = new StringBuilder(key.length() + 8);
-    for (int i = 0; i < Math.min(key.length(), mostBytes); i++) {
+    for (int i = 0; i < Math.min(key.length(), maxBytes); i++) {
       int b = key.byteAt(i) & 0xFF;
       if (b > ' ' && b < 0x7F && b != '%') {
         text.append((char) b);
@@ -23,15 +23,10 @@ final class KeyText {
             .append(Character.toUpperCase(Character.forDigit(b & 0xF, 16)));
       }
     }
-    return key.length() > mostBytes ? text.append('…').toString() : text.toString();
+    return key.length() > maxBytes ? text.append('…').toString() : text.toString();
   }
 
-  /**
-   * Returns the bytes of a text, in which those that are no UTF-8 stand as {@code %E4}.
-   *
-   * @throws KvException INVALID_ARGUMENT if two hexadecimal digits are missing behind a percent
-   *     sign
-   */
+  /** Decodes percent-encoded UTF-8 text. Throws INVALID_ARGUMENT for a malformed escape. */
   static Bytes parse(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(utf8.length);
@@ -45,7 +40,7 @@ final class KeyText {
       if (high < 0 || low < 0) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "'%s' (expected: two hexadecimal digits behind each %%, as in %%25 for itself)"
+            "invalid escape in '%s': %% must be followed by two hexadecimal digits; write %%25 for a percent sign"
                 .formatted(text));
       }
       bytes.write(high << 4 | low);

@@ -9,17 +9,16 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passwords that wait to be looked at, one after the other on a thread of the platform: each takes
- * a tenth of a second of processor time, which strangers are to have of one processor at most. The
- * hosts that they come from take turns, so that nobody waits for all guesses of another one.
- * Thread-safe.
+ * Runs password checks one at a time on the scheduler. Each takes about 100 ms of CPU time, so this
+ * limits unauthenticated clients to one core. Client hosts are served round-robin, so that one
+ * host's guesses cannot starve the others. Thread-safe.
  */
 final class PasswordChecks {
   private static final int MAX_WAITING = 1_000;
 
   private final Scheduler scheduler;
 
-  /** By host, whose turn it is first. */
+  /** The queued checks by host, in round-robin order. */
   private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
 
   private int count;
@@ -29,7 +28,7 @@ final class PasswordChecks {
     this.scheduler = scheduler;
   }
 
-  /** Has a check made later, for somebody at a host; returns whether there is room for it. */
+  /** Queues a check for a client host. Returns false if the queue is full. */
   boolean add(String host, Runnable check) {
     synchronized (waiting) {
       if (count >= MAX_WAITING) {
@@ -61,12 +60,12 @@ final class PasswordChecks {
       }
       Map.Entry<String, Queue<Runnable>> first = hosts.next();
       String host = first.getKey();
-      Queue<Runnable> its = first.getValue();
+      Queue<Runnable> hostQueue = first.getValue();
       hosts.remove();
-      Runnable next = its.remove();
+      Runnable next = hostQueue.remove();
       count--;
-      if (!its.isEmpty()) {
-        waiting.put(host, its);
+      if (!hostQueue.isEmpty()) {
+        waiting.put(host, hostQueue);
       }
       return next;
     }

@@ -8,21 +8,21 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * What is kept of a password: {@code pbkdf2-sha512:ROUNDS:SALT:HASH}, from which it cannot be found
- * but by trying, at a tenth of a second each.
+ * Hashes and verifies passwords in the format {@code pbkdf2-sha512:ROUNDS:SALT:HASH}. Computing a
+ * hash takes about 100 ms, which slows down brute-force attacks.
  */
 final class PasswordHash {
   private static final String SCHEME = "pbkdf2-sha512";
   private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
 
-  /** What OWASP advises for this algorithm. */
+  /** The OWASP recommendation for this algorithm. */
   private static final int ROUNDS = 210_000;
 
   private static final int MAX_ROUNDS = 10_000_000;
   private static final int SALT_BYTES = 16;
   private static final int HASH_BITS = 256;
 
-  /** Secrets need more than the randomness of a platform. */
+  /** The platform's random source is not cryptographically secure. */
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private PasswordHash() {}
@@ -33,7 +33,7 @@ final class PasswordHash {
     return "%s:%s:%s:%s".formatted(SCHEME, ROUNDS, text(salt), text(hash(password, salt, ROUNDS)));
   }
 
-  /** Returns whether a password is the one; false for a hash of which this cannot be told. */
+  /** Returns whether a password matches a hash; false if the hash is malformed. */
   static boolean matches(String hash, String password) {
     String[] parts = hash.split(":", -1);
     try {
@@ -58,7 +58,7 @@ final class PasswordHash {
     try {
       return SecretKeyFactory.getInstance(ALGORITHM).generateSecret(spec).getEncoded();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+      throw new IllegalStateException(ALGORITHM + " is not available", e);
     } finally {
       spec.clearPassword();
     }

@@ -1,11 +1,11 @@
 package dev.quoin.kv.server.access;
 
-/** What a role can let its users do. */
+/** A permission that a role can grant. */
 public enum Permission {
-  /** To read entries, count them and see when they expire. */
+  /** Allows reading and counting entries, and reading their expiry times. */
   READ,
-  /** To write and remove entries. */
+  /** Allows writing and deleting entries. */
   WRITE,
-  /** To make and drop keyspaces; of all keyspaces, to look after the cluster and its users too. */
+  /** Allows creating and dropping keyspaces and, on {@code *}, managing the cluster and users. */
   ADMIN
 }

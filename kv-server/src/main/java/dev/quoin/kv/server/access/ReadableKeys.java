@@ -10,7 +10,7 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
 
-/** Tells somebody who looks after a cluster only those keys that he may read. */
+/** Removes the keys that the user may not read from the slow calls in an overview. */
 final class ReadableKeys extends ForwardingResponder {
   private final Rights rights;
 
@@ -19,7 +19,7 @@ final class ReadableKeys extends ForwardingResponder {
     this.rights = rights;
   }
 
-  /** Returns the way back to the caller of a request, as it is unless keys may be told. */
+  /** Wraps the responder if the request is for an overview, and otherwise returns it unchanged. */
   static Responder of(Request request, Rights rights, Responder caller) {
     return RequestType.of(request) == RequestType.GET_OVERVIEW
         ? new ReadableKeys(rights, caller)

@@ -15,27 +15,26 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All that the roles of a user grant. Immutable. What no grant covers is not allowed. */
+/** The combined grants of a user's roles. Anything that no grant covers is denied. Immutable. */
 final class Rights {
-  /** What somebody may do to whom nothing is granted. */
   static final Rights NONE = new Rights(List.of());
 
   private final List<Grant> grants;
 
-  /** What may be done with all keys of all keyspaces. */
-  private final Set<Permission> everywhere = EnumSet.noneOf(Permission.class);
+  /** The permissions that apply to all keys in all keyspaces. */
+  private final Set<Permission> global = EnumSet.noneOf(Permission.class);
 
   Rights(List<Grant> grants) {
     this.grants = List.copyOf(grants);
     for (Grant grant : grants) {
       if (grant.keyspace().equals(Grant.ANY) && grant.prefix().isEmpty()) {
-        everywhere.addAll(grant.permissions());
+        global.addAll(grant.permissions());
       }
     }
   }
 
   boolean isAdministrator() {
-    return everywhere.contains(Permission.ADMIN);
+    return global.contains(Permission.ADMIN);
   }
 
   /** Returns a permission that the request needs and the user lacks, or null if it is allowed. */
@@ -68,7 +67,7 @@ final class Rights {
         : Stream.empty();
   }
 
-  /** Whether an entry is as it was says as much of it as to read its version. */
+  /** Returns the equivalent read: a check reveals as much about an entry as reading its version. */
   private static Request asRead(Check check) {
     return check instanceof Check.Unchanged one
         ? new Request.Get(one.keyspace(), one.key(), ReadOptions.DEFAULT)
@@ -85,7 +84,7 @@ final class Rights {
     if (keyspace == null || keyspace.equals(Accounts.KEYSPACE)) {
       return missingAdmin();
     }
-    return everywhere.contains(permission) || covers(permission, keyspace, request)
+    return global.contains(permission) || covers(permission, keyspace, request)
         ? null
         : permission.name().toLowerCase(Locale.ROOT) + ":" + keyspace;
   }

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * A file of lines that is put aside when it is full: {@code audit.log} becomes {@code audit.log.1},
- * that one {@code audit.log.2}, and the last one goes. Thread-safe.
+ * A log file that is rotated when it is full: {@code audit.log} becomes {@code audit.log.1}, {@code
+ * audit.log.1} becomes {@code audit.log.2}, and the oldest file is deleted. Thread-safe.
  */
 final class RotatedFile implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(RotatedFile.class.getName());
@@ -33,11 +33,7 @@ final class RotatedFile implements AutoCloseable {
     endLine();
   }
 
-  /**
-   * Opens a file behind its last line, or makes it.
-   *
-   * @param files how many there may be, the one that is written included
-   */
+  /** Opens or creates a file for appending. The limit {@code files} includes this one. */
   static RotatedFile open(Path path, long maxBytes, int files, FileStore store) throws IOException {
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null) {
@@ -50,11 +46,11 @@ final class RotatedFile implements AutoCloseable {
     return store.open(path, store.exists(path) ? OpenMode.WRITE : OpenMode.CREATE);
   }
 
-  /** Adds a line; returns false, and logs the first of such failures, if it cannot be written. */
+  /** Appends a line, or returns false. Only the first of consecutive failures is logged. */
   synchronized boolean append(String line) {
     byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
     try {
-      lookAgain();
+      reopenIfNeeded();
       if (length > 0 && length + bytes.length > maxBytes) {
         rotate();
       }
@@ -63,15 +59,16 @@ final class RotatedFile implements AutoCloseable {
       isFailing = false;
     } catch (IOException e) {
       if (!isFailing) {
-        LOG.log(System.Logger.Level.ERROR, "nothing is noted in " + path + " at the moment", e);
+        LOG.log(
+            System.Logger.Level.ERROR, "cannot write to " + path + "; lines are being dropped", e);
       }
       isFailing = true;
     }
     return !isFailing;
   }
 
-  /** Somebody else may have put the file aside, emptied or removed it, as logrotate does. */
-  private void lookAgain() throws IOException {
+  /** Reopens the file after a failure, or if a tool such as logrotate has moved or truncated it. */
+  private void reopenIfNeeded() throws IOException {
     if (!store.exists(path)) {
       file.close();
       file = open();
@@ -84,7 +81,7 @@ final class RotatedFile implements AutoCloseable {
     }
   }
 
-  /** What was cut off, as there was no room for it, must not spoil what comes behind it. */
+  /** Terminates a line that was cut off, as by a full disk, so that the next one is intact. */
   private void endLine() throws IOException {
     ByteBuffer last = ByteBuffer.allocate(1);
     if (length > 0 && file.read(last, length - 1) == 1 && last.get(0) != '\n') {
@@ -96,10 +93,10 @@ final class RotatedFile implements AutoCloseable {
   private void rotate() throws IOException {
     file.close();
     try {
-      store.delete(aside(files - 1));
+      store.delete(numbered(files - 1));
       for (int i = files - 2; i >= 0; i--) {
-        if (store.exists(aside(i))) {
-          store.rename(aside(i), aside(i + 1));
+        if (store.exists(numbered(i))) {
+          store.rename(numbered(i), numbered(i + 1));
         }
       }
     } finally {
@@ -108,7 +105,7 @@ final class RotatedFile implements AutoCloseable {
     }
   }
 
-  private Path aside(int number) {
+  private Path numbered(int number) {
     return number == 0 ? path : path.resolveSibling(path.getFileName() + "." + number);
   }
 
@@ -117,7 +114,10 @@ final class RotatedFile implements AutoCloseable {
     try {
       file.close();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "the end of " + path + " may be missing", e);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "failed to close " + path + "; its last lines may be missing",
+          e);
     }
   }
 }

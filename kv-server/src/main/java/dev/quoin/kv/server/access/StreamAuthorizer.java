@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Authorizes a scan or a watch again before each answer, because rights can change meanwhile. */
+/** Authorizes a scan or a watch again before each response, because rights can change meanwhile. */
 final class StreamAuthorizer extends ForwardingResponder {
   private final Supplier<@Nullable KvException> missing;
   private final Consumer<KvException> reject;
-  private volatile boolean isOver;
+  private volatile boolean isRevoked;
 
   /**
    * Wraps a responder.
@@ -28,27 +28,27 @@ final class StreamAuthorizer extends ForwardingResponder {
 
   @Override
   public void answer(Response response, boolean last) {
-    if (isOver) {
+    if (isRevoked) {
       return;
     }
     KvException why = missing.get();
     if (why == null) {
       super.answer(response, last);
     } else {
-      isOver = true;
+      isRevoked = true;
       reject.accept(why);
     }
   }
 
   @Override
   public void fail(KvException failure) {
-    if (!isOver) {
+    if (!isRevoked) {
       super.fail(failure);
     }
   }
 
   @Override
   public boolean isCancelled() {
-    return isOver || super.isCancelled();
+    return isRevoked || super.isCancelled();
   }
 }

@@ -33,25 +33,20 @@ import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys by which tokens are checked, out of a JWKS file or one in PEM. Immutable.
- *
- * @param content the text that says them
- * @param keys the usable ones
- */
+/** The usable verification keys in a JWKS or PEM file, and the file's text. Immutable. */
 record TokenKeys(String content, List<JsonWebKey> keys) {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----");
 
-  private static final List<String> KINDS = List.of("RSA", "EC", "Ed25519");
+  private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
   private static final String EXPECTED =
-      "a JWKS file or a public key in PEM, of RSA from 2048 bits, P-256, Ed25519, or for HS256 a"
-          + " secret from 32 bytes";
+      "a JWKS file or a PEM public key: RSA of at least 2048 bits, P-256, Ed25519, or an HS256"
+          + " secret of at least 32 bytes";
 
-  private static final int LEAST_RSA_BITS = 2048;
-  private static final int LEAST_SECRET_BYTES = 32;
+  private static final int MIN_RSA_BITS = 2048;
+  private static final int MIN_SECRET_BYTES = 32;
 
-  /** Throws INVALID_ARGUMENT with the name of a file that has no key, and what was expected. */
+  /** Reads a key file. Throws INVALID_ARGUMENT if it is missing, malformed or has no usable key. */
   static TokenKeys read(Path file, FileStore files) {
     TokenKeys found = readAllowingNone(file, files);
     if (found.keys.isEmpty()) {
@@ -71,7 +66,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
     } catch (NoSuchFileException e) {
       content = "";
     } catch (IOException e) {
-      throw refused(file, "it cannot be read: " + e, e);
+      throw refused(file, "read failed: " + e, e);
     }
     try {
       List<JsonWebKey> found =
@@ -80,7 +75,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
     } catch (KvException e) {
       throw e;
     } catch (JoseException | GeneralSecurityException | RuntimeException e) {
-      // What is JSON and no key is not told apart from a fault by whoever parses it.
+      // jose4j throws unchecked exceptions for some JSON that is not a key.
       throw refused(file, String.valueOf(e.getMessage()), e);
     }
   }
@@ -116,7 +111,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
 
   private static PublicKey publicKey(byte[] encoded) throws GeneralSecurityException {
     GeneralSecurityException last = new GeneralSecurityException("no key");
-    for (String kind : KINDS) {
+    for (String kind : KEY_ALGORITHMS) {
       try {
         return KeyFactory.getInstance(kind).generatePublic(new X509EncodedKeySpec(encoded));
       } catch (GeneralSecurityException e) {
@@ -128,7 +123,7 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
 
   private static boolean isUsable(JsonWebKey key) {
     if (key instanceof RsaJsonWebKey rsa) {
-      return rsa.getRsaPublicKey().getModulus().bitLength() >= LEAST_RSA_BITS;
+      return rsa.getRsaPublicKey().getModulus().bitLength() >= MIN_RSA_BITS;
     }
     if (key instanceof EllipticCurveJsonWebKey curve) {
       return curve.getCurveName().equals("P-256");
@@ -137,24 +132,24 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
       return pair.getSubtype().equals("Ed25519");
     }
     return key instanceof OctetSequenceJsonWebKey secret
-        && secret.getOctetSequence().length >= LEAST_SECRET_BYTES;
+        && secret.getOctetSequence().length >= MIN_SECRET_BYTES;
   }
 
   /**
-   * Returns the key that has signed a token: one of the name that it tells, or without a name; and
-   * of the algorithm that it tells, as far as the key says for which it is.
+   * Returns the key that verifies a token's signature. A key is tried only if its type matches the
+   * token's algorithm, and its ID, algorithm and use match wherever they are specified.
    */
   Key find(JsonWebSignature token) throws UnresolvableKeyException {
     String algorithm = token.getAlgorithmHeaderValue();
     String name = token.getKeyIdHeaderValue();
     try {
       for (JsonWebKey each : keys) {
-        boolean isMeant =
+        boolean isCandidate =
             algorithmOf(each).equals(algorithm)
                 && (each.getAlgorithm() == null || each.getAlgorithm().equals(algorithm))
                 && (each.getUse() == null || each.getUse().equals(Use.SIGNATURE))
                 && (name == null || each.getKeyId() == null || each.getKeyId().equals(name));
-        if (isMeant) {
+        if (isCandidate) {
           token.setKey(each.getKey());
           if (token.verifySignature()) {
             return each.getKey();
@@ -162,9 +157,9 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
         }
       }
     } catch (JoseException e) {
-      throw new UnresolvableKeyException("the signature cannot be read", e);
+      throw new UnresolvableKeyException("cannot verify the signature", e);
     }
-    throw new UnresolvableKeyException("no key has signed this");
+    throw new UnresolvableKeyException("no key matches the signature");
   }
 
   private static String algorithmOf(JsonWebKey key) {
@@ -178,13 +173,13 @@ record TokenKeys(String content, List<JsonWebKey> keys) {
         : AlgorithmIdentifiers.HMAC_SHA256;
   }
 
-  /** Returns whether a key is one of these. */
   boolean has(Key key) {
     return keys.stream().anyMatch(each -> each.getKey().equals(key));
   }
 
   private static KvException refused(Path file, String found, @Nullable Exception cause) {
-    String message = "keys of tokens: %s: %s (expected: %s)".formatted(file, found, EXPECTED);
+    String message =
+        "cannot load token keys from %s: %s (expected: %s)".formatted(file, found, EXPECTED);
     return cause == null
         ? KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message)
         : KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, cause);

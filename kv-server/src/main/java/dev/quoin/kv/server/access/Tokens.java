@@ -22,27 +22,28 @@ import org.jose4j.jwt.consumer.JwtContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON web tokens (RFC 7519), which name a user and are signed with a key that is known here. What
- * a key is for says the key, never the token. Thread-safe but for {@link #refresh}.
+ * Verifies JSON Web Tokens (RFC 7519) against the configured keys. The key determines the
+ * algorithm, never the token. Thread-safe, except that {@link #refresh} must not be called
+ * concurrently.
  */
 final class Tokens {
   private static final System.Logger LOG = System.getLogger(Tokens.class.getName());
 
-  /** How far the clocks of an issuer and a node may be apart. */
+  /** The clock skew tolerated between the issuer and this node. */
   private static final int SKEW_SECONDS = 30;
 
   /** Leaves 1 KiB for other fields in the 16 KiB that a handshake or request header may take. */
-  private static final int LONGEST = 15 << 10;
+  private static final int MAX_LENGTH = 15 << 10;
 
-  private static final int LONGEST_SUBJECT = 255;
+  private static final int MAX_SUBJECT_LENGTH = 255;
   private static final Pattern FORM = Pattern.compile("eyJ[\\w-]*\\.[\\w-]+\\.[\\w-]*");
-  private static final Pattern BETWEEN_ROLES = Pattern.compile("[\\s,]+");
+  private static final Pattern ROLE_SEPARATOR = Pattern.compile("[\\s,]+");
 
   private final SecurityConfig.Tokens config;
   private final Path file;
   private final Platform platform;
   private volatile TokenKeys keys;
-  private @Nullable String complaint;
+  private @Nullable String lastError;
 
   private Tokens(SecurityConfig.Tokens config, Path file, Platform platform) {
     this.config = config;
@@ -51,26 +52,22 @@ final class Tokens {
     this.keys = TokenKeys.read(file, platform.files());
   }
 
-  /**
-   * Reads the keys; returns null if there are to be none.
-   *
-   * @throws KvException INVALID_ARGUMENT if the file makes no sense
-   */
+  /** Returns null if tokens are disabled. Throws INVALID_ARGUMENT for an unusable key file. */
   static @Nullable Tokens open(SecurityConfig.Tokens config, Platform platform) {
     Path file = config.keys();
     return file == null ? null : new Tokens(config, file, platform);
   }
 
-  /** Returns whether a text looks like a token. */
+  /** Returns whether a string has the form of a token. */
   static boolean isToken(String text) {
-    return text.length() <= LONGEST && FORM.matcher(text).matches();
+    return text.length() <= MAX_LENGTH && FORM.matcher(text).matches();
   }
 
-  /** Reads the file again; returns whether there are other keys. What makes no sense is logged. */
+  /** Reloads the key file and returns whether it changed. Logs and ignores an invalid file. */
   boolean refresh() {
     try {
       TokenKeys found = TokenKeys.readAllowingNone(file, platform.files());
-      complaint = null;
+      lastError = null;
       if (found.content().equals(keys.content())) {
         return false;
       }
@@ -86,22 +83,18 @@ final class Tokens {
       return true;
     } catch (KvException e) {
       String why = String.valueOf(e.getMessage());
-      if (!why.equals(complaint)) {
-        complaint = why;
-        LOG.log(System.Logger.Level.WARNING, "the earlier keys stay in force, as of {0}", why);
+      if (!why.equals(lastError)) {
+        lastError = why;
+        LOG.log(System.Logger.Level.WARNING, "keeping the previous token keys: {0}", why);
       }
       return false;
     }
   }
 
-  /**
-   * Returns whom a token names.
-   *
-   * @throws KvException UNAUTHENTICATED with what is wrong with it
-   */
-  KnownUser check(String token) {
+  /** Verifies a token and returns its user. Throws UNAUTHENTICATED if the token is invalid. */
+  AuthenticatedUser check(String token) {
     if (!isToken(token)) {
-      throw refused("is none", "a signed JSON web token of at most " + LONGEST + " characters");
+      throw refused("is not a signed JSON Web Token of at most " + MAX_LENGTH + " characters");
     }
     TokenKeys known = keys;
     try {
@@ -112,7 +105,7 @@ final class Tokens {
       List<String> roles = roles(claims);
       Key key = read.getJoseObjects().get(0).getKey();
       long untilMillis = claims.getExpirationTime().getValueInMillis() + SKEW_SECONDS * 1000L;
-      return new KnownUser(
+      return new AuthenticatedUser(
           name,
           untilMillis,
           table -> {
@@ -127,18 +120,21 @@ final class Tokens {
     } catch (KvException e) {
       throw e;
     } catch (MalformedClaimException | RuntimeException e) {
-      // Strangers decide what is parsed here.
-      LOG.log(System.Logger.Level.DEBUG, "a token that makes no sense", e);
-      throw refused("makes no sense", "the name of a user in 'sub', and a time in 'exp'");
+      // The input is untrusted, so any parser exception means that the token is malformed.
+      LOG.log(System.Logger.Level.DEBUG, "rejected a malformed token", e);
+      throw refused("is malformed; it needs a user name in 'sub' and an expiry time in 'exp'");
     }
   }
 
-  /** Whoever issues tokens has names of his own, such as {@code auth0|5f7c} and addresses. */
+  /** Allows any printable subject, because issuers use emails or IDs like {@code auth0|5f7c}. */
   private static void checkSubject(String name) {
     if (name.isBlank()
-        || name.length() > LONGEST_SUBJECT
+        || name.length() > MAX_SUBJECT_LENGTH
         || name.chars().anyMatch(Character::isISOControl)) {
-      throw refused("names nobody", "a text of up to " + LONGEST_SUBJECT + " characters in 'sub'");
+      throw refused(
+          "has an invalid 'sub' claim (expected: 1 to "
+              + MAX_SUBJECT_LENGTH
+              + " printable characters)");
     }
   }
 
@@ -160,7 +156,7 @@ final class Tokens {
         .build();
   }
 
-  /** Returns the roles that a token names; null if it leaves that to the user's own. */
+  /** Returns the token's roles, or null if it has no roles claim and the account's apply. */
   private @Nullable List<String> roles(JwtClaims claims) {
     List<Object> values = claims.flattenClaims().get(config.roles());
     if (values == null) {
@@ -169,7 +165,7 @@ final class Tokens {
     // A list element is one name: the group "billing admin" must not grant the role "admin".
     String text = textAt(claims.getClaimsMap(), config.roles());
     return text != null
-        ? BETWEEN_ROLES.splitAsStream(text).toList()
+        ? ROLE_SEPARATOR.splitAsStream(text).toList()
         : values.stream().map(String::valueOf).toList();
   }
 
@@ -188,30 +184,31 @@ final class Tokens {
 
   private KvException refusal(InvalidJwtException e) {
     if (e.hasErrorCode(ErrorCodes.EXPIRED)) {
-      return refused("is over", "one that is valid still");
+      return refused("has expired");
     }
     if (e.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
-      return refused("is not valid yet", "one that is, by the clock of this node");
+      return refused("is not valid yet according to this node's clock");
     }
     if (e.hasErrorCode(ErrorCodes.ISSUER_INVALID) || e.hasErrorCode(ErrorCodes.ISSUER_MISSING)) {
-      return refused("is of somebody else", "iss = " + config.issuer());
+      return refused("has a wrong or missing issuer (expected: iss = " + config.issuer() + ")");
     }
     if (e.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)
         || e.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
-      return refused("is for somebody else", "aud = " + config.audience());
+      return refused("has a wrong or missing audience (expected: aud = " + config.audience() + ")");
     }
     if (e.hasErrorCode(ErrorCodes.EXPIRATION_MISSING)
         || e.hasErrorCode(ErrorCodes.SUBJECT_MISSING)
         || e.hasErrorCode(ErrorCodes.MALFORMED_CLAIM)) {
-      return refused("does not say enough", "the name of a user in 'sub', and a time in 'exp'");
+      return refused(
+          "has missing or malformed claims; it needs a user name in 'sub' and an expiry time in"
+              + " 'exp'");
     }
     return refused(
-        "is not signed with a key of this node",
-        "RS256, ES256, EdDSA or HS256 by a key of quoin.security.tokens");
+        "is not signed with a trusted key (expected: RS256, ES256, EdDSA or HS256 with a key from"
+            + " quoin.security.tokens.keys)");
   }
 
-  private static KvException refused(String found, String expected) {
-    return KvException.notApplied(
-        ErrorCode.UNAUTHENTICATED, "the token " + found + " (expected: " + expected + ")");
+  private static KvException refused(String problem) {
+    return KvException.notApplied(ErrorCode.UNAUTHENTICATED, "the token " + problem);
   }
 }

@@ -1,10 +1,9 @@
 /**
- * Who may do what on a node: users with their passwords, roles with what they grant, and the audit
- * log.
+ * Authentication, authorization and the audit log.
  *
- * <p>Start at {@link dev.quoin.kv.server.access.AccessControl}, which stands before the dispatcher;
- * {@link dev.quoin.kv.server.access.Accounts} is how users and roles are made. May use {@code
- * kv-spi} and the package {@code config}.
+ * <p>Start at {@link dev.quoin.kv.server.access.AccessControl}, which checks requests before they
+ * reach the dispatcher. {@link dev.quoin.kv.server.access.Accounts} manages users and roles. May
+ * use {@code kv-spi} and the {@code config} package.
  */
 @NullMarked
 package dev.quoin.kv.server.access;

@@ -10,10 +10,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 
-/**
- * Answers {@link Request.Export}, on a thread that may block, and leaves all else to {@code
- * others}.
- */
+/** Executes {@link Request.Export}, which may block, and delegates all other requests. */
 public record ExportRequests(RequestService others, Export export) implements RequestService {
   @Override
   public void execute(RequestContext context, Request request, Caller caller) {

@@ -15,11 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A directory that is being filled by a restore. It was empty or missing before, and is so again
- * when this is closed, unless it is {@linkplain #keep kept}. For one thread.
+ * The target directory of a restore. It must be empty or absent at first, and {@link #close}
+ * returns it to that state unless {@link #keep} was called. Not thread-safe.
  */
 public final class NewDirectory implements AutoCloseable {
-  /** The root of a file system has it. */
+  /** Present at the root of an otherwise empty file system. */
   private static final String LOST_AND_FOUND = "lost+found";
 
   private final FileStore files;
@@ -28,7 +28,7 @@ public final class NewDirectory implements AutoCloseable {
 
   private boolean isKept;
 
-  /** Takes a directory; INVALID_ARGUMENT if anything is in it. */
+  /** Creates the directory if it is absent. Throws INVALID_ARGUMENT if it is not empty. */
   public NewDirectory(FileStore files, Path path) {
     this.files = files;
     this.path = path;
@@ -39,7 +39,7 @@ public final class NewDirectory implements AutoCloseable {
       if (!found.isEmpty()) {
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "%s has files, such as %s (expected: an empty or a new directory); nothing is overwritten, so remove what an interrupted restore has left"
+            "%s is not empty (it contains %s); choose an empty or new directory, or remove the files that an interrupted restore left"
                 .formatted(path, found.get(0).getFileName()));
       }
     } catch (IOException e) {
@@ -48,7 +48,7 @@ public final class NewDirectory implements AutoCloseable {
     }
   }
 
-  /** Takes a scratch directory, removing what is there. */
+  /** Creates a scratch directory, deleting any previous content. */
   static NewDirectory replacing(FileStore files, Path path) {
     try {
       remove(files, path);
@@ -64,9 +64,10 @@ public final class NewDirectory implements AutoCloseable {
   }
 
   /**
-   * Makes a store here, or for a cluster a directory for each node.
+   * Restores an image into this directory: as one store, or for a cluster as one subdirectory per
+   * node.
    *
-   * @param nodes their names
+   * @param nodes the names of the cluster's nodes
    */
   public void fill(Image image, List<String> nodes, NodeStorage storage) {
     try {
@@ -78,18 +79,18 @@ public final class NewDirectory implements AutoCloseable {
         }
       }
     } catch (KvException e) {
-      // If another process has taken the directory since, its files are not ours to remove.
+      // If another process has locked the directory meanwhile, do not delete its files.
       isKept = e.code() == ErrorCode.IN_USE;
       throw KvException.notApplied(e.code(), String.valueOf(e.getMessage()), e);
     }
   }
 
-  /** Leaves the files where they are. */
+  /** Prevents {@link #close} from deleting the files. */
   public void keep() {
     isKept = true;
   }
 
-  /** Lists a directory, without what an empty file system has at its root. */
+  /** Lists a directory, ignoring {@code lost+found}. */
   public static List<Path> content(FileStore files, Path path) throws IOException {
     return files.list(path).stream().filter(file -> !file.endsWith(LOST_AND_FOUND)).toList();
   }

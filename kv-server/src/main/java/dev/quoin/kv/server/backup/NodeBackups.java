@@ -22,11 +22,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backups of {@code quoin.backup}. In a cluster the node that leads the catalog makes them, as
- * it is the first to know when a keyspace is dropped. Thread-safe.
+ * Runs the scheduled backups configured in {@code quoin.backup}. In a cluster the catalog leader
+ * runs them, because it is the first to know when a keyspace is dropped. Thread-safe.
  */
 public final class NodeBackups implements AutoCloseable {
-  /** What the names of the facts begin with that a node on duty adds to its description. */
+  /** The prefix of the backup facts in a node's {@code Describe} response. */
   public static final String FACT = "backup_";
 
   private final @Nullable Cluster cluster;
@@ -35,8 +35,8 @@ public final class NodeBackups implements AutoCloseable {
   /**
    * Starts the schedule.
    *
-   * @param data the directory of the node
-   * @param cluster null for a node that is its own store
+   * @param data the node's data directory
+   * @param cluster null for a standalone node
    */
   public NodeBackups(
       BackupConfig config,
@@ -45,7 +45,7 @@ public final class NodeBackups implements AutoCloseable {
       @Nullable Cluster cluster,
       NodeStorage storage) {
     this.cluster = cluster;
-    // Always the same for one node, so that a trial clears what a killed one has left.
+    // The path is stable per node, so that a trial cleans up after one that was killed.
     Path scratch =
         config
             .trialDirectory()
@@ -61,14 +61,14 @@ public final class NodeBackups implements AutoCloseable {
             source,
             Backups.open(config.target().apply(storage.platform()), storage.platform()),
             config.schedule(),
-            () -> isOnDuty(cluster) && isUpgraded(cluster),
+            () -> isResponsible(cluster) && isUpgraded(cluster),
             nextTrial == null
                 ? null
                 : new ScheduledBackups.Trial(
-                    nextTrial, restore -> tryOut(restore, scratch, storage)));
+                    nextTrial, restore -> trialRestore(restore, scratch, storage)));
   }
 
-  private static boolean isOnDuty(@Nullable Cluster cluster) {
+  private static boolean isResponsible(@Nullable Cluster cluster) {
     if (cluster == null) {
       return true;
     }
@@ -80,7 +80,7 @@ public final class NodeBackups implements AutoCloseable {
     return cluster == null || cluster.catalog().featureLevel() >= FeatureLevel.POINT_IN_TIME;
   }
 
-  private static void tryOut(Restore restore, Path path, NodeStorage storage) {
+  private static void trialRestore(Restore restore, Path path, NodeStorage storage) {
     try (NewDirectory scratch = NewDirectory.replacing(storage.platform().files(), path)) {
       scratch.fill(restore, List.of("trial"), storage);
     }
@@ -88,9 +88,9 @@ public final class NodeBackups implements AutoCloseable {
         .log(System.Logger.Level.INFO, "the trial restore of " + restore.moment() + " succeeded");
   }
 
-  /** Returns how it is going; nothing while another node is on duty. */
+  /** Returns the status of the backups, which is empty while another node runs them. */
   public ScheduledBackups.Status status() {
-    if (!isOnDuty(cluster)) {
+    if (!isResponsible(cluster)) {
       return new ScheduledBackups.Status(null, null, 0, List.of());
     }
     return isUpgraded(cluster)
@@ -99,7 +99,7 @@ public final class NodeBackups implements AutoCloseable {
             null, null, 0, List.of("scheduled backups begin after 'kv upgrade finish'"));
   }
 
-  /** Returns the same for people. */
+  /** Returns the status as facts for the {@code Describe} response. */
   public Map<String, String> facts() {
     ScheduledBackups.Status status = status();
     Map<String, String> facts = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 /**
- * A node's part in backups: it answers those who make one, makes its own on a schedule, and makes
- * directories of what is restored. Depends on kv-backup, kv-consensus and {@code server.dispatch}.
+ * The server side of backups: serves exports to backup tools, runs scheduled backups, and restores
+ * into new directories. Depends on kv-backup, kv-consensus and {@code server.dispatch}.
  */
 @NullMarked
 package dev.quoin.kv.server.backup;

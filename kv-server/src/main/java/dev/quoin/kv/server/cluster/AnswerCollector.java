@@ -11,18 +11,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
-/** Answers of several shards as one, once all of them have come. */
+/** Combines the responses of several shards once all have arrived. */
 final class AnswerCollector {
   private AnswerCollector() {}
 
-  /** Returns what is made of all answers; fails as one of those that failed. */
+  /** Returns the combined response, or fails if any part has failed. */
   static CompletableFuture<Answer> reads(
       List<CompletableFuture<Answer>> parts, Function<List<Answer>, Answer> join) {
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
         .thenApply(all -> join.apply(parts.stream().map(CompletableFuture::join).toList()));
   }
 
-  /** As {@link #reads}; if but one may have happened, a failure of the others is in doubt. */
+  /** Like {@link #reads}, but a failure is IN_DOUBT if any part may have been applied. */
   static CompletableFuture<Answer> writes(
       List<CompletableFuture<Answer>> parts, Function<List<Answer>, Answer> join) {
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
@@ -30,25 +30,25 @@ final class AnswerCollector {
             (all, failed) -> {
               List<Answer> answers = new ArrayList<>();
               KvException failure = null;
-              boolean nothingHappened = true;
+              boolean noneApplied = true;
               for (CompletableFuture<Answer> part : parts) {
                 try {
                   answers.add(part.join());
-                  nothingHappened = false;
+                  noneApplied = false;
                 } catch (CompletionException e) {
                   KvException why = known(Futures.unwrap(e));
-                  nothingHappened &= why.outcome() == Outcome.NOT_APPLIED;
+                  noneApplied &= why.outcome() == Outcome.NOT_APPLIED;
                   failure = failure == null ? why : failure;
                 }
               }
               if (failure == null) {
                 return join.apply(answers);
               }
-              throw nothingHappened
+              throw noneApplied
                   ? failure
                   : KvException.inDoubt(
                       failure.code(),
-                      "%s; on %s of %s shards it has happened"
+                      "%s; the write was applied on %s of %s shards"
                           .formatted(failure.getMessage(), answers.size(), parts.size()),
                       failure);
             });
@@ -61,7 +61,7 @@ final class AnswerCollector {
     throw new CompletionException(failure);
   }
 
-  /** Returns how far all of them together have seen. */
+  /** Merges the read tokens of all responses. */
   static ReadToken seen(List<Answer> answers) {
     ReadToken seen = ReadToken.NOTHING;
     for (Answer answer : answers) {

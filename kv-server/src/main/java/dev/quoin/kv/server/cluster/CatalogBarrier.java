@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings this node's copy of the catalog up to date, by a command that changes nothing: what was
- * decided before it is known here when it is answered. Those who come while one is under way share
- * the next one. Thread-safe.
+ * Brings this node's copy of the catalog up to date by committing a no-op command: when the command
+ * completes, all earlier changes have been applied locally. Callers that arrive while a command is
+ * in flight share the next one. Thread-safe.
  */
 final class CatalogBarrier {
   private final Cluster cluster;
@@ -20,14 +20,14 @@ final class CatalogBarrier {
     this.cluster = cluster;
   }
 
-  /** Returns what is completed when this node knows all that was decided before this call. */
+  /** Returns a future that completes once all changes committed so far are applied locally. */
   synchronized CompletableFuture<Void> pass(long deadlineNanos) {
     CompletableFuture<Void> joined = next;
     if (joined == null) {
-      CompletableFuture<Void> own = new CompletableFuture<>();
-      next = own;
-      joined = own;
-      var unused = inFlight.whenComplete((done, failure) -> begin(own, deadlineNanos));
+      CompletableFuture<Void> created = new CompletableFuture<>();
+      next = created;
+      joined = created;
+      var unused = inFlight.whenComplete((done, failure) -> begin(created, deadlineNanos));
     }
     return joined;
   }

@@ -27,35 +27,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Carries requests out on the shards of a cluster. Thread-safe; never blocks. */
+/** Routes requests to the shards of a cluster and executes them. Thread-safe; never blocks. */
 public final class ClusterRequests implements RequestService {
   private final Cluster cluster;
   private final Supplier<Map<String, String>> facts;
   private final Executor executor;
   private final Shards shards;
   private final SingleKeyOperations keys;
-  private final MultiShardOperations wide;
-  private final CatalogVerbs catalog;
-  private final SessionOpening sessions;
+  private final MultiShardOperations multiShard;
+  private final CatalogOperations catalog;
+  private final SessionRegistration sessions;
   private final TransactionCoordinator transactions;
   private final ClusterWatches watches;
   private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
 
   /**
-   * What keyspaces are like that are made here.
+   * The limits for creating keyspaces.
    *
-   * @param valueLimitBytes the longest value
-   * @param most how many there may be, for another one to be made by a write
+   * @param valueLimitBytes the maximum value size of a new keyspace
+   * @param maxCount the number of keyspaces at which writes stop creating new ones
    */
-  public record NewKeyspaces(int valueLimitBytes, int most) {}
+  public record NewKeyspaces(int valueLimitBytes, int maxCount) {}
 
   /**
-   * Makes what answers for a node of a cluster.
+   * Creates the service for one node.
    *
-   * @param facts what the node says of itself
-   * @param clock the one on which the deadlines of requests are
-   * @param executor where parts of answers are put together
+   * @param facts supplies the response to {@code Describe}
+   * @param clock the clock that request deadlines refer to
+   * @param executor merges the pages of scans
    */
   public ClusterRequests(
       Cluster cluster,
@@ -68,12 +68,12 @@ public final class ClusterRequests implements RequestService {
     this.executor = executor;
     this.shards = new Shards(cluster);
     this.keys = new SingleKeyOperations(shards);
-    this.wide = new MultiShardOperations(shards);
-    this.catalog = new CatalogVerbs(cluster, keyspaces.valueLimitBytes());
-    this.sessions = new SessionOpening(shards, clock);
+    this.multiShard = new MultiShardOperations(shards);
+    this.catalog = new CatalogOperations(cluster, keyspaces.valueLimitBytes());
+    this.sessions = new SessionRegistration(shards, clock);
     this.transactions = new TransactionCoordinator(cluster, clock);
     this.barrier = new CatalogBarrier(cluster);
-    this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.most());
+    this.unknown = new UnknownKeyspaces(cluster, catalog, barrier, keyspaces.maxCount());
     this.watches = new ClusterWatches(shards, unknown, clock);
   }
 
@@ -85,13 +85,13 @@ public final class ClusterRequests implements RequestService {
     } else if (type == RequestType.LIST_REPLICAS) {
       caller.answer(new Response.Replicas(cluster.replicas()));
     } else {
-      RoutingContext asked = RoutingContext.of(context, shards.map());
+      RoutingContext routing = RoutingContext.of(context, shards.map());
       var unused =
-          answer(asked, request)
+          answer(routing, request)
               .whenComplete(
                   (answer, failure) -> {
                     if (failure == null) {
-                      caller.answer(asked.envelope(answer));
+                      caller.answer(routing.envelope(answer));
                     } else {
                       caller.fail(Futures.unwrap(failure));
                     }
@@ -99,7 +99,7 @@ public final class ClusterRequests implements RequestService {
     }
   }
 
-  /** A transaction waits in the logs of its shards, as any write does. */
+  /** A transaction holds no thread here: like any write, it waits for its shards' logs. */
   @Override
   public boolean takesLong(RequestKind kind) {
     return kind.takesLong() && kind != RequestKind.TRANSACT;
@@ -107,46 +107,46 @@ public final class ClusterRequests implements RequestService {
 
   @Override
   public Pages scan(RequestContext context, Request.Scan scan) {
-    RoutingContext asked = RoutingContext.of(context, shards.map());
-    return UnknownKeyspaces.concerns(asked, scan)
+    RoutingContext routing = RoutingContext.of(context, shards.map());
+    return UnknownKeyspaces.isUnknown(routing, scan)
         ? new DeferredScan(
-            unknown.find(asked, scan),
+            unknown.find(routing, scan),
             () -> scan(context, scan),
-            asked.envelope(Answer.of(EmptyKeyspace.answer(scan))))
-        : new MergedPages(shards, asked, scan, executor);
+            routing.envelope(Answer.of(EmptyKeyspace.answer(scan))))
+        : new MergedPages(shards, routing, scan, executor);
   }
 
-  private CompletableFuture<Answer> answer(RoutingContext asked, Request request) {
+  private CompletableFuture<Answer> answer(RoutingContext routing, Request request) {
     RequestType type = RequestType.of(request);
     // Watches and transactions look up unknown keyspaces themselves.
     if (type != RequestType.WATCH
         && type != RequestType.TRANSACT
-        && UnknownKeyspaces.concerns(asked, request)) {
+        && UnknownKeyspaces.isUnknown(routing, request)) {
       return unknown
-          .find(asked, request)
+          .find(routing, request)
           .thenCompose(
               found ->
                   found
-                      ? answer(asked.withMap(shards.map()), request)
+                      ? answer(routing.withMap(shards.map()), request)
                       : completed(EmptyKeyspace.answer(request)));
     }
     return switch (type) {
-      case GET, GET_EXPIRY -> keys.read(asked, request);
-      case PUT, UPDATE, DELETE, BATCH -> keys.write(asked, request);
-      case MANY -> many(asked, (Request.Many) request);
-      case TRANSACT -> transact(asked, (Request.Transact) request);
-      case WATCH -> watches.watch(asked, (Request.Watch) request);
-      case GET_ALL -> wide.getAll(asked, (Request.GetAll) request);
-      case COUNT -> wide.count(asked, (Request.Count) request);
-      case DELETE_RANGE -> wide.deleteRange(asked, (Request.DeleteRange) request);
-      case OPEN_SESSION -> sessions.open(asked, (Request.OpenSession) request);
-      case CREATE_POOL -> catalog.createPool(asked, (Request.CreatePool) request);
-      case CREATE_KEYSPACE -> catalog.create(asked, (Request.CreateKeyspace) request);
-      case DROP_KEYSPACE -> catalog.drop(asked, (Request.DropKeyspace) request);
-      case CHANGE_NODE -> catalog.changeNode(asked, (Request.ChangeNode) request);
-      case FINISH_UPGRADE -> catalog.finishUpgrade(asked);
-      case GET_SHARD_MAP -> completed(catalog.map(asked, (Request.GetShardMap) request));
-      case LIST_KEYSPACES -> completed(CatalogVerbs.keyspaces(asked));
+      case GET, GET_EXPIRY -> keys.read(routing, request);
+      case PUT, UPDATE, DELETE, BATCH -> keys.write(routing, request);
+      case MANY -> many(routing, (Request.Many) request);
+      case TRANSACT -> transact(routing, (Request.Transact) request);
+      case WATCH -> watches.watch(routing, (Request.Watch) request);
+      case GET_ALL -> multiShard.getAll(routing, (Request.GetAll) request);
+      case COUNT -> multiShard.count(routing, (Request.Count) request);
+      case DELETE_RANGE -> multiShard.deleteRange(routing, (Request.DeleteRange) request);
+      case OPEN_SESSION -> sessions.open(routing, (Request.OpenSession) request);
+      case CREATE_POOL -> catalog.createPool(routing, (Request.CreatePool) request);
+      case CREATE_KEYSPACE -> catalog.create(routing, (Request.CreateKeyspace) request);
+      case DROP_KEYSPACE -> catalog.drop(routing, (Request.DropKeyspace) request);
+      case CHANGE_NODE -> catalog.changeNode(routing, (Request.ChangeNode) request);
+      case FINISH_UPGRADE -> catalog.finishUpgrade(routing);
+      case GET_SHARD_MAP -> completed(catalog.map(routing, (Request.GetShardMap) request));
+      case LIST_KEYSPACES -> completed(CatalogOperations.keyspaces(routing));
       case PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
           throw new IllegalStateException(type.label() + " must be handled before this point");
     };
@@ -156,56 +156,57 @@ public final class ClusterRequests implements RequestService {
     return CompletableFuture.completedFuture(Answer.of(response));
   }
 
-  private CompletableFuture<Answer> transact(RoutingContext asked, Request.Transact transact) {
-    Request missing = UnknownKeyspaces.missing(asked, transact);
+  private CompletableFuture<Answer> transact(RoutingContext routing, Request.Transact transact) {
+    Request missing = UnknownKeyspaces.missing(routing, transact);
     return missing == null
-        ? commit(asked, transact)
+        ? commit(routing, transact)
         : unknown
-            .find(asked, missing)
+            .find(routing, missing)
             .thenCompose(
                 found ->
                     found
-                        ? transact(asked.withMap(shards.map()), transact)
-                        : commit(asked, transact));
+                        ? transact(routing.withMap(shards.map()), transact)
+                        : commit(routing, transact));
   }
 
-  private CompletableFuture<Answer> commit(RoutingContext asked, Request.Transact transact) {
-    // A client that gets UNSUPPORTED falls back to counted fencing tokens, which are smaller. A
-    // stale copy of the catalog must not cause that.
+  private CompletableFuture<Answer> commit(RoutingContext routing, Request.Transact transact) {
+    // A client that gets UNSUPPORTED falls back to counter-based fencing tokens, which are smaller.
+    // A stale copy of the catalog must not cause that.
     return transact.needsLeases() && !shards.hasLevel(Feature.LEASES.level())
-        ? barrier.pass(asked.deadlineNanos()).thenCompose(current -> route(asked, transact))
-        : route(asked, transact);
+        ? barrier.pass(routing.deadlineNanos()).thenCompose(current -> route(routing, transact))
+        : route(routing, transact);
   }
 
-  private CompletableFuture<Answer> route(RoutingContext asked, Request.Transact transact) {
+  private CompletableFuture<Answer> route(RoutingContext routing, Request.Transact transact) {
     shards.checkFeatures(transact);
     TransactionPlan.keyspaces(transact)
-        .forEach(name -> shards.checkOrdered(asked.keyspace(name), "a transaction"));
-    SortedSet<Long> groups = TransactionPlan.groups(asked, transact);
+        .forEach(name -> shards.checkOrdered(routing.keyspace(name), "transactions"));
+    SortedSet<Long> groups = TransactionPlan.groups(routing, transact);
     long last = groups.last();
     return groups.size() > 1
-        ? transactions.commit(asked, transact, last)
+        ? transactions.commit(routing, transact, last)
         : shards.writeOne(
-            asked,
+            routing,
             new ShardMap.Shard(last, List.of(), null),
             transact,
-            TransactionPlan.ofOneGroup(asked, transact, last));
+            TransactionPlan.ofOneGroup(routing, transact, last));
   }
 
-  /** All at once; each has a result of its own, and each write its own place in the session. */
-  private CompletableFuture<Answer> many(RoutingContext asked, Request.Many many) {
-    boolean inSession = asked.context().session() != RequestContext.NO_SESSION;
-    long sequence = asked.context().sequence();
+  /** Executes all parts concurrently. Each write gets its own session sequence number. */
+  private CompletableFuture<Answer> many(RoutingContext routing, Request.Many many) {
+    boolean inSession = routing.context().session() != RequestContext.NO_SESSION;
+    long sequence = routing.context().sequence();
     List<CompletableFuture<Answer>> parts = new ArrayList<>(many.requests().size());
     for (Request part : many.requests()) {
-      parts.add(part(inSession && part.isWrite() ? asked.withSequence(sequence++) : asked, part));
+      parts.add(
+          part(inSession && part.isWrite() ? routing.withSequence(sequence++) : routing, part));
     }
-    return AnswerCollector.reads(parts, ClusterRequests::together);
+    return AnswerCollector.reads(parts, ClusterRequests::combine);
   }
 
-  private CompletableFuture<Answer> part(RoutingContext asked, Request request) {
+  private CompletableFuture<Answer> part(RoutingContext routing, Request request) {
     try {
-      return answer(asked, request).exceptionally(failure -> failed(Futures.unwrap(failure)));
+      return answer(routing, request).exceptionally(failure -> failed(Futures.unwrap(failure)));
     } catch (KvException e) {
       return CompletableFuture.completedFuture(failed(e));
     }
@@ -215,10 +216,11 @@ public final class ClusterRequests implements RequestService {
     if (failure instanceof KvException known) {
       return Answer.of(Response.Failed.of(known));
     }
-    throw new IllegalStateException("a part of several requests has failed", failure);
+    throw new IllegalStateException(
+        "unexpected failure in one part of a combined request", failure);
   }
 
-  private static Answer together(List<Answer> answers) {
+  private static Answer combine(List<Answer> answers) {
     AnswerBudget budget = new AnswerBudget();
     List<Response> responses = new ArrayList<>(answers.size());
     ReadToken seen = AnswerCollector.seen(answers);

@@ -24,20 +24,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What has changed in the shards of a keyspace, told as soon as it is known of one of them. */
+/** Executes watch requests by long-polling a keyspace's shards until one has changes. */
 final class ClusterWatches {
-  /** After how many bytes of changes an answer is full, and the least for one shard. */
-  private static final int ANSWER_BYTES = 1 << 20;
+  /** The size budget for the changes in one response, which is divided among the shards. */
+  private static final int RESPONSE_BYTES = 1 << 20;
 
-  private static final int LEAST_BYTES = 16 << 10;
+  private static final int MIN_SHARD_BYTES = 16 << 10;
 
-  /** Spreads the numbers of questions, so that a quarter of them is brief, whoever asks. */
+  /** Hashes the poll counter, so that a quarter of every client's polls do not wait. */
   private static final int SPREAD = 0x9E3779B9;
 
   private final Shards shards;
   private final Clock clock;
   private final UnknownKeyspaces unknown;
-  private final AtomicInteger questions = new AtomicInteger();
+  private final AtomicInteger polls = new AtomicInteger();
 
   ClusterWatches(Shards shards, UnknownKeyspaces unknown, Clock clock) {
     this.shards = shards;
@@ -45,36 +45,38 @@ final class ClusterWatches {
     this.clock = clock;
   }
 
-  CompletableFuture<Answer> watch(RoutingContext asked, Request.Watch whole) {
-    Request.Watch request = whole.within(asked.deadlineNanos() - clock.nanos());
+  CompletableFuture<Answer> watch(RoutingContext routing, Request.Watch whole) {
+    Request.Watch request = whole.within(routing.deadlineNanos() - clock.nanos());
     Arguments.checkKeyspace(request.keyspace());
-    KeyspaceRoute keyspace = asked.map().keyspaces().get(request.keyspace());
+    KeyspaceRoute keyspace = routing.map().keyspaces().get(request.keyspace());
     if (keyspace != null) {
-      shards.checkOrdered(keyspace, "a watch");
+      shards.checkOrdered(keyspace, "watches");
     }
     int number = keyspace == null ? WatchToken.NO_KEYSPACE : keyspace.number();
     WatchToken token = WatchToken.decode(request.token());
-    boolean begins = token.equals(WatchToken.NOW);
-    if (!begins) {
+    boolean isInitial = token.equals(WatchToken.NOW);
+    if (!isInitial) {
       token.check(request.keyspace(), number);
     }
-    if (keyspace == null && !begins) {
-      return look(asked, request, clock.nanos() + request.waitMillis() * 1_000_000L);
+    if (keyspace == null && !isInitial) {
+      return awaitKeyspace(routing, request, clock.nanos() + request.waitMillis() * 1_000_000L);
     }
-    // Whoever goes on may want another range; nobody knows where a keyspace will be.
-    List<Shard> concerned =
+    // A new token covers all shards of the keyspace, because the client may resume with another
+    // range. A keyspace that does not exist yet may be created in any shard.
+    List<Shard> targets =
         keyspace == null
-            ? shards(asked)
-            : asked.map().shards(keyspace, begins ? KeyRange.all() : request.range());
-    // While one shard always has something to tell, the token must go on in the others as well.
-    boolean isBrief = begins || ((questions.incrementAndGet() * SPREAD) >>> 30) == 3;
-    List<Query.ReadChanges> queries = new ArrayList<>(concerned.size());
-    for (Shard shard : concerned) {
+            ? shards(routing)
+            : routing.map().shards(keyspace, isInitial ? KeyRange.all() : request.range());
+    // Some polls hear from every shard without waiting, so that the token advances in the idle
+    // shards even while one shard always has changes.
+    boolean isNonWaiting = isInitial || ((polls.incrementAndGet() * SPREAD) >>> 30) == 3;
+    List<Query.ReadChanges> queries = new ArrayList<>(targets.size());
+    for (Shard shard : targets) {
       long from = token.positions().index(shard.group());
-      if (!begins && from == 0) {
+      if (!isInitial && from == 0) {
         throw KvException.notApplied(
             ErrorCode.HISTORY_GONE,
-            "the token knows nothing of shard %s (expected: one of this cluster); read the entries anew, and watch from then on"
+            "the watch token does not belong to this cluster (unknown shard %s); scan the range again and start a new watch"
                 .formatted(shard.group()));
       }
       queries.add(
@@ -84,12 +86,12 @@ final class ClusterWatches {
               shard.group(),
               from,
               request.previous(),
-              Math.max(LEAST_BYTES, ANSWER_BYTES / concerned.size()),
-              isBrief ? 0 : request.waitMillis()));
+              Math.max(MIN_SHARD_BYTES, RESPONSE_BYTES / targets.size()),
+              isNonWaiting ? 0 : request.waitMillis()));
     }
     CompletableFuture<Answer> answer =
         new ShardPoll(
-                query -> shards.changes(query.group(), query, asked.deadlineNanos()),
+                query -> shards.changes(query.group(), query, routing.deadlineNanos()),
                 clock,
                 queries)
             .start()
@@ -97,30 +99,32 @@ final class ClusterWatches {
                 parts ->
                     Answer.of(
                         new Response.Changes(
-                            number, AnswerBudget.fit(parts, questions.get() & 0xFFFF))));
-    return isBrief && !begins && request.waitMillis() > 0
-        ? answer.thenCompose(brief -> goOn(asked, request, token, brief))
+                            number, AnswerBudget.fit(parts, polls.get() & 0xFFFF))));
+    return isNonWaiting && !isInitial && request.waitMillis() > 0
+        ? answer.thenCompose(immediate -> pollAgainIfEmpty(routing, request, token, immediate))
         : answer;
   }
 
-  /** Waits after all, if there was nothing to tell. */
-  private CompletableFuture<Answer> goOn(
-      RoutingContext asked, Request.Watch request, WatchToken token, Answer brief) {
-    Response.Changes changes = (Response.Changes) brief.response();
+  /** Follows a non-waiting poll with another poll if the first found no changes. */
+  private CompletableFuture<Answer> pollAgainIfEmpty(
+      RoutingContext routing, Request.Watch request, WatchToken token, Answer immediate) {
+    Response.Changes changes = (Response.Changes) immediate.response();
     if (!changes.isEmpty()) {
-      return CompletableFuture.completedFuture(brief);
+      return CompletableFuture.completedFuture(immediate);
     }
     Request.Watch next = from(token.after(changes), request);
-    return watch(asked, next)
+    return watch(routing, next)
         .thenApply(
             later -> {
               Response.Changes more = (Response.Changes) later.response();
-              Set<Long> told = more.parts().stream().map(Part::group).collect(Collectors.toSet());
+              Set<Long> reported =
+                  more.parts().stream().map(Part::group).collect(Collectors.toSet());
               return Answer.of(
                   new Response.Changes(
                       more.keyspace(),
                       Stream.concat(
-                              changes.parts().stream().filter(part -> !told.contains(part.group())),
+                              changes.parts().stream()
+                                  .filter(part -> !reported.contains(part.group())),
                               more.parts().stream())
                           .toList()));
             });
@@ -136,8 +140,8 @@ final class ClusterWatches {
   }
 
   /** Returns all shards that can be watched. */
-  private List<Shard> shards(RoutingContext asked) {
-    return asked.map().pools().entrySet().stream()
+  private List<Shard> shards(RoutingContext routing) {
+    return routing.map().pools().entrySet().stream()
         .filter(pool -> !shards.isEventual(pool.getKey()))
         .flatMap(pool -> pool.getValue().shards().stream())
         .filter(shard -> shard.group() != CatalogState.CATALOG_GROUP)
@@ -145,12 +149,12 @@ final class ClusterWatches {
   }
 
   /**
-   * Waits for a keyspace that is not there. If none comes, the watch goes on from where the shards
-   * were before this node has made sure of that.
+   * Waits for a keyspace to be created. If it is not, the watch continues from the positions that
+   * the shards had before this node confirmed its absence.
    */
-  private CompletableFuture<Answer> look(
-      RoutingContext asked, Request.Watch request, long endNanos) {
-    Shard any = shards(asked).get(0);
+  private CompletableFuture<Answer> awaitKeyspace(
+      RoutingContext routing, Request.Watch request, long endNanos) {
+    Shard any = shards(routing).get(0);
     Query.ReadChanges pause =
         new Query.ReadChanges(
             Query.ReadChanges.NO_KEYSPACE,
@@ -161,14 +165,14 @@ final class ClusterWatches {
             1,
             Math.min(request.waitMillis(), Query.ReadChanges.LOOK_MILLIS));
     return shards
-        .changes(any.group(), pause, asked.deadlineNanos())
-        .handle((done, failure) -> asked.withMap(shards.map()))
+        .changes(any.group(), pause, routing.deadlineNanos())
+        .handle((done, failure) -> routing.withMap(shards.map()))
         .thenCompose(
             now -> {
               if (now.map().keyspaces().containsKey(request.keyspace())) {
                 return watch(now, request.within((endNanos - clock.nanos()) * 2));
               } else if (endNanos - clock.nanos() > 0) {
-                return look(now, request, endNanos);
+                return awaitKeyspace(now, request, endNanos);
               }
               return watch(now, from(WatchToken.NOW, request))
                   .thenCompose(
@@ -176,8 +180,8 @@ final class ClusterWatches {
                           unknown
                               .find(now, request)
                               .thenApply(
-                                  isThere ->
-                                      isThere
+                                  exists ->
+                                      exists
                                           ? Answer.of(
                                               new Response.Changes(
                                                   WatchToken.NO_KEYSPACE, List.of()))

@@ -7,26 +7,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The pages of a scan whose keyspace is still looked for. For one thread at a time. */
+/** A scan that waits for its keyspace to be looked up. For one thread at a time. */
 final class DeferredScan implements RequestService.Pages {
   private final CompletableFuture<Boolean> found;
-  private final Supplier<RequestService.Pages> maker;
-  private final Response nothing;
+  private final Supplier<RequestService.Pages> scan;
+  private final Response emptyPage;
   private volatile RequestService.@Nullable Pages pages;
   private volatile boolean ended;
 
-  /**
-   * Makes the pages.
-   *
-   * @param found whether there is such a keyspace
-   * @param maker returns its pages, if there is
-   * @param nothing the only page, if there is not
-   */
+  /** Runs {@code scan} if the keyspace is {@code found}, or else returns {@code emptyPage}. */
   DeferredScan(
-      CompletableFuture<Boolean> found, Supplier<RequestService.Pages> maker, Response nothing) {
+      CompletableFuture<Boolean> found, Supplier<RequestService.Pages> scan, Response emptyPage) {
     this.found = found;
-    this.maker = maker;
-    this.nothing = nothing;
+    this.scan = scan;
+    this.emptyPage = emptyPage;
   }
 
   @Override
@@ -44,7 +38,7 @@ final class DeferredScan implements RequestService.Pages {
     }
     var unused =
         found
-            .thenAccept(there -> first(there, caller))
+            .thenAccept(exists -> first(exists, caller))
             .exceptionally(
                 failure -> {
                   caller.fail(Futures.unwrap(failure));
@@ -52,14 +46,14 @@ final class DeferredScan implements RequestService.Pages {
                 });
   }
 
-  private void first(boolean there, RequestService.Caller caller) {
-    if (there) {
-      RequestService.Pages made = maker.get();
-      pages = made;
-      made.next(caller);
+  private void first(boolean exists, RequestService.Caller caller) {
+    if (exists) {
+      RequestService.Pages started = scan.get();
+      pages = started;
+      started.next(caller);
     } else {
       ended = true;
-      caller.answer(nothing);
+      caller.answer(emptyPage);
     }
   }
 }

@@ -24,48 +24,44 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan over shards that each hold some of the keys of its range. For each page all of them are
- * asked for what comes next, and the page ends where the first of them has told all it was asked
- * for. What the others told beyond is read again for the next page: then from a later point in
- * time, and nothing is held while the caller reads.
+ * A scan that merges the keys of several shards. For each page, it reads the next entries from
+ * every shard, and ends the page at the first key after which some shard has unread entries.
+ * Entries beyond that key are discarded and read again for the next page, at a later point in time,
+ * so nothing is retained between pages.
  *
- * <p>So that little is told in vain, a shard is asked for as much as it gave to the last page: much
- * of a prefix may lie in one shard.
+ * <p>To discard little, each shard is asked for the share that it contributed to the previous page,
+ * because most keys with a common prefix may be in one shard.
  */
 final class MergedPages implements RequestService.Pages {
-  /** What a shard is asked for at least, unless the page is smaller. */
-  private static final int LEAST_BYTES = 16 << 10;
+  /** The minimum to request from a shard, unless the whole page is smaller. */
+  private static final int MIN_SHARD_BYTES = 16 << 10;
 
   private final Shards shards;
   private final KeyspaceRoute keyspace;
-  private final List<Shard> concerned;
+  private final List<Shard> targets;
   private final Consistency consistency;
   private final Executor executor;
 
-  /** How much of a page each shard is expected to give. */
+  /** The fraction of a page that each shard is expected to contribute. */
   private final double[] shares;
 
-  /** With what the pages so far have seen: the next one never goes back behind it. */
-  private RoutingContext asked;
+  /** Includes the read token of the pages so far, so that later pages never read older state. */
+  private RoutingContext routing;
 
   private @Nullable Scan rest;
   private int pages;
   private boolean begun;
 
-  /**
-   * Makes a scan of which nothing is read.
-   *
-   * @param executor where pages are put together, which takes longer than an answer's thread has
-   */
-  MergedPages(Shards shards, RoutingContext asked, Request.Scan request, Executor executor) {
+  /** Pages are merged on {@code executor}, to keep that work off the shards' threads. */
+  MergedPages(Shards shards, RoutingContext routing, Request.Scan request, Executor executor) {
     Scan scan = request.scan();
     this.shards = shards;
-    this.asked = asked;
-    this.keyspace = asked.keyspace(request.keyspace());
-    this.concerned = asked.map().shards(keyspace, scan.range());
+    this.routing = routing;
+    this.keyspace = routing.keyspace(request.keyspace());
+    this.targets = routing.map().shards(keyspace, scan.range());
     this.consistency = shards.consistency(keyspace, scan.readOptions().consistency());
     this.executor = executor;
-    this.shares = new double[concerned.size()];
+    this.shares = new double[targets.size()];
     Arrays.fill(shares, 1.0 / shares.length);
     this.rest = scan.pageBytes(Math.min(scan.pageBytes(), StoreService.MAX_PAGE_BYTES));
     this.pages = request.pages();
@@ -88,8 +84,8 @@ final class MergedPages implements RequestService.Pages {
             .whenComplete(
                 (answer, failure) -> {
                   if (failure == null) {
-                    asked = asked.withSeen(answer.seen());
-                    caller.answer(asked.envelope(answer));
+                    routing = routing.withSeen(answer.seen());
+                    caller.answer(routing.envelope(answer));
                   } else {
                     caller.fail(Futures.unwrap(failure));
                   }
@@ -104,8 +100,8 @@ final class MergedPages implements RequestService.Pages {
       boolean whole = shares.length == 1 && !begun;
       parts.add(
           whole
-              ? shards.readOne(asked, concerned.get(i), query, consistency)
-              : shards.read(asked, concerned.get(i), query, consistency));
+              ? shards.readOne(routing, targets.get(i), query, consistency)
+              : shards.read(routing, targets.get(i), query, consistency));
     }
     begun = true;
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
@@ -114,8 +110,8 @@ final class MergedPages implements RequestService.Pages {
   }
 
   private int bytes(int pageBytes, double share) {
-    double least = Math.max(LEAST_BYTES, pageBytes / (4.0 * shares.length));
-    return (int) Math.min(pageBytes, Math.max(least, pageBytes * share));
+    double floor = Math.max(MIN_SHARD_BYTES, pageBytes / (4.0 * shares.length));
+    return (int) Math.min(pageBytes, Math.max(floor, pageBytes * share));
   }
 
   private Answer join(Scan scan, List<Answer> answers) {
@@ -132,17 +128,17 @@ final class MergedPages implements RequestService.Pages {
     for (Response.Page part : parts) {
       merged.addAll(part.entries());
     }
-    // Runs that are in order already are merged, not sorted.
+    // The input consists of sorted runs, which List.sort merges cheaply.
     merged.sort(Comparator.comparing(Entry::key, order));
     int count = length(scan, merged, end, order);
     List<Entry> entries = merged.subList(0, count);
     boolean more = end != null || count < merged.size();
     rest = more && count > 0 ? scan.after(entries.get(count - 1).key(), count) : null;
-    expect(parts, entries, order);
+    updateShares(parts, entries, order);
     return new Answer(new Response.Page(entries, rest != null), AnswerCollector.seen(answers));
   }
 
-  /** Returns the last key up to which every shard has told all it has; null if there is no more. */
+  /** Returns the last key up to which all shards were read, or null if all are exhausted. */
   private static @Nullable Bytes end(List<Response.Page> parts, Comparator<Bytes> order) {
     Bytes end = null;
     for (Response.Page part : parts) {
@@ -154,7 +150,7 @@ final class MergedPages implements RequestService.Pages {
     return end;
   }
 
-  /** Returns how many of the entries are the page. */
+  /** Returns how many of the merged entries belong in the page. */
   private static int length(
       Scan scan, List<Entry> merged, @Nullable Bytes end, Comparator<Bytes> order) {
     long bytes = 0;
@@ -171,17 +167,17 @@ final class MergedPages implements RequestService.Pages {
     return count;
   }
 
-  private void expect(List<Response.Page> parts, List<Entry> page, Comparator<Bytes> order) {
+  private void updateShares(List<Response.Page> parts, List<Entry> page, Comparator<Bytes> order) {
     if (page.isEmpty()) {
       return;
     }
     Bytes last = page.get(page.size() - 1).key();
     for (int i = 0; i < shares.length; i++) {
-      long given =
+      long contributed =
           parts.get(i).entries().stream()
               .takeWhile(entry -> order.compare(entry.key(), last) <= 0)
               .count();
-      shares[i] = (double) given / page.size();
+      shares[i] = (double) contributed / page.size();
     }
   }
 }

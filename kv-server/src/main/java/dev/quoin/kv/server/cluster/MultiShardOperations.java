@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The verbs that may concern several shards; each answers from a point in time of its own. */
+/** Operations that may span several shards. They are not atomic across shards. */
 final class MultiShardOperations {
-  /** How many entries of one shard are removed in a step: what others of it have to wait for. */
+  /** The maximum number of entries that a shard deletes in one step, while other writes wait. */
   static final int REMOVED_PER_STEP = 1024;
 
   private final Shards shards;
@@ -36,23 +36,25 @@ final class MultiShardOperations {
     this.shards = shards;
   }
 
-  CompletableFuture<Answer> getAll(RoutingContext asked, Request.GetAll all) {
-    KeyspaceRoute keyspace = asked.keyspace(all.keyspace());
+  CompletableFuture<Answer> getAll(RoutingContext routing, Request.GetAll all) {
+    KeyspaceRoute keyspace = routing.keyspace(all.keyspace());
     Consistency consistency = shards.consistency(keyspace, all.consistency());
     Set<Bytes> keys = new LinkedHashSet<>(all.keys());
     Map<Shard, List<Bytes>> byShard = new LinkedHashMap<>();
     for (Bytes key : keys) {
       KeyspaceLimits.checkKey(keyspace, key);
-      byShard.computeIfAbsent(asked.map().shard(keyspace, key), none -> new ArrayList<>()).add(key);
+      byShard
+          .computeIfAbsent(routing.map().shard(keyspace, key), none -> new ArrayList<>())
+          .add(key);
     }
     List<CompletableFuture<Answer>> parts = new ArrayList<>();
     byShard.forEach(
-        (shard, its) -> {
-          Query query = new Query.GetAll(keyspace.number(), its);
+        (shard, shardKeys) -> {
+          Query query = new Query.GetAll(keyspace.number(), shardKeys);
           parts.add(
               byShard.size() == 1
-                  ? shards.readOne(asked, shard, query, consistency)
-                  : shards.read(asked, shard, query, consistency));
+                  ? shards.readOne(routing, shard, query, consistency)
+                  : shards.read(routing, shard, query, consistency));
         });
     return parts.size() == 1
         ? parts.get(0)
@@ -71,7 +73,7 @@ final class MultiShardOperations {
     if (bytes > AnswerBudget.MAX_BYTES && found.size() > 1) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "keyspace %s: the entries together have more than %s bytes; ask for fewer at a time"
+          "the requested entries of keyspace %s exceed %s bytes in total; request fewer keys at a time"
               .formatted(keyspace, AnswerBudget.MAX_BYTES));
     }
     List<Entry> entries = new ArrayList<>(found.size());
@@ -84,16 +86,16 @@ final class MultiShardOperations {
     return new Answer(new Response.Entries(entries), AnswerCollector.seen(answers));
   }
 
-  CompletableFuture<Answer> count(RoutingContext asked, Request.Count count) {
-    KeyspaceRoute keyspace = asked.keyspace(count.keyspace());
-    List<Shard> concerned = asked.map().shards(keyspace, count.range());
+  CompletableFuture<Answer> count(RoutingContext routing, Request.Count count) {
+    KeyspaceRoute keyspace = routing.keyspace(count.keyspace());
+    List<Shard> targets = routing.map().shards(keyspace, count.range());
     Query query = Query.of(keyspace.number(), count);
     Consistency consistency = shards.consistency(keyspace, null);
-    if (concerned.size() == 1) {
-      return shards.readOne(asked, concerned.get(0), query, consistency);
+    if (targets.size() == 1) {
+      return shards.readOne(routing, targets.get(0), query, consistency);
     }
     return AnswerCollector.reads(
-        concerned.stream().map(shard -> shards.read(asked, shard, query, consistency)).toList(),
+        targets.stream().map(shard -> shards.read(routing, shard, query, consistency)).toList(),
         answers -> {
           long sum = 0;
           for (Answer answer : answers) {
@@ -104,18 +106,18 @@ final class MultiShardOperations {
   }
 
   /**
-   * Has each shard remove its first entries of the range, in one atomic step each. All have the
-   * same place in the session, so that a step that is asked for again removes nothing more.
+   * Deletes the first entries of the range in each shard, atomically per shard. All shards get the
+   * same session sequence number, so a retry of the step deletes nothing more.
    */
-  CompletableFuture<Answer> deleteRange(RoutingContext asked, Request.DeleteRange delete) {
-    KeyspaceRoute keyspace = asked.keyspace(delete.keyspace());
-    List<Shard> concerned = asked.map().shards(keyspace, delete.range());
+  CompletableFuture<Answer> deleteRange(RoutingContext routing, Request.DeleteRange delete) {
+    KeyspaceRoute keyspace = routing.keyspace(delete.keyspace());
+    List<Shard> targets = routing.map().shards(keyspace, delete.range());
     Command command = Operation.of(keyspace, delete, REMOVED_PER_STEP);
-    if (concerned.size() == 1) {
-      return shards.writeOne(asked, concerned.get(0), delete, command);
+    if (targets.size() == 1) {
+      return shards.writeOne(routing, targets.get(0), delete, command);
     }
     return AnswerCollector.writes(
-        concerned.stream().map(shard -> shards.write(asked, shard, delete, command)).toList(),
+        targets.stream().map(shard -> shards.write(routing, shard, delete, command)).toList(),
         answers -> {
           long sum = 0;
           boolean more = false;

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks shards for their changes, until one has some or all have answered. Thread-safe. */
+/** Polls shards for changes until one of them has changes or all have responded. Thread-safe. */
 final class ShardPoll {
-  /** How long one replica is waited for: it may move or lose its leader meanwhile. */
+  /** The longest wait at one replica, which may move or lose its leader meanwhile. */
   private static final int ROUND_MILLIS = 500;
 
   private final Function<Query.ReadChanges, CompletableFuture<Part>> shards;
@@ -30,8 +30,8 @@ final class ShardPoll {
   private final CompletableFuture<List<Part>> answer = new CompletableFuture<>();
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile boolean started;
-  private volatile boolean hasNews;
-  private volatile @Nullable Throwable setback;
+  private volatile boolean hasChanges;
+  private volatile @Nullable Throwable retryableFailure;
 
   ShardPoll(
       Function<Query.ReadChanges, CompletableFuture<Part>> shards,
@@ -46,21 +46,21 @@ final class ShardPoll {
     this.unanswered = new AtomicInteger(queries.size());
   }
 
-  /** Returns what the shards have told; one that failed for now is left out, unless all did. */
+  /** Starts polling. Shards with a retryable failure are omitted, unless all shards fail. */
   CompletableFuture<List<Part>> start() {
     for (int shard = 0; shard < queries.size(); shard++) {
-      ask(shard, queries.get(shard).from(), queries.get(shard).waitMillis());
+      pollShard(shard, queries.get(shard).from(), queries.get(shard).waitMillis());
     }
     started = true;
     endIfDue();
     return answer;
   }
 
-  private void ask(int shard, long from, int waitMillis) {
+  private void pollShard(int shard, long from, int waitMillis) {
     Query.ReadChanges first = queries.get(shard);
-    CompletableFuture<Part> asked;
+    CompletableFuture<Part> poll;
     try {
-      asked =
+      poll =
           shards.apply(
               new Query.ReadChanges(
                   first.keyspace(),
@@ -71,11 +71,11 @@ final class ShardPoll {
                   first.bytes(),
                   Math.min(waitMillis, ROUND_MILLIS)));
     } catch (RuntimeException e) {
-      asked = CompletableFuture.failedFuture(e);
+      poll = CompletableFuture.failedFuture(e);
     }
-    inFlight.set(shard, asked);
+    inFlight.set(shard, poll);
     var unused =
-        asked.whenComplete(
+        poll.whenComplete(
             (part, failure) -> {
               if (failure == null) {
                 answered(shard, part);
@@ -85,68 +85,66 @@ final class ShardPoll {
             });
   }
 
-  /**
-   * Once a shard has failed the others stop too, so that it does not go unheard while they wait.
-   */
+  /** Polls an idle shard again, unless another has failed and must be retried soon. */
   private void answered(int shard, Part part) {
     parts.set(shard, part);
     int waitMillis = queries.get(shard).waitMillis();
     int left = waitMillis - (int) ((clock.nanos() - beganNanos) / 1_000_000);
-    if (part.changes().isEmpty() && left > 0 && setback == null && !ended.get()) {
-      ask(shard, part.position(), left);
+    if (part.changes().isEmpty() && left > 0 && retryableFailure == null && !ended.get()) {
+      pollShard(shard, part.position(), left);
       return;
     }
-    // Shards that do not wait are all heard, so that the token advances in each.
+    // A non-waiting poll collects all shards, so that the token advances in each.
     if (waitMillis > 0 && !part.changes().isEmpty()) {
-      hasNews = true;
+      hasChanges = true;
     }
     unanswered.decrementAndGet();
     endIfDue();
   }
 
   private void failed(int shard, Throwable cause) {
-    boolean begins = queries.get(shard).from() == Query.ReadChanges.NOW;
-    if (begins || !(cause instanceof KvException known && known.code().isRetryable())) {
+    boolean isInitial = queries.get(shard).from() == Query.ReadChanges.NOW;
+    if (isInitial || !(cause instanceof KvException known && known.code().isRetryable())) {
       if (end()) {
         answer.completeExceptionally(cause);
       }
       return;
     }
-    setback = cause;
+    retryableFailure = cause;
     unanswered.decrementAndGet();
     endIfDue();
   }
 
   private void endIfDue() {
-    if (!started || (!hasNews && unanswered.get() > 0) || !end()) {
+    if (!started || (!hasChanges && unanswered.get() > 0) || !end()) {
       return;
     }
-    List<Part> told = new ArrayList<>();
+    List<Part> collected = new ArrayList<>();
     for (int shard = 0; shard < parts.length(); shard++) {
       Part part = parts.get(shard);
       if (part != null) {
-        told.add(part);
+        collected.add(part);
       }
     }
-    Throwable failure = setback;
-    if (told.isEmpty() && failure != null) {
+    Throwable failure = retryableFailure;
+    if (collected.isEmpty() && failure != null) {
       answer.completeExceptionally(failure);
     } else {
-      answer.complete(told);
+      answer.complete(collected);
     }
   }
 
-  /** Has the replicas of this node say how far they have looked; returns false the second time. */
+  /** Stops all polls, collecting local replicas' positions. Returns false if already stopped. */
   private boolean end() {
     if (ended.getAndSet(true)) {
       return false;
     }
     for (int shard = 0; shard < inFlight.length(); shard++) {
-      CompletableFuture<Part> asked = inFlight.get(shard);
-      if (asked instanceof PendingChanges local) {
+      CompletableFuture<Part> poll = inFlight.get(shard);
+      if (poll instanceof PendingChanges local) {
         local.stopWaiting();
-      } else if (asked != null) {
-        asked.cancel(true);
+      } else if (poll != null) {
+        poll.cancel(true);
       }
     }
     return true;

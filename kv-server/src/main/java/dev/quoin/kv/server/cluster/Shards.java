@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to the shards, and who is sent elsewhere: a caller that goes by a map and asks for what
- * another node leads. Thread-safe; nothing blocks.
+ * Sends reads and writes to shards, and redirects clients that have a shard map to the leader.
+ * Thread-safe; never blocks.
  */
 final class Shards {
   /** Highest level first. Raft pools ignore a requested acknowledgement, so it needs no level. */
@@ -50,13 +50,13 @@ final class Shards {
     this.cluster = cluster;
   }
 
-  /** Returns the map of now; UNAVAILABLE if there is no cluster yet. */
+  /** Returns the current shard map. Throws UNAVAILABLE if the cluster has not formed yet. */
   ShardMap map() {
     ShardMap map = cluster.shardMap();
     if (map.clusterId().isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "%s knows of no cluster yet (expected: that its founders are there)"
+          "node %s has not joined a cluster yet; check that the founders are running"
               .formatted(cluster.node()));
     }
     return map;
@@ -78,126 +78,123 @@ final class Shards {
     }
   }
 
-  /** Returns whether all nodes understand a feature level. */
+  /** Returns whether the cluster has at least this feature level. */
   boolean hasLevel(int level) {
     return cluster.catalog().featureLevel() >= level;
   }
 
-  /** Has a command carried out that is the whole request. */
+  /** Executes a command that makes up the whole request. May redirect the client to the leader. */
   CompletableFuture<Answer> writeOne(
-      RoutingContext asked, ShardMap.Shard where, Request request, Command command) {
-    Shard shard = cluster.shard(where.group());
-    return isToAskElsewhere(asked)
-        ? orElsewhere(
-            asked,
+      RoutingContext routing, ShardMap.Shard location, Request request, Command command) {
+    Shard shard = cluster.shard(location.group());
+    return shouldRedirect(routing)
+        ? orRedirect(
+            routing,
             shard,
-            write(asked, shard.here(), request, command),
-            () -> write(asked, shard, request, command))
-        : write(asked, shard, request, command);
+            write(routing, shard.here(), request, command),
+            () -> write(routing, shard, request, command))
+        : write(routing, shard, request, command);
   }
 
-  /** Has a command carried out, by whatever node leads. */
+  /** Executes a command, forwarding it to the leader if necessary. */
   CompletableFuture<Answer> write(
-      RoutingContext asked, ShardMap.Shard where, Request request, Command command) {
-    return write(asked, cluster.shard(where.group()), request, command);
+      RoutingContext routing, ShardMap.Shard location, Request request, Command command) {
+    return write(routing, cluster.shard(location.group()), request, command);
   }
 
   private static CompletableFuture<Answer> write(
-      RoutingContext asked, Shard target, Request request, Command command) {
-    long stamp = asked.context().stamp();
+      RoutingContext routing, Shard target, Request request, Command command) {
+    long stamp = routing.context().stamp();
     Shard shard = stamp == RequestContext.NO_STAMP ? target : target.stamped(stamp);
-    Submission submission = asked.submission(command);
+    Submission submission = routing.submission(command);
     CompletableFuture<Applied> applying =
         RequestType.acknowledgement(request) == Acknowledgement.STRONG
-            ? shard.submitStrongly(submission, asked.deadlineNanos())
-            : shard.submit(submission, asked.deadlineNanos());
+            ? shard.submitStrongly(submission, routing.deadlineNanos())
+            : shard.submit(submission, routing.deadlineNanos());
     return applying.thenApply(
         applied ->
-            new Answer(applied.result().toResponse(request), seen(asked, shard, applied.index())));
+            new Answer(
+                applied.result().toResponse(request), seen(routing, shard, applied.index())));
   }
 
-  /** Does a read that is the whole request. */
+  /** Executes a query that makes up the whole request. May redirect the client to the leader. */
   CompletableFuture<Answer> readOne(
-      RoutingContext asked, ShardMap.Shard where, Query query, Consistency consistency) {
-    Shard shard = cluster.shard(where.group());
-    return consistency == Consistency.LINEARIZABLE && isToAskElsewhere(asked)
-        ? orElsewhere(
-            asked,
+      RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
+    Shard shard = cluster.shard(location.group());
+    return consistency == Consistency.LINEARIZABLE && shouldRedirect(routing)
+        ? orRedirect(
+            routing,
             shard,
-            read(asked, shard.here(), query, consistency),
-            () -> read(asked, shard, query, consistency))
-        : read(asked, shard, query, consistency);
+            read(routing, shard.here(), query, consistency),
+            () -> read(routing, shard, query, consistency))
+        : read(routing, shard, query, consistency);
   }
 
-  /** Reads, wherever a replica is. */
+  /** Executes a query, forwarding it to another node if necessary. */
   CompletableFuture<Answer> read(
-      RoutingContext asked, ShardMap.Shard where, Query query, Consistency consistency) {
-    return read(asked, cluster.shard(where.group()), query, consistency);
+      RoutingContext routing, ShardMap.Shard location, Query query, Consistency consistency) {
+    return read(routing, cluster.shard(location.group()), query, consistency);
   }
 
   private static CompletableFuture<Answer> read(
-      RoutingContext asked, Shard shard, Query query, Consistency consistency) {
+      RoutingContext routing, Shard shard, Query query, Consistency consistency) {
     return shard
-        .read(query, consistency, asked.seen().index(shard.group()), asked.deadlineNanos())
-        .thenApply(reading -> new Answer(reading.response(), seen(asked, shard, reading.index())));
+        .read(query, consistency, routing.seen().index(shard.group()), routing.deadlineNanos())
+        .thenApply(
+            reading -> new Answer(reading.response(), seen(routing, shard, reading.index())));
   }
 
-  /** Few want to know, and it is not free. */
-  private static ReadToken seen(RoutingContext asked, Shard shard, long index) {
-    return asked.context().readToken() == null || index < 1
+  /** Builds a read token only if the client uses them, to avoid the allocation. */
+  private static ReadToken seen(RoutingContext routing, Shard shard, long index) {
+    return routing.context().readToken() == null || index < 1
         ? ReadToken.NOTHING
         : new ReadToken(Map.of(shard.group(), index));
   }
 
-  /** One who goes by a map asks the leader himself; what was sent on once is not sent on again. */
-  private static boolean isToAskElsewhere(RoutingContext asked) {
-    RequestContext context = asked.context();
+  /** Clients with a shard map contact the leader themselves, and no request is forwarded twice. */
+  private static boolean shouldRedirect(RoutingContext routing) {
+    RequestContext context = routing.context();
     return context.mapEpoch() != 0 || context.hops() >= RequestContext.MAX_HOPS;
   }
 
   /**
-   * Says in the place of a failure who leads, or that nobody is known to.
+   * Converts UNAVAILABLE into a redirect that names the leader, if one is known.
    *
-   * @param patiently does the same, but waits for a transaction that holds the same keys
+   * @param retryOnConflict repeats the operation, waiting for a transaction that has locked the
+   *     same keys
    */
-  private CompletableFuture<Answer> orElsewhere(
-      RoutingContext asked,
+  private CompletableFuture<Answer> orRedirect(
+      RoutingContext routing,
       Shard shard,
       CompletableFuture<Answer> answer,
-      Supplier<CompletableFuture<Answer>> patiently) {
+      Supplier<CompletableFuture<Answer>> retryOnConflict) {
     return answer.exceptionallyCompose(
         failure -> {
           Throwable cause = Futures.unwrap(failure);
           if (cause instanceof KvException why && why.outcome() == Outcome.NOT_APPLIED) {
             if (why.code() == ErrorCode.CONFLICT) {
-              return patiently.get();
+              return retryOnConflict.get();
             } else if (why.code() == ErrorCode.UNAVAILABLE) {
               String leader = shard.leader();
               String other = cluster.node().equals(leader) ? null : leader;
               if (other == null && shard.isEventual()) {
-                // There is nobody to wait for: it is a majority that is missing.
+                // An eventual shard has no election to wait for; it lacks a majority.
                 return CompletableFuture.failedFuture(why);
               }
               return CompletableFuture.completedFuture(
-                  Answer.of(new Response.Moved(shard.group(), other, asked.map().epoch())));
+                  Answer.of(new Response.Moved(shard.group(), other, routing.map().epoch())));
             }
           }
           return CompletableFuture.failedFuture(cause);
         });
   }
 
-  /** Has a part of a transaction carried out by the group that it concerns, whoever leads it. */
-  CompletableFuture<Applied> submit(long group, Submission submission, long deadlineNanos) {
-    return cluster.shard(group).submit(submission, deadlineNanos);
-  }
-
-  /** Answers what has changed in a shard, as {@link Shard#changes}. */
+  /** Reads a shard's changes; see {@link Shard#changes}. */
   CompletableFuture<Response.Changes.Part> changes(
       long group, Query.ReadChanges query, long deadlineNanos) {
     return cluster.shard(group).changes(query, deadlineNanos);
   }
 
-  /** Returns whether a keyspace is in a pool of mode eventual. */
   boolean isEventual(KeyspaceRoute keyspace) {
     return isEventual(keyspace.pool());
   }
@@ -207,23 +204,23 @@ final class Shards {
     return pool != null && pool.mode() == PoolMode.EVENTUAL;
   }
 
-  /** Throws UNSUPPORTED for a keyspace whose writes have no common order. */
+  /** Throws UNSUPPORTED for a keyspace in an eventual pool, whose writes have no total order. */
   void checkOrdered(KeyspaceRoute keyspace, String use) {
     if (isEventual(keyspace)) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "%s in keyspace %s, whose pool %s is of mode eventual (expected: one of mode raft)"
+          "%s require a pool in raft mode, but keyspace %s is in the eventual pool %s"
               .formatted(use, keyspace.name(), keyspace.pool()));
     }
   }
 
-  /** Returns how a read is to be done; UNSUPPORTED for what replicas of its pool cannot give. */
+  /** Returns the requested or default consistency. Throws UNSUPPORTED if the pool lacks it. */
   Consistency consistency(KeyspaceRoute keyspace, @Nullable Consistency consistency) {
     if (isEventual(keyspace)) {
       if (consistency == Consistency.LINEARIZABLE || consistency == Consistency.SEQUENTIAL) {
         throw KvException.notApplied(
             ErrorCode.UNSUPPORTED,
-            "consistency: %s (expected: LOCAL or QUORUM, in a pool of mode eventual)"
+            "consistency: %s (expected: LOCAL or QUORUM in an eventual pool)"
                 .formatted(consistency));
       }
       return consistency == null ? Consistency.LOCAL : consistency;
@@ -232,7 +229,7 @@ final class Shards {
     } else if (consistency == Consistency.LOCAL || consistency == Consistency.QUORUM) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "consistency: %s (expected: LINEARIZABLE, SEQUENTIAL or EVENTUAL, in a pool of mode raft)"
+          "consistency: %s (expected: LINEARIZABLE, SEQUENTIAL or EVENTUAL in a raft pool)"
               .formatted(consistency));
     }
     return consistency;

@@ -10,7 +10,7 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The verbs that concern one route, and so one shard. */
+/** Operations whose keys share one route, and therefore one shard. */
 final class SingleKeyOperations {
   private final Shards shards;
 
@@ -18,26 +18,25 @@ final class SingleKeyOperations {
     this.shards = shards;
   }
 
-  /** Reads what concerns one key. */
-  CompletableFuture<Answer> read(RoutingContext asked, Request read) {
-    KeyspaceRoute keyspace = asked.keyspace(String.valueOf(read.keyspace()));
+  CompletableFuture<Answer> read(RoutingContext routing, Request read) {
+    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(read.keyspace()));
     Query query = Query.of(keyspace, read);
     shards.checkFeatures(read);
     return shards.readOne(
-        asked,
-        asked.map().shard(keyspace, Objects.requireNonNull(read.key())),
+        routing,
+        routing.map().shard(keyspace, Objects.requireNonNull(read.key())),
         query,
         shards.consistency(keyspace, read.consistency()));
   }
 
-  /** Carries out a put, an update, a deletion or a batch. */
-  CompletableFuture<Answer> write(RoutingContext asked, Request write) {
-    KeyspaceRoute keyspace = asked.keyspace(String.valueOf(write.keyspace()));
+  /** Executes a put, update, delete or batch. */
+  CompletableFuture<Answer> write(RoutingContext routing, Request write) {
+    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(write.keyspace()));
     Operation operation = Operation.of(keyspace, write, MultiShardOperations.REMOVED_PER_STEP);
     shards.checkFeatures(write);
-    // A batch of no writes has a version as well, from wherever the empty key would be.
+    // An empty batch also returns a version, which comes from the shard of the empty key.
     Bytes key = write.key();
     return shards.writeOne(
-        asked, asked.map().shard(keyspace, key == null ? Bytes.EMPTY : key), write, operation);
+        routing, routing.map().shard(keyspace, key == null ? Bytes.EMPTY : key), write, operation);
   }
 }

@@ -18,44 +18,41 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of requests for keyspaces that this node does not know: the first write makes one,
- * in one shard, so that any batch is atomic as in an embedded store; until then all others find
- * nothing. Thread-safe.
+ * Handles requests for keyspaces that are not in this node's shard map. The first write creates the
+ * keyspace in a single shard, so that every batch is atomic, as in an embedded store. Until then,
+ * other requests see an empty keyspace. Thread-safe.
  */
 final class UnknownKeyspaces {
   private final Cluster cluster;
   private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
-  private final CatalogVerbs catalog;
+  private final CatalogOperations catalog;
   private final CatalogBarrier barrier;
-  private final int most;
-  private final Map<String, CompletableFuture<Boolean>> making = new ConcurrentHashMap<>();
+  private final int maxKeyspaces;
+  private final Map<String, CompletableFuture<Boolean>> creating = new ConcurrentHashMap<>();
 
-  /**
-   * Makes what looks for keyspaces.
-   *
-   * @param most how many there may be, for another one to be made by a write
-   */
-  UnknownKeyspaces(Cluster cluster, CatalogVerbs catalog, CatalogBarrier barrier, int most) {
+  UnknownKeyspaces(
+      Cluster cluster, CatalogOperations catalog, CatalogBarrier barrier, int maxKeyspaces) {
     this.cluster = cluster;
     this.catalog = catalog;
     this.barrier = barrier;
-    this.most = most;
+    this.maxKeyspaces = maxKeyspaces;
   }
 
   /** Returns whether a request is for a keyspace that this node does not know. */
-  static boolean concerns(RoutingContext asked, Request request) {
+  static boolean isUnknown(RoutingContext routing, Request request) {
     String name = request.keyspace();
-    return name != null && !asked.map().keyspaces().containsKey(name);
+    return name != null && !routing.map().keyspaces().containsKey(name);
   }
 
   /**
-   * Returns a write of nothing to a keyspace that a transaction names and this node does not know,
-   * or null if there is none: what is compared has to be somewhere, though it be absent.
+   * Returns a request to pass to {@link #find} for a transaction's first unknown keyspace, or null
+   * if all are known. It is normally an empty write, which creates the keyspace: even a check for
+   * an absent key needs a shard to run on.
    */
-  static @Nullable Request missing(RoutingContext asked, Request.Transact request) {
+  static @Nullable Request missing(RoutingContext routing, Request.Transact request) {
     for (String name : TransactionPlan.keyspaces(request)) {
-      if (!asked.map().keyspaces().containsKey(name)) {
+      if (!routing.map().keyspaces().containsKey(name)) {
         // Renewing a lease must not bring a dropped keyspace back.
         if (request.needsLeases() && request.parts().stream().noneMatch(Request::makesKeyspace)) {
           return request.parts().get(0);
@@ -67,77 +64,80 @@ final class UnknownKeyspaces {
   }
 
   /**
-   * Finds the keyspace of a request, or makes it if that is a write.
+   * Looks up a request's keyspace, and creates it if the request is a write.
    *
-   * @return whether there is one, which this node then knows; fails with NOT_APPLIED
+   * @return whether the keyspace exists, in which case this node now knows it; fails with
+   *     NOT_APPLIED
    */
-  CompletableFuture<Boolean> find(RoutingContext asked, Request request) {
+  CompletableFuture<Boolean> find(RoutingContext routing, Request request) {
     String name = String.valueOf(request.keyspace());
     Arguments.checkKeyspace(name);
     if (!request.makesKeyspace()) {
-      return look(asked, name);
+      return lookUp(routing, name);
     }
-    CompletableFuture<Boolean> made = new CompletableFuture<>();
-    CompletableFuture<Boolean> earlier = making.putIfAbsent(name, made);
+    CompletableFuture<Boolean> creation = new CompletableFuture<>();
+    CompletableFuture<Boolean> earlier = creating.putIfAbsent(name, creation);
     if (earlier != null) {
       return earlier;
     }
     var unused =
         CompletableFuture.completedFuture(name)
-            .thenCompose(it -> make(asked, it))
+            .thenCompose(it -> createKeyspace(routing, it))
             .whenComplete(
                 (found, failure) -> {
-                  making.remove(name);
+                  creating.remove(name);
                   if (failure == null) {
-                    made.complete(found);
+                    creation.complete(found);
                   } else {
-                    made.completeExceptionally(notMade(name, Futures.unwrap(failure)));
+                    creation.completeExceptionally(creationFailure(name, Futures.unwrap(failure)));
                   }
                 });
-    return made;
+    return creation;
   }
 
-  private CompletableFuture<Boolean> look(RoutingContext asked, String name) {
+  private CompletableFuture<Boolean> lookUp(RoutingContext routing, String name) {
     return barrier
-        .pass(asked.deadlineNanos())
+        .pass(routing.deadlineNanos())
         .thenApply(known -> cluster.catalog().keyspaces().containsKey(name));
   }
 
-  private CompletableFuture<Boolean> make(RoutingContext asked, String name) {
+  private CompletableFuture<Boolean> createKeyspace(RoutingContext routing, String name) {
     int present = cluster.catalog().keyspaces().size();
-    // The application did not choose to create the keyspace of locks.
-    int limit = name.equals(Leases.KEYSPACE) ? CatalogCommand.CreateKeyspace.NO_LIMIT : most;
+    // The lock keyspace is created implicitly, so it is exempt from the limit.
+    int limit =
+        name.equals(Leases.KEYSPACE) ? CatalogCommand.CreateKeyspace.NO_LIMIT : maxKeyspaces;
     if (present >= limit) {
-      return look(asked, name)
+      return lookUp(routing, name)
           .thenApply(
               found -> {
                 if (!found) {
                   throw KvException.notApplied(
                       ErrorCode.TOO_LARGE,
-                      "there are %s (expected: < %s); drop one, or allow more"
-                          .formatted(present, most));
+                      "the cluster has %s keyspaces and the limit is %s; drop one, or raise quoin.store.keyspaces"
+                          .formatted(present, maxKeyspaces));
                 }
                 return true;
               });
     }
     return catalog
-        .create(asked, new Request.CreateKeyspace(name, "", RouteRule.single()), limit)
+        .create(routing, new Request.CreateKeyspace(name, "", RouteRule.single()), limit)
         .thenApply(created -> true)
         .exceptionallyCompose(
             failure -> {
               Throwable cause = Futures.unwrap(failure);
               return cause instanceof KvException why && why.code() == ErrorCode.CONDITION_FAILED
-                  // Gone again, if it is not found: somebody drops what is being made.
-                  ? look(asked, name).thenCompose(found -> found ? DONE : make(asked, name))
+                  // It already existed. If it is not found now, it has been dropped again.
+                  ? lookUp(routing, name)
+                      .thenCompose(found -> found ? DONE : createKeyspace(routing, name))
                   : CompletableFuture.failedFuture(cause);
             });
   }
 
-  /** Whether or not the keyspace is there now: nothing was written to it. */
-  private static Throwable notMade(String name, Throwable failure) {
+  /** Reports a failure as NOT_APPLIED: even if the keyspace was created, nothing was written. */
+  private static Throwable creationFailure(String name, Throwable failure) {
     return failure instanceof KvException why
         ? KvException.notApplied(
-            why.code(), "cannot make keyspace " + name + ": " + why.getMessage(), why)
+            why.code(), "cannot create keyspace " + name + ": " + why.getMessage(), why)
         : failure;
   }
 }

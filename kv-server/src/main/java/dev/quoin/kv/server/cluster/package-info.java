@@ -1,5 +1,5 @@
 /**
- * How a member of a cluster answers requests: each goes to the shards that it concerns.
+ * Executes requests on a cluster node by routing each to the shards that hold its keys.
  *
  * <p>Start at {@link dev.quoin.kv.server.cluster.ClusterRequests}. May use {@code
  * consensus.cluster}, {@code consensus.catalog}, {@code kv-core} and {@code server.dispatch}.

@@ -24,12 +24,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backups that a node makes by itself. Immutable.
+ * The configuration of scheduled backups ({@code quoin.backup}). Immutable.
  *
- * @param target opens the place where they go
- * @param schedule when they are made, and which are kept
- * @param nextTrial tells when a trial restore is due after a given time; null for never
- * @param trialDirectory where a trial restore makes a directory for itself
+ * @param target opens the backup destination
+ * @param schedule when backups run, and which are retained
+ * @param nextTrial returns the time of the first trial restore after a given time; null to disable
+ *     trial restores
+ * @param trialDirectory the parent of the scratch directory for trial restores
  */
 public record BackupConfig(
     Function<Platform, BackupTarget> target,
@@ -48,7 +49,7 @@ public record BackupConfig(
           "@yearly", "0 0 1 1 *",
           "@annually", "0 0 1 1 *");
 
-  /** Returns null if the node makes none. */
+  /** Returns null if scheduled backups are disabled. */
   static @Nullable BackupConfig read(
       Settings settings, Path data, Map<String, String> environment) {
     String to = settings.text("to");
@@ -56,7 +57,7 @@ public record BackupConfig(
       Path place = settings.path("to").toAbsolutePath().normalize();
       if (place.startsWith(data.toAbsolutePath().normalize()) || Files.isRegularFile(place)) {
         throw settings.unexpected(
-            "to", "a directory outside quoin.store.data, best on another disk");
+            "to", "a directory outside quoin.store.data, preferably on another disk");
       }
     }
     Settings log = settings.block("log");
@@ -82,12 +83,13 @@ public record BackupConfig(
             settings.text("trial-directory").isEmpty()
                 ? Path.of(System.getProperty("java.io.tmpdir"))
                 : settings.path("trial-directory"));
-    List.of(log, keep, settings).forEach(Settings::refuseOthers);
+    List.of(log, keep, settings).forEach(Settings::rejectUnknown);
     return to.isEmpty() ? null : config;
   }
 
   private static UnaryOperator<Instant> cron(Settings settings, String name) {
-    String expected = "minute, hour, day, month and weekday as for cron, such as \"0 3 * * *\"";
+    String expected =
+        "a cron expression with minute, hour, day, month and weekday, such as \"0 3 * * *\"";
     ExecutionTime times;
     try {
       times =
@@ -104,12 +106,12 @@ public record BackupConfig(
                 .map(ZonedDateTime::toInstant)
                 .orElse(Instant.MAX);
     if (next.apply(Instant.EPOCH).equals(Instant.MAX)) {
-      throw settings.unexpected(name, "a day that exists");
+      throw settings.unexpected(name, "a cron expression that matches an existing date");
     }
     return next;
   }
 
-  /** The parser knows no shortcuts, and reads SUN as 7, which cannot begin a range. */
+  /** The parser has no shortcuts, and reads SUN as 7, which cannot start a range. */
   private static String normalized(String cron) {
     return CRON_SHORTCUTS.getOrDefault(cron.strip(), cron).replaceAll("(?i)SUN-(?!SUN)", "0-");
   }

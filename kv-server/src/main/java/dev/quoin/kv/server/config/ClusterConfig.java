@@ -11,18 +11,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node takes part in a cluster. Immutable.
+ * A node's cluster configuration ({@code quoin.cluster}). Immutable.
  *
- * @param founders the nodes that the cluster begins with, by name, and where each listens to the
- *     others; a node that is not among them asks these to be let in
- * @param host the host by which this node is reached where a listener takes any address
- * @param peerTransport the name of the wire between nodes
- * @param listen where this node listens to the others
- * @param peer where the others reach it
- * @param shards how many shards the first pool has, when the cluster is founded
- * @param heartbeat how often a leader says that it is there
- * @param logBytes about how long the log may become that all replicas of the node share
- * @param tls the certificates by which nodes speak TLS to each other, or null for none
+ * @param founders the peer endpoints of the cluster's initial nodes, by name; any other node
+ *     contacts them to join
+ * @param host the host to advertise for listeners that are bound to a wildcard address
+ * @param peerTransport the name of the transport between nodes
+ * @param listen the endpoint to bind for connections from other nodes
+ * @param peer the endpoint that other nodes connect to
+ * @param shards the number of shards in the first pool; used only when the cluster is founded
+ * @param heartbeat the interval between a leader's heartbeats
+ * @param logBytes the approximate maximum size of the log that the node's replicas share
+ * @param tls the certificates for TLS between nodes, or null for plaintext
  * @param maxClockSkew how far this node's clock may differ from the majority's before it is ignored
  */
 public record ClusterConfig(
@@ -36,13 +36,13 @@ public record ClusterConfig(
     long logBytes,
     @Nullable TlsFiles tls,
     Duration maxClockSkew) {
-  /** The id of a cluster that was given none. */
+  /** The cluster ID if none is configured. */
   static final String DEFAULT_ID = "quoin";
 
   private static final int MAX_SHARDS = 4096;
   private static final Set<String> ANY = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
-  /** Keeps an ordered copy of the founders. */
+  /** Copies the founders into a sorted map. */
   public ClusterConfig {
     founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
   }
@@ -71,7 +71,7 @@ public record ClusterConfig(
         ClusterOptions.DEFAULT_MAX_CLOCK_SKEW);
   }
 
-  /** Makes one whose nodes speak without TLS. */
+  /** Creates a configuration without TLS between nodes. */
   public ClusterConfig(
       Map<String, Endpoint> founders,
       String host,
@@ -84,30 +84,29 @@ public record ClusterConfig(
     this(founders, host, peerTransport, listen, peer, shards, heartbeat, logBytes, null);
   }
 
-  /** Returns null if the node is a store of its own. */
+  /** Returns null for a standalone node. */
   static @Nullable ClusterConfig read(String node, Settings settings) {
     Map<String, Endpoint> founders = founders(settings.block("founders"));
     Settings peers = settings.block("peer");
     String transport = peers.name("transport");
     Endpoint listen = founders.get(node);
     if (!peers.text("endpoint").isEmpty()) {
-      listen = peers.knownEndpoint("endpoint");
+      listen = peers.fixedEndpoint("endpoint");
       if (founders.isEmpty()) {
-        throw peers.unexpected(
-            "endpoint", "it beside quoin.cluster.founders, without which a node is on its own");
+        throw peers.unexpected("endpoint", "no value unless quoin.cluster.founders is set");
       }
     } else if (listen == null && !founders.isEmpty()) {
-      throw peers.refusal(
+      throw peers.invalid(
           "no endpoint",
-          "where %s listens to the other nodes, as it is none of the founders %s"
+          "a peer endpoint for %s, which is not among the founders %s"
               .formatted(node, String.join(", ", founders.keySet())));
     }
     Settings certificates = peers.block("tls");
     TlsFiles tls = TlsConfig.read(certificates, "ca");
     if (tls != null && tls.authority() == null) {
-      throw certificates.unexpected("ca", "the file of the authority of all nodes");
+      throw certificates.unexpected("ca", "the CA certificate file that all nodes trust");
     }
-    peers.refuseOthers();
+    peers.rejectUnknown();
     String host = settings.text("host");
     int shards = settings.number("shards", 1, MAX_SHARDS);
     Duration heartbeat =
@@ -115,7 +114,7 @@ public record ClusterConfig(
     long logBytes = settings.size("log-size", 1 << 20, 1L << 50);
     Duration maxClockSkew =
         settings.duration("max-clock-skew", Duration.ofMillis(500), Duration.ofSeconds(5));
-    settings.refuseOthers();
+    settings.rejectUnknown();
     if (listen == null || founders.isEmpty()) {
       return null;
     }
@@ -124,7 +123,8 @@ public record ClusterConfig(
       host = peer.host();
     }
     if (ANY.contains(host)) {
-      throw settings.refusal("no host", "the host by which others reach " + node);
+      throw settings.invalid(
+          "no host", "the host name or address at which other nodes reach " + node);
     }
     return new ClusterConfig(
         founders,
@@ -143,12 +143,15 @@ public record ClusterConfig(
     Map<String, Endpoint> founders = new TreeMap<>();
     settings.checkNames();
     for (String name : settings.names()) {
-      founders.put(name, settings.knownEndpoint(name));
+      founders.put(name, settings.fixedEndpoint(name));
     }
     return founders;
   }
 
-  /** Returns where a listener of this node is reached, given where it listens. */
+  /**
+   * Returns the endpoint to advertise for a bound endpoint, replacing a wildcard address with
+   * {@link #host}.
+   */
   public Endpoint reached(Endpoint endpoint) {
     return reached(endpoint, host);
   }

@@ -25,32 +25,32 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** What the user wrote, to be laid over the defaults and under the environment. */
+/** Merges the defaults, the user's file and the environment, in rising order of precedence. */
 final class Layers {
-  /** The block that all settings are in. */
+  /** The root block of all settings. */
   static final String ROOT = "quoin";
 
   private static final String LISTENERS = ROOT + ".listeners";
   private static final String DEFAULT_LISTENER = LISTENERS + ".main";
   private static final String REFERENCE = "reference.conf";
 
-  /** Replaces the default endpoint of listeners. Unlike other variables, it yields to the file. */
+  /** Sets the default endpoint of listeners. Unlike other variables, the file overrides it. */
   private static final String DEFAULT_ENDPOINT = "QUOIN_DEFAULT_ENDPOINT";
 
-  private final Config written;
+  private final Config userConfig;
 
-  private Layers(Config written) {
-    this.written = written;
+  private Layers(Config userConfig) {
+    this.userConfig = userConfig;
   }
 
   static Layers file(Path file) {
     ConfigParseOptions options = ConfigParseOptions.defaults().setAllowMissing(false);
     String text = rawText(file);
-    refuseOddText(file, text);
+    checkEncoding(file, text);
     try {
       return new Layers(ConfigFactory.parseFile(file.toFile(), options));
     } catch (ConfigException.IO e) {
-      throw refused("the configuration file " + file + " cannot be read: " + e.getMessage(), e);
+      throw invalid("the configuration file " + file + " cannot be read: " + e.getMessage(), e);
     } catch (ConfigException e) {
       throw malformed(e, text);
     }
@@ -60,12 +60,12 @@ final class Layers {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      // The parser says why it cannot be read.
+      // The parser reports the error when it reads the file.
       return "";
     }
   }
 
-  /** The parser quotes the text it stumbled over, which may be on the line before. */
+  /** Hides the parser's message if it might quote a secret from this or the previous line. */
   private static KvException malformed(ConfigException failure, String text) {
     ConfigOrigin origin = failure.origin();
     if (origin != null
@@ -77,20 +77,19 @@ final class Layers {
           ErrorCode.INVALID_ARGUMENT,
           "the configuration is malformed: "
               + Settings.place(origin)
-              + ": a syntax error next to a secret (expected: HOCON, with the secret in double"
-              + " quotes)");
+              + ": syntax error near a secret; put the secret in double quotes");
     }
-    return refused("the configuration is malformed: " + failure.getMessage(), failure);
+    return invalid("the configuration is malformed: " + failure.getMessage(), failure);
   }
 
-  /** Some programs save text so that the parser takes it for no word, or for one long comment. */
-  private static void refuseOddText(Path file, String text) {
+  /** Rejects UTF-16 and CR line endings, which the parser reads as garbage or as one comment. */
+  private static void checkEncoding(Path file, String text) {
     boolean utf16 = text.startsWith("\u00fe\u00ff") || text.startsWith("\u00ff\u00fe");
     if (utf16 || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the configuration file %s has %s (expected: UTF-8 and line feeds; save it so)"
-              .formatted(file, utf16 ? "UTF-16" : "carriage returns for line ends"));
+          "the configuration file %s uses %s; save it as UTF-8 with LF line endings"
+              .formatted(file, utf16 ? "UTF-16" : "CR line endings"));
     }
   }
 
@@ -104,8 +103,8 @@ final class Layers {
   }
 
   /**
-   * Returns the defaults alone. They stand in this package, as other libraries of an application
-   * may have a {@code reference.conf} of their own at the root.
+   * Returns the defaults. The resource is in this package, because other libraries may have a
+   * {@code reference.conf} at the root of the class path.
    */
   static Config reference() {
     InputStream in = Objects.requireNonNull(Layers.class.getResourceAsStream(REFERENCE));
@@ -121,7 +120,7 @@ final class Layers {
     return origin.filename() == null && origin.description().startsWith(REFERENCE);
   }
 
-  /** Returns all settings there are, with what the environment says. */
+  /** Returns the merged settings, with the given environment applied. */
   Settings under(Map<String, String> environment) {
     Config reference = reference();
     String endpoint = environment.get(DEFAULT_ENDPOINT);
@@ -132,14 +131,15 @@ final class Layers {
               ConfigValueFactory.fromAnyRef(endpoint, "variable " + DEFAULT_ENDPOINT));
     }
     Set<String> blocks = reference.getObject(ROOT).keySet();
-    String text = written.root().render(ConfigRenderOptions.concise());
-    refuseStrangers();
+    String text = userConfig.root().render(ConfigRenderOptions.concise());
+    checkTopLevelKeys();
     try {
       Config merged =
-          written
+          userConfig
               .withFallback(reference.withoutPath(LISTENERS))
               .withFallback(ConfigValueFactory.fromMap(environment, "the environment"))
-              // What is beside our block may refer to what only another program knows.
+              // Settings outside the quoin block may have substitutions that only another program
+              // can resolve.
               .resolve(ConfigResolveOptions.noSystem().setAllowUnresolved(true))
               .withOnlyPath(ROOT)
               .resolve(ConfigResolveOptions.noSystem());
@@ -147,13 +147,11 @@ final class Layers {
       return new Settings(
           ROOT, new Variables(environment).over(merged, blocks, text).getConfig(ROOT));
     } catch (ConfigException e) {
-      throw refused("the configuration is malformed: " + e.getMessage(), e);
+      throw invalid("the configuration is malformed: " + e.getMessage(), e);
     }
   }
 
-  /**
-   * Beside the user's own listeners there is no default one, but it fills in what they leave out.
-   */
+  /** Uses the default listener as a template for the user's listeners, or alone if none exist. */
   private static Config withListeners(Config merged, Config reference) {
     if (!merged.hasPathOrNull(LISTENERS)) {
       return merged.withFallback(reference.withOnlyPath(LISTENERS));
@@ -161,7 +159,7 @@ final class Layers {
     if (merged.getIsNull(LISTENERS) || !(merged.getValue(LISTENERS) instanceof ConfigObject own)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s: no block (expected: a block for each listener)".formatted(LISTENERS));
+          "%s must be a block that contains one block per listener".formatted(LISTENERS));
     }
     Config template = reference.getConfig(DEFAULT_LISTENER);
     Config all = merged;
@@ -172,25 +170,25 @@ final class Layers {
   }
 
   /**
-   * What stands beside our block is the user's own, for substitutions or for other programs, but
-   * not if its name is ours with a typing error.
+   * Rejects top-level keys if the quoin block is missing, or if they look like a misspelling of
+   * "quoin". Other keys are allowed, for substitutions or for other programs.
    */
-  private void refuseStrangers() {
-    boolean given = written.root().containsKey(ROOT);
-    written
+  private void checkTopLevelKeys() {
+    boolean given = userConfig.root().containsKey(ROOT);
+    userConfig
         .root()
         .forEach(
             (name, value) -> {
               if (!given || EditDistance.of(name, ROOT) == 1) {
                 throw KvException.notApplied(
                     ErrorCode.INVALID_ARGUMENT,
-                    "%s: %s (expected: a block quoin { … })"
+                    "%s: unknown top-level key %s; settings belong in the block quoin { … }"
                         .formatted(Settings.place(value.origin()), name));
               }
             });
   }
 
-  private static KvException refused(String message, ConfigException cause) {
+  private static KvException invalid(String message, ConfigException cause) {
     return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, cause);
   }
 }

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where and how a node listens.
+ * The configuration of one listener ({@code quoin.listeners.NAME}). Immutable.
  *
- * @param name what this listener is called in the configuration
- * @param transport the name of the wire
- * @param options where, with what limits
- * @param settings settings of the wire by name
- * @param tls the certificates by which it speaks TLS, or null for none
+ * @param name the listener's name in the configuration
+ * @param transport the name of the transport
+ * @param options the endpoint, limits and timeouts
+ * @param settings transport-specific settings, by name
+ * @param tls the certificates for TLS, or null for plaintext
  */
 public record ListenerConfig(
     String name,
@@ -20,12 +20,12 @@ public record ListenerConfig(
     ListenOptions options,
     Map<String, String> settings,
     @Nullable TlsFiles tls) {
-  /** Keeps a copy of the settings. */
+  /** Copies the settings. */
   public ListenerConfig {
     settings = Map.copyOf(settings);
   }
 
-  /** Makes one without TLS. */
+  /** Creates a configuration without TLS. */
   public ListenerConfig(
       String name, String transport, ListenOptions options, Map<String, String> settings) {
     this(name, transport, options, settings, null);
@@ -44,9 +44,9 @@ public record ListenerConfig(
             name,
             settings.name("transport"),
             options,
-            settings.free("settings"),
+            settings.freeForm("settings"),
             TlsConfig.read(settings.block("tls"), "client-ca"));
-    settings.refuseOthers();
+    settings.rejectUnknown();
     return config;
   }
 }

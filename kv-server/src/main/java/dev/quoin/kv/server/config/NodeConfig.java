@@ -12,19 +12,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node is run. Immutable.
+ * The complete configuration of a node. Immutable.
  *
- * @param name the node
- * @param clusterId the cluster it belongs to; a client that names another one is refused; empty to
- *     take any
- * @param cluster how it takes part in the cluster, or null if it is a store of its own
- * @param store what it keeps its data in
- * @param sessions how long clients' sessions live
- * @param listeners where it listens
- * @param dispatch how it runs requests
- * @param shutdownPatience how long a graceful stop may take
- * @param security whether it asks who calls
- * @param backup the backups that it makes by itself, or null for none
+ * @param name the node's name
+ * @param clusterId the cluster's ID; clients that expect another ID are rejected, unless this is
+ *     empty
+ * @param cluster the cluster configuration, or null for a standalone node
+ * @param store the storage configuration
+ * @param sessions the limits of client sessions
+ * @param listeners the listeners that clients connect to
+ * @param dispatch the admission limits and threading of requests
+ * @param shutdownPatience the timeout of a graceful shutdown
+ * @param security the authentication and audit configuration
+ * @param backup the configuration of scheduled backups, or null to disable them
  */
 public record NodeConfig(
     String name,
@@ -43,15 +43,15 @@ public record NodeConfig(
 
   private static final int SYNC_THREADS = 64;
 
-  /** A page of a scan has to fit in, too. */
-  private static final int LEAST_BYTES = 4 << 20;
+  /** The minimum of {@code limits.bytes}, which must leave room for a scan page. */
+  private static final int MIN_BYTE_LIMIT = 4 << 20;
 
-  /** Keeps a copy of the listeners. */
+  /** Copies the listeners. */
   public NodeConfig {
     listeners = List.copyOf(listeners);
   }
 
-  /** Makes the configuration of a node that makes no backups by itself. */
+  /** Creates a configuration without scheduled backups. */
   public NodeConfig(
       String name,
       String clusterId,
@@ -75,7 +75,7 @@ public record NodeConfig(
         null);
   }
 
-  /** Makes the configuration of a node that takes requests from everybody. */
+  /** Creates a configuration without authentication or scheduled backups. */
   public NodeConfig(
       String name,
       String clusterId,
@@ -98,20 +98,21 @@ public record NodeConfig(
   }
 
   /**
-   * Reads a configuration file. Variables of the environment go before it, the defaults after.
+   * Reads a configuration file. Environment variables override the file, and defaults fill in the
+   * rest.
    *
-   * @param environment the variables by name, as {@link System#getenv()}
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT with the place, what was found there and what
-   *     was expected
+   * @param environment the variables by name, as from {@link System#getenv()}
+   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if the configuration is invalid; the message
+   *     gives the location, the value and what was expected
    */
   public static NodeConfig read(Path file, Map<String, String> environment) {
     return of(Layers.file(file), environment);
   }
 
   /**
-   * Reads the text of a configuration file, as {@link #read}.
+   * Like {@link #read}, but parses a string.
    *
-   * @param origin where the text is from, for messages
+   * @param origin a name for the text's source, used in error messages
    */
   public static NodeConfig parse(String text, String origin, Map<String, String> environment) {
     return of(Layers.text(text, origin), environment);
@@ -123,7 +124,7 @@ public record NodeConfig(
     String name = node.name("name");
     ClusterConfig cluster = ClusterConfig.read(name, settings.block("cluster"));
     String clusterId = clusterId(node, cluster != null);
-    node.refuseOthers();
+    node.rejectUnknown();
     StoreConfig store = StoreConfig.read(settings.block("store"), cluster != null);
     SessionOptions sessions = sessions(settings.block("sessions"));
     List<ListenerConfig> listeners = listeners(settings.block("listeners"), clusterId);
@@ -135,10 +136,10 @@ public record NodeConfig(
             store.durability());
     Settings shutdown = settings.block("shutdown");
     Duration timeout = shutdown.duration("patience");
-    shutdown.refuseOthers();
+    shutdown.rejectUnknown();
     SecurityConfig security = SecurityConfig.read(settings.block("security"));
     BackupConfig backup = BackupConfig.read(settings.block("backup"), store.data(), environment);
-    settings.refuseOthers();
+    settings.rejectUnknown();
     return new NodeConfig(
         name, clusterId, cluster, store, sessions, listeners, dispatch, timeout, security, backup);
   }
@@ -157,7 +158,7 @@ public record NodeConfig(
     SessionOptions options =
         new SessionOptions(
             settings.duration("idle"), settings.number("limit", 1, Integer.MAX_VALUE));
-    settings.refuseOthers();
+    settings.rejectUnknown();
     return options;
   }
 
@@ -167,17 +168,17 @@ public record NodeConfig(
       listeners.add(ListenerConfig.read(name, clusterId, settings.block(name)));
     }
     if (listeners.isEmpty()) {
-      throw settings.refusal("no listeners", "at least one");
+      throw settings.invalid("no listeners", "at least one");
     }
     return listeners;
   }
 
   private record Limits(int requests, long bytes) {}
 
-  /** Whatever a listener takes must fit in, or it could never be carried out. */
+  /** The byte limit must fit every listener's largest frame, or that request could never run. */
   private static Limits limits(Settings parent, List<ListenerConfig> listeners) {
     Settings settings = parent.block("limits");
-    int largest = LEAST_BYTES;
+    int largest = MIN_BYTE_LIMIT;
     for (ListenerConfig listener : listeners) {
       largest = Math.max(largest, listener.options().maxFrameBytes());
     }
@@ -185,13 +186,14 @@ public record NodeConfig(
         new Limits(
             settings.number("requests", 1, DispatchOptions.MAX_REQUESTS),
             settings.size("bytes", largest, DispatchOptions.MAX_BYTES));
-    settings.refuseOthers();
+    settings.rejectUnknown();
     return limits;
   }
 
   private static DispatchOptions dispatch(
       Settings settings, Limits limits, boolean inCluster, Durability durability) {
-    // Writers that wait for the device need company, to share one sync. In a cluster none waits.
+    // Synchronous writes need many threads, so that they can share one sync. In a cluster, writes
+    // hold no thread.
     boolean writesWait = !inCluster && durability == Durability.SYNC;
     int auto =
         writesWait ? SYNC_THREADS : Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
@@ -209,7 +211,7 @@ public record NodeConfig(
             writesWait,
             limits.requests(),
             limits.bytes());
-    settings.refuseOthers();
+    settings.rejectUnknown();
     return options;
   }
 }

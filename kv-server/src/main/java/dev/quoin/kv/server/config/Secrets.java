@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 final class Secrets {
   static final String MASK = "********";
 
-  /** Goes by name, so that it covers the settings of plug-ins too. */
+  /** Matches secrets by name, so that it also covers the settings of plug-ins. */
   private static final String NAME =
       "(?i)(password|passphrase|secret|credential|token(?!s)|(access|api|private)[-_]?key)";
 

@@ -4,55 +4,55 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node asks who calls, and what follows from it. Immutable.
+ * The authentication and audit configuration ({@code quoin.security}). Immutable.
  *
- * @param enabled whether only users may do anything
- * @param administrator the name of the first user, who is made while there is none
- * @param password his password; empty to make nobody
- * @param audit what is noted of who does what
- * @param tokens which tokens say who somebody is
+ * @param enabled whether clients must authenticate
+ * @param administrator the name of the user to create if there is no administrator
+ * @param password that user's password; empty to create no user
+ * @param audit the audit log configuration
+ * @param tokens the token configuration
  */
 public record SecurityConfig(
     boolean enabled, String administrator, String password, Audit audit, Tokens tokens) {
-  /** Of a node that takes requests from everybody. */
+  /** Disables authentication. */
   static final SecurityConfig OFF =
       new SecurityConfig(false, "admin", "", new Audit(null, false, 1, 1));
 
   private static final int MAX_FILES = 1000;
 
   /**
-   * The audit log.
+   * The audit log configuration.
    *
-   * @param file where it is; null for none
-   * @param reads whether reads are noted, too
-   * @param maxBytes how long a file becomes
-   * @param files how many files are kept
+   * @param file the log file, or null to disable the log
+   * @param reads whether reads are logged too
+   * @param maxBytes the size at which the file is rotated
+   * @param files the number of files to keep, including the current one
    */
   public record Audit(@Nullable Path file, boolean reads, long maxBytes, int files) {}
 
   /**
-   * JSON web tokens.
+   * The configuration of authentication with JSON Web Tokens.
    *
-   * @param keys the file with the keys that sign them; null if no tokens are taken
-   * @param issuer who must have issued them
-   * @param audience for whom they must be
-   * @param roles the claim with the roles of whom they name
+   * @param keys the file with the verification keys, or null to reject all tokens
+   * @param issuer the required {@code iss} claim
+   * @param audience the required {@code aud} claim
+   * @param roles the name of the claim that lists the user's roles
    */
   public record Tokens(@Nullable Path keys, String issuer, String audience, String roles) {
     static final Tokens NONE = new Tokens(null, "quoin", "quoin", "roles");
   }
 
-  /** Makes that of a node that takes no tokens. */
+  /** Creates a configuration that accepts no tokens. */
   public SecurityConfig(boolean enabled, String administrator, String password, Audit audit) {
     this(enabled, administrator, password, audit, Tokens.NONE);
   }
 
-  /** Returns whether it says nothing that would be of use if it were enabled. */
+  /** Returns whether no administrator password, audit file or token keys are configured. */
   public boolean isEmpty() {
     return password.isEmpty() && audit.file() == null && tokens.keys() == null;
   }
 
-  /** Keeps the password out of logs. */
+  /** Omits the password, to keep it out of logs. */
   @Override
   public String toString() {
     return "SecurityConfig[enabled=%s, administrator=%s]".formatted(enabled, administrator);
@@ -63,24 +63,24 @@ public record SecurityConfig(
     Settings first = settings.block("administrator");
     String name = first.identifier("name");
     String password = first.text("password");
-    first.refuseOthers();
+    first.rejectUnknown();
     Settings audit = settings.block("audit");
-    Audit noted =
+    Audit auditConfig =
         new Audit(
             audit.text("file").isEmpty() ? null : audit.path("file"),
             audit.flag("reads"),
             audit.size("max-size", 1 << 10, 1L << 40),
             audit.number("files", 1, MAX_FILES));
-    audit.refuseOthers();
+    audit.rejectUnknown();
     Settings tokens = settings.block("tokens");
-    Tokens taken =
+    Tokens tokenConfig =
         new Tokens(
             tokens.text("keys").isEmpty() ? null : tokens.path("keys"),
             tokens.name("issuer"),
             tokens.name("audience"),
             tokens.name("roles"));
-    tokens.refuseOthers();
-    settings.refuseOthers();
-    return new SecurityConfig(enabled, name, password, noted, taken);
+    tokens.rejectUnknown();
+    settings.rejectUnknown();
+    return new SecurityConfig(enabled, name, password, auditConfig, tokenConfig);
   }
 }

@@ -23,27 +23,27 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One block of a configuration, read setting by setting. What was not asked for when all has been
- * read is not known. Every refusal is INVALID_ARGUMENT with the place, what was found there and
- * what was expected.
+ * Reads and validates the settings in one configuration block. It tracks which settings were read,
+ * so that the rest can be rejected as unknown. Every error is INVALID_ARGUMENT, and gives the
+ * location, the value and what was expected.
  */
 final class Settings {
   private static final String IDENTIFIER =
-      "1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . or -";
+      "1 to 64 letters, digits, '.', '_' or '-', not starting with '.' or '-'";
 
-  /** What decoders put in the place of bytes that are not text. */
-  private static final char LOST = '\uFFFD';
+  /** The character that decoders substitute for invalid bytes. */
+  private static final char REPLACEMENT_CHAR = '\uFFFD';
 
   private final String path;
   private final Config config;
-  private final Set<String> asked = new TreeSet<>();
+  private final Set<String> consumed = new TreeSet<>();
 
   Settings(String path, Config config) {
     this.path = path;
     this.config = config;
   }
 
-  /** Returns the names of all settings and blocks in this one. */
+  /** Returns the names of the settings and blocks directly in this block. */
   Set<String> names() {
     return new TreeSet<>(config.root().keySet());
   }
@@ -70,9 +70,10 @@ final class Settings {
   }
 
   String text(String name) {
-    String text = read(name, "a text", () -> config.getString(quoted(name)));
-    if (text.indexOf(LOST) >= 0) {
-      throw unexpected(name, "text in UTF-8, and from the environment in the locale's encoding");
+    String text = read(name, "a string", () -> config.getString(quoted(name)));
+    if (text.indexOf(REPLACEMENT_CHAR) >= 0) {
+      throw unexpected(
+          name, "text in UTF-8, or in the locale's encoding for an environment variable");
     }
     return text;
   }
@@ -81,20 +82,21 @@ final class Settings {
     String text = name(name);
     try {
       Path path = Path.of(text);
-      // Where the locale cannot say the name of the working directory, Java takes another one.
-      if (path.isAbsolute() || System.getProperty("user.dir").indexOf(LOST) < 0) {
+      // If the locale cannot encode the working directory's name, Java resolves relative paths
+      // against the wrong directory.
+      if (path.isAbsolute() || System.getProperty("user.dir").indexOf(REPLACEMENT_CHAR) < 0) {
         return path;
       }
     } catch (InvalidPathException e) {
-      // Told below.
+      // Reported below.
     }
     throw unexpected(
         name,
-        "a path whose whole name is text in %s, the encoding of the locale; LC_ALL=C.UTF-8 takes any"
+        "a path whose absolute form is valid in the locale's encoding, %s; set LC_ALL=C.UTF-8 to allow any path"
             .formatted(System.getProperty("sun.jnu.encoding")));
   }
 
-  /** Returns a text that can be the name of a node, a cluster and the like. */
+  /** Returns a string that is valid as the name of a node, cluster or user. */
   String identifier(String name) {
     String text = text(name);
     if (!isIdentifier(text)) {
@@ -103,11 +105,11 @@ final class Settings {
     return text;
   }
 
-  /** Refuses a block of which one setting's own name can not be that of a node. */
+  /** Checks that every key in this block is a valid node name. */
   void checkNames() {
     for (String name : names()) {
       if (!isIdentifier(name)) {
-        throw refusal(name, IDENTIFIER);
+        throw invalid(name, IDENTIFIER);
       }
     }
   }
@@ -121,11 +123,11 @@ final class Settings {
     }
   }
 
-  /** Returns a text that is not empty. */
+  /** Returns a string that is not blank. */
   String name(String name) {
     String text = text(name);
     if (text.isBlank()) {
-      throw unexpected(name, "a text that is not empty");
+      throw unexpected(name, "a non-empty string");
     }
     return text;
   }
@@ -134,40 +136,40 @@ final class Settings {
     return read(name, "true or false", () -> config.getBoolean(quoted(name)));
   }
 
-  int number(String name, int least, int most) {
-    String expected = "a number from " + least + " to " + most;
+  int number(String name, int min, int max) {
+    String expected = "a number from " + min + " to " + max;
     int number = read(name, expected, () -> config.getInt(quoted(name)));
-    if (number < least || number > most) {
+    if (number < min || number > max) {
       throw unexpected(name, expected);
     }
     return number;
   }
 
-  int numberOrAuto(String name, int least, int most, int auto) {
+  int numberOrAuto(String name, int min, int max, int auto) {
     if (text(name).equals("auto")) {
       return auto;
     }
-    String expected = "auto or a number from " + least + " to " + most;
+    String expected = "auto or a number from " + min + " to " + max;
     int number = read(name, expected, () -> config.getInt(quoted(name)));
-    if (number < least || number > most) {
+    if (number < min || number > max) {
       throw unexpected(name, expected);
     }
     return number;
   }
 
   /** Returns a number of bytes. */
-  long size(String name, long least, long most) {
-    String expected = "a size from " + bytes(least) + " to " + bytes(most);
+  long size(String name, long min, long max) {
+    String expected = "a size from " + bytes(min) + " to " + bytes(max);
     long size = read(name, expected, () -> config.getBytes(quoted(name)));
-    if (size < least || size > most) {
+    if (size < min || size > max) {
       throw unexpected(name, expected);
     }
     return size;
   }
 
-  /** Returns a time that is more than nothing. */
+  /** Returns a positive duration. */
   Duration duration(String name) {
-    String expected = "a time such as 10s, more than 0";
+    String expected = "a positive duration, such as 10s";
     Duration time = read(name, expected, () -> config.getDuration(quoted(name)));
     if (time.isNegative() || time.isZero()) {
       throw unexpected(name, expected);
@@ -175,21 +177,21 @@ final class Settings {
     return time;
   }
 
-  /** Returns a time between two others. */
-  Duration duration(String name, Duration least, Duration most) {
+  /** Returns a duration within inclusive bounds. */
+  Duration duration(String name, Duration min, Duration max) {
     Duration time = duration(name);
-    if (time.compareTo(least) < 0 || time.compareTo(most) > 0) {
+    if (time.compareTo(min) < 0 || time.compareTo(max) > 0) {
       throw unexpected(
-          name, "a time from %s ms to %s ms".formatted(least.toMillis(), most.toMillis()));
+          name, "a duration from %s ms to %s ms".formatted(min.toMillis(), max.toMillis()));
     }
     return time;
   }
 
-  /** Returns an endpoint that others are told: of a port that is known before. */
-  Endpoint knownEndpoint(String name) {
+  /** Returns an endpoint that other nodes connect to, which therefore cannot have port 0. */
+  Endpoint fixedEndpoint(String name) {
     Endpoint endpoint = endpoint(name);
     if (endpoint.port() == 0) {
-      throw unexpected(name, "host:port with a port that the other nodes can know");
+      throw unexpected(name, "host:port with a port other than 0");
     }
     return endpoint;
   }
@@ -210,12 +212,8 @@ final class Settings {
     return text;
   }
 
-  /**
-   * Returns one of some constants.
-   *
-   * @param besides what the caller takes as well, and has looked for
-   */
-  <E extends Enum<E>> E oneOf(String name, E[] choices, String besides) {
+  /** Returns an enum constant. The error message also lists {@code alternative} as valid. */
+  <E extends Enum<E>> E oneOf(String name, E[] choices, String alternative) {
     String text = text(name);
     for (E choice : choices) {
       if (choice.name().equalsIgnoreCase(text)) {
@@ -223,11 +221,12 @@ final class Settings {
       }
     }
     Stream<String> names = Stream.of(choices).map(choice -> choice.name().toLowerCase(Locale.ROOT));
-    throw unexpected(name, "one of %s, %s".formatted(besides, String.join(", ", names.toList())));
+    throw unexpected(
+        name, "one of %s, %s".formatted(alternative, String.join(", ", names.toList())));
   }
 
-  /** Returns a block whose settings somebody else knows. */
-  Map<String, String> free(String name) {
+  /** Returns a block of settings that an engine or transport interprets. */
+  Map<String, String> freeForm(String name) {
     Settings block = block(name);
     Map<String, String> settings = new TreeMap<>();
     for (String key : block.names()) {
@@ -236,27 +235,27 @@ final class Settings {
     return settings;
   }
 
-  /** Refuses what was not asked for so far, with the name that was probably meant. */
-  void refuseOthers() {
+  /** Rejects any setting that has not been read, suggesting the name that was probably meant. */
+  void rejectUnknown() {
     for (String name : names()) {
-      if (!asked.contains(name)) {
+      if (!consumed.contains(name)) {
         ConfigValue value = config.root().get(name);
         throw KvException.notApplied(
             ErrorCode.INVALID_ARGUMENT,
-            "%s: there is no setting %s.%s (%s)"
+            "%s: unknown setting %s.%s (%s)"
                 .formatted(
                     value == null ? path : place(value.origin()),
                     path,
                     name,
-                    Spelling.nearest(name, asked)
+                    Spelling.nearest(name, consumed)
                         .map(meant -> "did you mean " + path + "." + meant + "?")
-                        .orElse("expected: one of " + String.join(", ", asked))));
+                        .orElse("expected: one of " + String.join(", ", consumed))));
       }
     }
   }
 
-  /** Returns the refusal of this block as a whole. */
-  KvException refusal(String found, String expected) {
+  /** Returns an error about this block as a whole. */
+  KvException invalid(String found, String expected) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
         "%s%s: %s (expected: %s)"
@@ -264,14 +263,12 @@ final class Settings {
                 isDefault() ? "" : place(config.root().origin()) + ": ", path, found, expected));
   }
 
-  /**
-   * Returns whether nobody has set anything in this block, which then stands in no file of theirs.
-   */
+  /** Returns whether this block has only default values, and so no location in the user's file. */
   private boolean isDefault() {
     return config.root().origin().filename() == null && config.root().origin().resource() != null;
   }
 
-  /** Returns where a value stands: file and line, or a variable of the environment. */
+  /** Returns the location of a value: a file and line, or an environment variable. */
   static String place(ConfigOrigin origin) {
     String file = origin.filename() != null ? origin.filename() : origin.resource();
     return file != null && origin.lineNumber() > 0
@@ -280,7 +277,7 @@ final class Settings {
   }
 
   private <T> T read(String name, String expected, Supplier<T> reading) {
-    asked.add(name);
+    consumed.add(name);
     try {
       return reading.get();
     } catch (ConfigException e) {
@@ -288,7 +285,7 @@ final class Settings {
     }
   }
 
-  /** Returns the refusal of one setting. */
+  /** Returns an error about the value of one setting. */
   KvException unexpected(String name, String expected) {
     ConfigValue value = config.root().get(name);
     return KvException.notApplied(

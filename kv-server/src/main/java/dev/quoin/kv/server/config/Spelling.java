@@ -4,18 +4,18 @@ import dev.quoin.kv.spi.internal.EditDistance;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Finds the word that was probably meant. */
+/** Suggests corrections for misspelled names. */
 final class Spelling {
   private Spelling() {}
 
-  /** Returns the nearest of the words, if it is near enough to be what was meant. */
+  /** Returns the known word with the smallest edit distance, if it is close enough. */
   static Optional<String> nearest(String word, Collection<String> known) {
     String nearest = null;
-    int least = Math.max(2, word.length() / 3) + 1;
+    int bestDistance = Math.max(2, word.length() / 3) + 1;
     for (String candidate : known) {
       int distance = EditDistance.of(word, candidate);
-      if (distance < least) {
-        least = distance;
+      if (distance < bestDistance) {
+        bestDistance = distance;
         nearest = candidate;
       }
     }

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What a node keeps its data in.
+ * A node's storage configuration ({@code quoin.store}). Immutable.
  *
- * @param engine the name of the engine
- * @param data the directory
- * @param durability what a write has survived when it is answered
- * @param valueLimitBytes the longest value of keyspaces made from now on
- * @param keyspaceLimit how many keyspaces there may be, for another one to be made by a write
- * @param settings settings of the engine by name
+ * @param engine the name of the storage engine
+ * @param data the data directory
+ * @param durability the durability of a write when it is acknowledged
+ * @param valueLimitBytes the maximum value size of new keyspaces
+ * @param keyspaceLimit the number of keyspaces at which writes stop creating new ones
+ * @param settings engine-specific settings, by name
  */
 public record StoreConfig(
     String engine,
@@ -23,28 +23,24 @@ public record StoreConfig(
     int keyspaceLimit,
     Map<String, String> settings) {
   private static final String AUTO = "auto";
-  private static final int USUAL_KEYSPACES = 1000;
+  private static final int DEFAULT_KEYSPACE_LIMIT = 1000;
 
-  /** Keeps a copy of the settings. */
+  /** Copies the settings. */
   public StoreConfig {
     settings = Map.copyOf(settings);
   }
 
-  /** Allows as many keyspaces as there may be by default. */
+  /** Creates a configuration with the default keyspace limit. */
   public StoreConfig(
       String engine,
       Path data,
       Durability durability,
       int valueLimitBytes,
       Map<String, String> settings) {
-    this(engine, data, durability, valueLimitBytes, USUAL_KEYSPACES, settings);
+    this(engine, data, durability, valueLimitBytes, DEFAULT_KEYSPACE_LIMIT, settings);
   }
 
-  /**
-   * Reads the block.
-   *
-   * @param inCluster whether the node is a member of a cluster, where a majority always syncs
-   */
+  /** Reads the {@code store} block. In a cluster, the durability must be sync. */
   static StoreConfig read(Settings settings, boolean inCluster) {
     StoreConfig config =
         new StoreConfig(
@@ -53,8 +49,8 @@ public record StoreConfig(
             durability(settings, inCluster),
             (int) settings.size("value-limit", 1, EmbeddedOptions.MAX_VALUE_LIMIT_BYTES),
             settings.number("keyspaces", 1, 1_000_000),
-            settings.free("settings"));
-    settings.refuseOthers();
+            settings.freeForm("settings"));
+    settings.rejectUnknown();
     return config;
   }
 
@@ -65,7 +61,8 @@ public record StoreConfig(
     Durability durability = settings.oneOf("durability", Durability.values(), AUTO);
     if (inCluster && durability != Durability.SYNC) {
       throw settings.unexpected(
-          "durability", "sync, as most nodes of a cluster sync a write before it is answered");
+          "durability",
+          "sync, because a cluster always syncs a write on a majority before acknowledging it");
     }
     return durability;
   }

@@ -4,24 +4,20 @@ import dev.quoin.kv.spi.tls.TlsFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a block that names the files for TLS. */
+/** Reads a {@code tls} block. */
 final class TlsConfig {
   private TlsConfig() {}
 
-  /**
-   * Returns null if none are named.
-   *
-   * @param authority the setting that names who vouches for the other end
-   */
+  /** Returns null if the block names no files. {@code authority} is the CA setting's name. */
   static @Nullable TlsFiles read(Settings settings, String authority) {
     Path certificate = file(settings, "certificate");
     Path key = file(settings, "key");
-    Path vouching = file(settings, authority);
-    settings.refuseOthers();
+    Path ca = file(settings, authority);
+    settings.rejectUnknown();
     if (certificate != null && key != null) {
-      return new TlsFiles(certificate, key, vouching);
+      return new TlsFiles(certificate, key, ca);
     }
-    if (certificate == null && key == null && vouching == null) {
+    if (certificate == null && key == null && ca == null) {
       return null;
     }
     throw settings.unexpected(

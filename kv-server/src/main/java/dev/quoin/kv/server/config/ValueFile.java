@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file that holds the value of one setting, the way containers are given secrets. No message
- * quotes its content.
+ * A file that holds the value of one setting, as used for container secrets. Error messages never
+ * quote its content.
  *
- * @param variable the variable that names it, ending in {@value #SUFFIX}
+ * @param variable the environment variable that names the file, ending in {@value #SUFFIX}
  * @param file the value of that variable
  * @param setting the path of the setting
  */
@@ -34,45 +34,44 @@ record ValueFile(String variable, String file, String setting) {
   ConfigValue read(FileStore files) {
     List<String> lines = decode(bytes(files)).lines().filter(line -> !line.isBlank()).toList();
     if (lines.isEmpty()) {
-      throw refused(file + " is empty", "the value on one line; fill it or unset the variable");
+      throw invalid(file + " is empty; write the value to it or unset the variable");
     }
     String line = lines.get(0);
     boolean secret = Secrets.isSecret(setting);
-    // Taken for a path, a key would be quoted in the message that there is no such file.
+    // A key mistaken for a path would be quoted in a "no such file" error.
     if (!secret && (line.contains("-----BEGIN") || line.strip().startsWith("{"))) {
-      throw refused(
-          file + " holds PEM or JSON",
-          "the value of %s; to make this file's path the value, set %s instead"
-              .formatted(setting, Variables.of(setting)));
+      throw invalid(
+          "%s contains PEM or JSON rather than a value for %s; to use the file's path as the value, set %s instead"
+              .formatted(file, setting, Variables.of(setting)));
     }
     if (lines.size() > 1) {
-      throw refused(file + " has " + lines.size() + " lines", "only the value, on one line");
+      throw invalid(
+          file + " has " + lines.size() + " lines; it must contain only the value, on one line");
     }
-    // Spaces belong to a password, as they do when a client reads the same file.
+    // Spaces are part of a password, as they are when a client reads the same file.
     return ConfigValueFactory.fromAnyRef(
         secret ? line : line.strip(), ORIGIN + variable + " (" + file + ")");
   }
 
   private byte[] bytes(FileStore files) {
     if (file.isBlank()) {
-      throw refused("empty", "the path of a file; set or unset it");
+      throw invalid("the value is empty; set it to the path of a file, or unset it");
     }
     try {
       Path path = Path.of(file);
       if (files.size(path) > MAX_BYTES) {
-        throw refused(file + " is larger than 64 KiB", "only the value, on one line");
+        throw invalid(file + " is larger than 64 KiB; it must contain only the value, on one line");
       }
       return files.readAll(path);
     } catch (NoSuchFileException | InvalidPathException e) {
-      // The secret itself may have been put where its path belongs.
+      // The user may have set the variable to the secret itself instead of a path.
       boolean hidden = Secrets.isSecret(setting) && !file.startsWith("/");
-      throw refused(
-          (hidden ? "the file it names" : file) + " does not exist",
-          "the path of a file; check the path and the mount");
+      throw invalid(
+          (hidden ? "the file it names" : file) + " does not exist; check the path and the mount");
     } catch (AccessDeniedException e) {
-      throw refused(file + " may not be read", "a readable file; check its permissions");
+      throw invalid(file + " is not readable; check its permissions");
     } catch (IOException e) {
-      throw refused(file + " cannot be read: " + e.getMessage(), "a regular file");
+      throw invalid(file + " cannot be read: " + e.getMessage() + "; it must be a regular file");
     }
   }
 
@@ -81,14 +80,13 @@ record ValueFile(String variable, String file, String setting) {
     boolean utf16 = raw.startsWith("\u00fe\u00ff") || raw.startsWith("\u00ff\u00fe");
     String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
     if (text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0) {
-      throw refused(file + " has an unknown encoding", "text; save it as UTF-8");
+      throw invalid(file + " has an unknown encoding; save it as UTF-8");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  private KvException refused(String found, String expected) {
+  private KvException invalid(String problem) {
     return KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT,
-        "variable %s: %s (expected: %s)".formatted(variable, found, expected));
+        ErrorCode.INVALID_ARGUMENT, "variable " + variable + ": " + problem);
   }
 }

@@ -16,20 +16,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What variables of the environment say of settings: each goes before the file. */
+/** Overrides settings with environment variables. */
 final class Variables {
   private static final String PREFIX = "QUOIN_";
   private static final String FOUNDERS = "quoin.cluster.founders";
 
-  /** A variable is in capitals and has one character for all that are no letter or digit. */
+  /** The founder names that a variable can express; punctuation would be ambiguous. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Z0-9]+");
 
-  /** What Kubernetes says of a service by the name of quoin or quoin-store. */
-  private static final Pattern OF_A_SERVICE =
+  /** The variables that Kubernetes defines for a service named, say, quoin or quoin-store. */
+  private static final Pattern KUBERNETES_SERVICE =
       Pattern.compile(".*_(SERVICE_(HOST|PORT)(_.*)?|PORT(_\\d+_(TCP|UDP|SCTP)(_.*)?)?)");
 
-  /** A variable so few letters away from a setting's was meant to be that. */
-  private static final int TYPING_ERROR = 2;
+  /** An unknown variable within this edit distance of a known one is treated as a typo. */
+  private static final int MAX_TYPO_DISTANCE = 2;
 
   private final Map<String, String> environment;
 
@@ -37,7 +37,7 @@ final class Variables {
     this.environment = environment;
   }
 
-  /** Returns the variable that goes before a setting. */
+  /** Returns the name of the variable that overrides a setting. */
   static String of(String path) {
     return String.join("_", ConfigUtil.splitPath(path))
         .replaceAll("[^A-Za-z0-9]", "_")
@@ -45,11 +45,11 @@ final class Variables {
   }
 
   /**
-   * Returns the settings with what the environment says.
+   * Returns the settings with the environment applied.
    *
-   * @param blocks the names of the blocks of settings
-   * @param file the text of what the user wrote, whose own variables are not ours to judge
-   * @throws KvException INVALID_ARGUMENT if a variable seems to be a setting and is none
+   * @param blocks the names of the top-level blocks
+   * @param file the text of the user's configuration; variables that it mentions are never rejected
+   * @throws KvException INVALID_ARGUMENT if a variable looks like a setting but matches none
    */
   Config over(Config settings, Set<String> blocks, String file) {
     Map<String, String> paths = new TreeMap<>();
@@ -57,14 +57,14 @@ final class Variables {
     Config result = settings;
     for (Map.Entry<String, String> each : new TreeMap<>(environment).entrySet()) {
       String variable = each.getKey();
-      // The name of a setting may itself end in "file", and so may a variable of the user's own.
+      // A setting's own name may end in "file", and so may a variable that the user substitutes.
       if (variable.endsWith(ValueFile.SUFFIX)
           && !paths.containsKey(variable)
           && !file.contains(variable)) {
         String plain = variable.substring(0, variable.length() - ValueFile.SUFFIX.length());
         String setting = setting(plain, paths);
         if (setting != null) {
-          refuseBoth(plain, variable);
+          rejectIfBothSet(plain, variable);
           ValueFile source = new ValueFile(variable, each.getValue(), setting);
           result = result.withValue(setting, source.read(Platform.system().files()));
           continue;
@@ -76,7 +76,7 @@ final class Variables {
             result.withValue(
                 path, ConfigValueFactory.fromAnyRef(each.getValue(), "variable " + variable));
       } else if (variable.startsWith(PREFIX) && !file.contains(variable)) {
-        refuseTypingError(variable, paths.keySet(), blocks);
+        rejectTypo(variable, paths.keySet(), blocks);
       }
     }
     return result;
@@ -86,16 +86,15 @@ final class Variables {
     return paths.containsKey(variable) ? paths.get(variable) : founder(variable);
   }
 
-  private void refuseBoth(String plain, String fromFile) {
+  private void rejectIfBothSet(String plain, String fromFile) {
     if (environment.containsKey(plain)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "variables %s and %s are both set (expected: one of them; unset the other)"
-              .formatted(plain, fromFile));
+          "variables %s and %s are both set; unset one of them".formatted(plain, fromFile));
     }
   }
 
-  /** The only settings that the file need not name to be known are the founders of a cluster. */
+  /** Returns the founder that a variable adds, or null. Variables cannot add other settings. */
   private static @Nullable String founder(String variable) {
     String prefix = of(FOUNDERS) + "_";
     if (!variable.startsWith(prefix)) {
@@ -105,28 +104,30 @@ final class Variables {
     if (!PLAIN_NAME.matcher(name).matches()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "variable %s: %s (expected: a name of letters and digits, as %sN1 for n1; the file can name others)"
+          "variable %s: founder name %s must contain only letters and digits, as in %sN1 for n1; define other names in the configuration file"
               .formatted(variable, name, prefix));
     }
     return FOUNDERS + "." + ConfigUtil.quoteString(name.toLowerCase(Locale.ROOT));
   }
 
-  private static void refuseTypingError(String variable, Set<String> known, Set<String> blocks) {
-    Optional<String> meant =
+  private static void rejectTypo(String variable, Set<String> known, Set<String> blocks) {
+    Optional<String> suggestion =
         Stream.concat(known.stream(), known.stream().map(each -> each + ValueFile.SUFFIX))
-            .filter(each -> EditDistance.of(variable, each) <= TYPING_ERROR)
+            .filter(each -> EditDistance.of(variable, each) <= MAX_TYPO_DISTANCE)
             .findFirst();
     boolean inBlock =
         blocks.stream().anyMatch(block -> variable.startsWith(PREFIX + of(block) + "_"));
-    if (meant.isPresent() || (inBlock && !OF_A_SERVICE.matcher(variable).matches())) {
+    if (suggestion.isPresent() || (inBlock && !KUBERNETES_SERVICE.matcher(variable).matches())) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "variable %s: there is no such setting (%s)"
+          "variable %s: unknown setting (%s)"
               .formatted(
                   variable,
-                  meant
+                  suggestion
                       .map(each -> "did you mean " + each + "?")
-                      .orElse("expected: one that has a default or that the file names")));
+                      .orElse(
+                          "a variable can only override a setting that has a default or is in the"
+                              + " configuration file")));
     }
   }
 }

@@ -1,10 +1,10 @@
 /**
- * A node's configuration: a HOCON file over the defaults in {@code reference.conf}, under variables
- * of the environment, read into immutable records.
+ * Reads a node's configuration into immutable records. Environment variables override a HOCON file,
+ * which overrides the defaults in {@code reference.conf}.
  *
- * <p>Start at {@link dev.quoin.kv.server.config.NodeConfig}. Every setting is in {@code
- * reference.conf} with its default and in {@code docs/configuration.md}. May use Typesafe Config,
- * whose types do not leave this package.
+ * <p>Start at {@link dev.quoin.kv.server.config.NodeConfig}. Every setting is listed with its
+ * default in {@code reference.conf} and in {@code docs/configuration.md}. May use Typesafe Config,
+ * but must not expose its types.
  */
 @NullMarked
 package dev.quoin.kv.server.config;

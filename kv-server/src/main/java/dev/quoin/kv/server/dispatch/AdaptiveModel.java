@@ -5,48 +5,44 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * Runs requests on the threads of the transport as long as they are short there, and on a pool's
- * while they are not, and whenever they are to wait for a device. So an engine that answers from
- * memory has no hand-over, and one that reads from a disk or stalls holds up no connection for
- * long. While the processors have no time left, more threads would only take it from each other,
- * and requests stay where they are.
+ * Runs requests on the transport's threads while they are fast, and on a pool while they are slow.
+ * Tasks that are known to block always run on the pool. An engine that serves from memory thus
+ * avoids a thread handoff, while one that reads from disk or stalls does not block connections for
+ * long. If the CPUs are saturated, requests stay on the transport's threads, because more threads
+ * would not help.
  */
 final class AdaptiveModel implements ExecutionModel {
   static final String NAME = "adaptive";
 
-  /** What takes longer has waited for a device, and not just for its turn on a busy processor. */
+  /** A task that takes longer is assumed to have blocked on I/O, not just waited for a CPU. */
   private static final long SLOW_NANOS = Duration.ofMillis(5).toNanos();
 
-  /** In so long a time a quarter may be waiting: a pause of the collector is no reason to go. */
+  /** Tasks may block for a quarter of this window, so that a GC pause does not cause a switch. */
   private static final long WINDOW_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** From this share of the processors' time on they are what is waited for. */
-  private static final double BUSY = 0.75;
+  /** The CPU load at which slow tasks are attributed to CPU contention. */
+  private static final double BUSY_LOAD = 0.75;
 
-  private static final long SHORTEST_STAY_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long LONGEST_STAY_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long MIN_OFFLOAD_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_OFFLOAD_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private final ExecutionModel here = new EventLoopModel();
+  private final ExecutionModel eventLoop = new EventLoopModel();
   private final ExecutionModel pool;
   private final Clock clock;
   private final DoubleSupplier load;
-  private volatile boolean isAway;
-  private volatile long awayUntilNanos;
+  private volatile boolean isOffloading;
+  private volatile long offloadUntilNanos;
   private long windowNanos;
   private long waitedNanos;
-  private long stayNanos = SHORTEST_STAY_NANOS;
+  private long offloadNanos = MIN_OFFLOAD_NANOS;
 
-  /**
-   * Makes the model.
-   *
-   * @param load tells which share of the processors' time, of 1, was used since it was asked last
-   */
+  /** {@code load} returns the CPU load since its previous call, from 0 to 1. */
   AdaptiveModel(ExecutionModel pool, Clock clock, DoubleSupplier load) {
     this.pool = pool;
     this.clock = clock;
     this.load = load;
     this.windowNanos = clock.nanos();
-    this.awayUntilNanos = windowNanos;
+    this.offloadUntilNanos = windowNanos;
   }
 
   @Override
@@ -55,49 +51,49 @@ final class AdaptiveModel implements ExecutionModel {
   }
 
   @Override
-  public boolean executeWaiting(Runnable task) {
+  public boolean executeBlocking(Runnable task) {
     return pool.execute(task);
   }
 
   @Override
   public boolean execute(Runnable task) {
     long began = clock.nanos();
-    if (isAway) {
-      if (began - awayUntilNanos < 0) {
+    if (isOffloading) {
+      if (began - offloadUntilNanos < 0) {
         return pool.execute(task);
       }
-      isAway = false;
+      isOffloading = false;
     }
-    boolean done = here.execute(task);
+    boolean done = eventLoop.execute(task);
     long end = clock.nanos();
     if (end - began > SLOW_NANOS) {
-      waited(end, end - began);
+      recordSlowTask(end, end - began);
     }
     return done;
   }
 
-  /** Goes to the pool if much of the time is spent waiting, each time for longer. */
-  private synchronized void waited(long now, long nanos) {
+  /** Switches to the pool if tasks block too much. Each switch lasts longer than the last. */
+  private synchronized void recordSlowTask(long now, long nanos) {
     if (now - windowNanos > WINDOW_NANOS) {
-      boolean isCalm = now - Math.max(windowNanos, awayUntilNanos) > LONGEST_STAY_NANOS;
-      stayNanos = isCalm ? SHORTEST_STAY_NANOS : stayNanos;
-      begin(now);
+      boolean isCalm = now - Math.max(windowNanos, offloadUntilNanos) > MAX_OFFLOAD_NANOS;
+      offloadNanos = isCalm ? MIN_OFFLOAD_NANOS : offloadNanos;
+      startWindow(now);
     }
     waitedNanos += nanos;
-    if (waitedNanos <= WINDOW_NANOS / 4 || isAway) {
+    if (waitedNanos <= WINDOW_NANOS / 4 || isOffloading) {
       return;
     }
 
-    if (load.getAsDouble() >= BUSY) {
-      begin(now);
+    if (load.getAsDouble() >= BUSY_LOAD) {
+      startWindow(now);
     } else {
-      awayUntilNanos = now + stayNanos;
-      stayNanos = Math.min(2 * stayNanos, LONGEST_STAY_NANOS);
-      isAway = true;
+      offloadUntilNanos = now + offloadNanos;
+      offloadNanos = Math.min(2 * offloadNanos, MAX_OFFLOAD_NANOS);
+      isOffloading = true;
     }
   }
 
-  private void begin(long now) {
+  private void startWindow(long now) {
     windowNanos = now;
     waitedNanos = 0;
     var unused = load.getAsDouble();
@@ -110,7 +106,7 @@ final class AdaptiveModel implements ExecutionModel {
 
   @Override
   public boolean close(Duration timeout) {
-    boolean isDoneHere = here.close(timeout);
-    return pool.close(timeout) && isDoneHere;
+    boolean isEventLoopClosed = eventLoop.close(timeout);
+    return pool.close(timeout) && isEventLoopClosed;
   }
 }

@@ -3,24 +3,23 @@ package dev.quoin.kv.server.dispatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Who is let in: at most so many requests at once, with at most so many bytes together. Both
- * figures change in one step, so that neither is ever exceeded and both are exact at any moment.
- * Thread-safe.
+ * Limits the number and total size of in-flight requests. Both counters are updated in one atomic
+ * step, so they are always exact and never exceed their limits. Thread-safe.
  */
 final class Admission {
-  /** The most requests there can be room for. */
+  /** The highest supported request limit. */
   static final int MAX_REQUESTS = (1 << 23) - 1;
 
-  /** The most bytes there can be room for. */
+  /** The highest supported byte limit. */
   static final long MAX_BYTES = (1L << 40) - 1;
 
   private static final int BYTES_BITS = 40;
 
   private final int requestLimit;
   private final long byteLimit;
-  private final String noRoom;
+  private final String rejectionMessage;
 
-  /** The number of requests above the number of their bytes. */
+  /** The request count in the high bits, and the byte count in the low {@link #BYTES_BITS} bits. */
   private final AtomicLong inFlight = new AtomicLong();
 
   Admission(int requestLimit, long byteLimit) {
@@ -34,13 +33,13 @@ final class Admission {
     }
     this.requestLimit = requestLimit;
     this.byteLimit = byteLimit;
-    this.noRoom =
-        "too much is under way (expected: <= %s requests with <= %s bytes)"
+    this.rejectionMessage =
+        "too many requests are in flight (limits: %s requests, %s bytes)"
             .formatted(requestLimit, byteLimit);
   }
 
-  /** Lets a request in, to {@link #leave} later; false if there is no room. */
-  boolean enter(long bytes) {
+  /** Admits a request, to be {@linkplain #release released} later. Returns false if full. */
+  boolean tryAcquire(long bytes) {
     long now = inFlight.get();
     while (requests(now) < requestLimit && bytes <= byteLimit - bytes(now)) {
       if (inFlight.compareAndSet(now, now + (1L << BYTES_BITS) + bytes)) {
@@ -51,7 +50,7 @@ final class Admission {
     return false;
   }
 
-  void leave(long bytes) {
+  void release(long bytes) {
     inFlight.addAndGet(-(1L << BYTES_BITS) - bytes);
   }
 
@@ -63,9 +62,9 @@ final class Admission {
     return bytes(inFlight.get());
   }
 
-  /** Returns what whoever finds no room is told, made before: it is told often when it is. */
-  String noRoom() {
-    return noRoom;
+  /** Returns the rejection message, which is built in advance to keep rejections cheap. */
+  String rejectionMessage() {
+    return rejectionMessage;
   }
 
   private static int requests(long packed) {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request that was let in, until its one end, at which the room it took is given back. Used by
- * one thread at a time, except that any may end it: it is what a service is handed to be answered.
+ * An admitted request. It ends exactly once, which releases its admission. Used by one thread at a
+ * time, except that any thread may end it.
  */
 final class Call implements RequestService.Caller {
   private final Dispatcher dispatcher;
@@ -65,25 +65,25 @@ final class Call implements RequestService.Caller {
     return ended.get();
   }
 
-  /** Returns how long it has waited. */
+  /** Returns the time since the request arrived. */
   long waitedNanos(long nowNanos) {
     return nowNanos - arrivedNanos;
   }
 
-  /** Takes note that it is carried out from now on. */
+  /** Records that execution has started. */
   void begin(long nowNanos) {
     queuedNanos = nowNanos - arrivedNanos;
     begun = true;
   }
 
-  /** Returns why it is not to be carried out any more, whatever it was; null if it is. */
+  /** Returns an error if the call was cancelled or its deadline has passed, and otherwise null. */
   @Nullable KvException abandoned(long nowNanos) {
     if (responder.isCancelled()) {
-      return new Refusal(ErrorCode.CANCELLED, "nobody waits for the answer any more");
+      return new RejectedRequestException(ErrorCode.CANCELLED, "the client cancelled the request");
     }
     if (context.remainingNanos(nowNanos) <= 0) {
-      return new Refusal(
-          ErrorCode.DEADLINE_EXCEEDED, "the call's time was up before it was carried out");
+      return new RejectedRequestException(
+          ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the request was executed");
     }
     return null;
   }
@@ -93,7 +93,7 @@ final class Call implements RequestService.Caller {
     return responder.client();
   }
 
-  /** Sends a part of the answer. */
+  /** Sends a response that is not the last one. */
   void answerPart(Response response) {
     responder.answer(response, false);
   }
@@ -101,34 +101,33 @@ final class Call implements RequestService.Caller {
   @Override
   public void answer(Response response) {
     if (ended.compareAndSet(false, true)) {
-      leave(null);
+      finish(null);
       responder.answer(response, true);
     }
   }
 
   @Override
   public void fail(Throwable failure) {
-    KvException told = failure instanceof KvException known ? known : unforeseen(failure);
+    KvException error = failure instanceof KvException known ? known : unexpected(failure);
     if (ended.compareAndSet(false, true)) {
-      leave(told.code());
-      responder.fail(told);
+      finish(error.code());
+      responder.fail(error);
     }
   }
 
-  /** Memory that is full, or threads that are as many as there can be, are no defect. */
-  private KvException unforeseen(Throwable failure) {
+  /** Converts an unexpected exception. Running out of memory or threads is not a bug. */
+  private KvException unexpected(Throwable failure) {
     Outcome outcome = request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
     if (failure instanceof OutOfMemoryError) {
       return new KvException(
-          ErrorCode.OVERLOADED, outcome, "the node has no memory for this: " + failure, failure);
+          ErrorCode.OVERLOADED, outcome, "the node ran out of memory: " + failure, failure);
     }
     dispatcher.listener().defect(kind, failure);
-    return new KvException(
-        ErrorCode.INTERNAL, outcome, "a defect of the node: " + failure, failure);
+    return new KvException(ErrorCode.INTERNAL, outcome, "internal error: " + failure, failure);
   }
 
-  /** Before the caller is told, so that it finds room if it asks again at once. */
-  private void leave(@Nullable ErrorCode failure) {
+  /** Releases the admission before responding, so that the client's next request fits. */
+  private void finish(@Nullable ErrorCode failure) {
     dispatcher.left(kind, bytes);
     if (kind == RequestKind.WATCH) {
       dispatcher.ended(this);

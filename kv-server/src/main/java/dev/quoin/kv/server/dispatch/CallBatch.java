@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Calls of one connection that are carried out one after the other on one thread, and whose answers
- * leave together. Not thread-safe: filled by one thread, then run by another.
+ * Calls from one connection that run in order on one thread, and whose responses are flushed
+ * together. Not thread-safe: one thread fills the batch, then another runs it.
  */
 final class CallBatch implements Runnable {
-  /** Few enough that they take less time than one that waits for a device. */
+  /** Small enough that a whole batch takes less time than one request that blocks on I/O. */
   private static final int MAX = 16;
 
   private final Dispatcher dispatcher;
@@ -33,7 +33,7 @@ final class CallBatch implements Runnable {
     return others.size() + 1 == MAX;
   }
 
-  /** Ends all of them without carrying them out. */
+  /** Fails all calls without executing them. */
   void refuse(KvException refusal) {
     first.fail(refusal);
     others.forEach(call -> call.fail(refusal));

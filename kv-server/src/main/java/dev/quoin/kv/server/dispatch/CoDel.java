@@ -3,25 +3,27 @@ package dev.quoin.kv.server.dispatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How long a request may wait before it is carried out. Callers who wait for their answers never
- * have more waiting than they are: a queue that has room for all of them is a burst, or a loop that
- * is closed, and turning them away helps nobody. So a request may wait as long as the interval.
- * When one has to be turned away all the same, for having waited even longer or for lack of room,
- * then more comes than can be done. Now a queue only adds the same wait to everybody, and a request
- * may wait as long as the target only; until within an interval but few had to be turned away.
+ * Sheds load by limiting how long a request may be queued.
  *
- * <p>After Nichols and Jacobson, "Controlling Queue Delay" (2012), and Maurer, "Fail at Scale"
- * (2015), who take a queue that has not been empty for an interval for overload: under closed loops
- * it never is. Thread-safe; races cost a decision that is a little late.
+ * <p>Normally a request may wait for up to the <i>interval</i>. Clients that wait for their
+ * responses cannot queue more requests than there are clients, so a queue that holds them all is a
+ * burst or a closed loop, and rejecting requests would not help. Once a request is rejected anyway,
+ * because it waited longer or found no room, the node is overloaded. A queue then only adds
+ * latency, so a request may wait only for the <i>target</i>. The overload ends after an interval
+ * with few rejections.
+ *
+ * <p>Based on Nichols and Jacobson, "Controlling Queue Delay" (2012), and Maurer, "Fail at Scale"
+ * (2015). They detect overload when the queue has not been empty for an interval, but under
+ * closed-loop load it is never empty. Thread-safe; a race only delays a state change slightly.
  */
 final class CoDel {
-  /** One in so many is few. */
-  private static final int FEW = 8;
+  /** The overload ends when at most one in this many requests is rejected. */
+  private static final int RECOVERY_RATIO = 8;
 
   private final long targetNanos;
   private final long intervalNanos;
   private final AtomicInteger decided = new AtomicInteger();
-  private final AtomicInteger turnedAway = new AtomicInteger();
+  private final AtomicInteger rejected = new AtomicInteger();
   private volatile boolean overloaded;
   private volatile long sinceNanos;
 
@@ -30,54 +32,54 @@ final class CoDel {
     this.intervalNanos = Math.max(targetNanos, intervalNanos);
   }
 
-  /** Returns whether a request that has waited so long until now is still to be carried out. */
-  boolean isWorthwhile(long waitedNanos, long nowNanos) {
+  /** Returns whether a request that has been queued for {@code waitedNanos} should still run. */
+  boolean shouldRun(long waitedNanos, long nowNanos) {
     if (!overloaded) {
-      // Nothing is written here: every request comes by.
+      // Every request takes this path, so it writes no shared state.
       if (waitedNanos <= intervalNanos) {
         return true;
       }
-      turnAway(nowNanos);
+      recordRejection(nowNanos);
       return false;
     }
     if (waitedNanos <= targetNanos) {
       decided(nowNanos);
       return true;
     }
-    turnAway(nowNanos);
+    recordRejection(nowNanos);
     return false;
   }
 
-  /** Is told that a request is turned away for lack of room. */
-  void turnAway(long nowNanos) {
-    turnedAway.incrementAndGet();
+  /** Records that a request was rejected. */
+  void recordRejection(long nowNanos) {
+    rejected.incrementAndGet();
     if (overloaded) {
       decided(nowNanos);
     } else {
-      begin(nowNanos);
+      enterOverload(nowNanos);
     }
   }
 
   private void decided(long nowNanos) {
     decided.incrementAndGet();
     if (nowNanos - sinceNanos > intervalNanos) {
-      look(nowNanos);
+      reevaluate(nowNanos);
     }
   }
 
-  private synchronized void begin(long nowNanos) {
+  private synchronized void enterOverload(long nowNanos) {
     if (!overloaded) {
       decided.set(0);
-      turnedAway.set(0);
+      rejected.set(0);
       sinceNanos = nowNanos;
       overloaded = true;
     }
   }
 
-  private synchronized void look(long nowNanos) {
+  private synchronized void reevaluate(long nowNanos) {
     long took = nowNanos - sinceNanos;
     if (overloaded && took > intervalNanos) {
-      boolean few = turnedAway.getAndSet(0) <= decided.getAndSet(0) / FEW;
+      boolean few = rejected.getAndSet(0) <= decided.getAndSet(0) / RECOVERY_RATIO;
       boolean quiet = took > 2 * intervalNanos;
       overloaded = !few && !quiet;
       sinceNanos = nowNanos;

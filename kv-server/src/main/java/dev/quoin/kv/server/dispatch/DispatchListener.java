@@ -4,40 +4,39 @@ import dev.quoin.kv.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told what becomes of requests: what metrics and tests hang on. Called on the thread that did
- * it, so an implementation is fast, never blocks and never throws. All methods do nothing unless
- * overridden.
+ * Receives the outcomes of requests, for metrics and tests. Methods are called on the thread that
+ * handles the request, so they must be fast and must not block or throw. They do nothing by
+ * default.
  */
 public interface DispatchListener {
-  /** Listens to nothing. */
+  /** Ignores all events. */
   DispatchListener NONE = new DispatchListener() {};
 
   /**
-   * A request has ended that was carried out, at least in part.
+   * Called when a request ends that was executed, at least in part.
    *
-   * @param failure why it failed, or null if it was answered
-   * @param queuedNanos how long it waited for a thread
-   * @param nanos how long it took from its arrival to its last answer
+   * @param failure the error code, or null on success
+   * @param queuedNanos the time that it waited for a thread
+   * @param nanos the time from its arrival to its last response
    */
   default void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {}
 
   /**
-   * A request has ended that was several which travelled together; {@link #ended} tells of it as
-   * one.
+   * Called when a {@link RequestKind#MANY} request ends, in addition to {@link #ended}.
    *
-   * @param reads how many of them were reads
-   * @param writes how many were writes
+   * @param reads the number of reads in the request
+   * @param writes the number of writes in the request
    */
   default void endedTogether(int reads, int writes) {}
 
   /**
-   * A request was turned away before it was carried out.
+   * Called when a request is rejected before execution.
    *
-   * @param why OVERLOADED, DEADLINE_EXCEEDED, CANCELLED or CLOSED
-   * @param nanos how long after its arrival
+   * @param why the error code, such as OVERLOADED, DEADLINE_EXCEEDED, CANCELLED or FORBIDDEN
+   * @param nanos the time since its arrival
    */
   default void refused(RequestKind kind, ErrorCode why, long nanos) {}
 
-  /** Something went wrong that is a defect in this software; the caller was told INTERNAL. */
+  /** Called when a request fails because of a bug in the server. The client receives INTERNAL. */
   default void defect(RequestKind kind, Throwable defect) {}
 }

@@ -7,21 +7,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How requests are let in and run. Immutable.
+ * The admission limits and threading of requests. Immutable.
  *
  * @param model the name of the execution model, one of {@link #MODELS}
- * @param threads how many threads run requests, in the models that have a fixed number
- * @param queue how many requests may wait for a thread; of a thread per request, how many there are
- *     at once
- * @param queueDelay how long a request may wait for a thread while more comes than can be done
- * @param queueInterval how long it may wait otherwise, and for how long hardly any may be turned
- *     away before it is otherwise again
- * @param longThreads how many threads run what takes long: scans, counts, removals of ranges; 0 for
- *     whichever thread hands it over, as in a simulation
- * @param longQueue how many of those may wait for a thread
- * @param writesWait whether writes wait for a device, and so are never run one after the other
- * @param requestLimit how many requests may be under way
- * @param byteLimit how many bytes they may take together
+ * @param threads the number of request threads, in models with a fixed number
+ * @param queue the maximum number of requests waiting for a thread; for thread-per-request, the
+ *     maximum number of threads
+ * @param queueDelay the maximum time that a request waits for a thread during overload
+ * @param queueInterval the maximum wait otherwise; an overload ends after this long with few
+ *     rejections
+ * @param longThreads the number of threads for long requests, such as scans, counts and range
+ *     deletes; 0 runs them on the submitting thread, as in a simulation
+ * @param longQueue the maximum number of long requests waiting for a thread
+ * @param writesWait whether writes block on a disk sync, and so must not be batched on one thread
+ * @param requestLimit the maximum number of in-flight requests
+ * @param byteLimit the maximum total size of in-flight requests
  */
 public record DispatchOptions(
     String model,
@@ -43,22 +43,22 @@ public record DispatchOptions(
           ThreadPerRequestModel.NAME,
           AdaptiveModel.NAME);
 
-  /** The most requests that can be let in. */
+  /** The highest supported {@link #requestLimit}. */
   public static final int MAX_REQUESTS = Admission.MAX_REQUESTS;
 
-  /** The most bytes that can be let in. */
+  /** The highest supported {@link #byteLimit}. */
   public static final long MAX_BYTES = Admission.MAX_BYTES;
 
   /**
-   * Returns the name of the model that fits.
+   * Returns the name of the default model.
    *
-   * @param asynchronous whether whoever carries requests out never blocks
+   * @param asynchronous whether the request service never blocks
    */
   public static String modelFor(boolean asynchronous) {
     return asynchronous ? EventLoopModel.NAME : AdaptiveModel.NAME;
   }
 
-  /** The queue is allocated in full. */
+  /** Caps the watch queue, whose array is allocated up front. */
   private static final int MAX_QUEUED_WATCHES = 1 << 16;
 
   private static final OperatingSystemMXBean SYSTEM =
@@ -87,7 +87,7 @@ public record DispatchOptions(
         : new PoolModel("quoin-long", longThreads, longQueue);
   }
 
-  /** One write may have all watches ask again at once, so the queue has room for all of them. */
+  /** One write may make all watches poll again at once, so the queue has room for all. */
   ExecutionModel newWatchModel() {
     return longThreads == 0
         ? new EventLoopModel()

@@ -23,18 +23,20 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every transport hands its requests to. A request is let in or turned away at once, runs on
- * the threads of the chosen {@link ExecutionModel}, and is turned away there if meanwhile its time
- * was up or it has waited for too long: always before it is carried out, so that it is NOT_APPLIED
- * and may be sent again. What takes long runs on threads of its own, so that it never holds up what
- * is short. A request keeps its room until it is answered, also where that holds no thread.
+ * Admits the requests of all transports and runs them on the configured {@link ExecutionModel}.
  * Thread-safe.
+ *
+ * <p>A request is rejected on arrival if a limit is reached, or when it is dequeued if its deadline
+ * has passed or it has waited too long. Rejection always precedes execution, so the outcome is
+ * NOT_APPLIED and a retry is safe. Long requests run on separate threads, so that they never delay
+ * short ones. A request counts against the limits until it is answered, even while it holds no
+ * thread.
  */
 public final class Dispatcher implements RequestHandler {
-  /** The wire of what the node asks itself: it is timed by nobody. */
+  /** The transport name of the node's internal requests, which metrics exclude. */
   public static final String OWN = "own";
 
-  /** How often streams that wait for their caller are looked at. */
+  /** The interval between checks for abandoned scan streams. */
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
   private final RequestService service;
@@ -44,7 +46,7 @@ public final class Dispatcher implements RequestHandler {
   private final SlowCalls slow;
   private final Admission admission;
 
-  /** As much room again for those who only wait, so that they take none from the others. */
+  /** Watches mostly wait, so they have separate limits and take no capacity from other requests. */
   private final Admission watchAdmission;
 
   private final CoDel delay;
@@ -55,14 +57,14 @@ public final class Dispatcher implements RequestHandler {
   private final ExecutionModel watchThreads;
   private final Set<ScanStream> streams = ConcurrentHashMap.newKeySet();
 
-  /** Those who wait for a change, and would do so although the node stops. */
+  /** The pending watches, which must be ended explicitly when the node stops. */
   private final Set<Call> watches = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable Cancellable sweep;
-  private volatile boolean nothingChanges;
+  private volatile boolean watchesEnded;
   private volatile boolean closed;
 
-  /** Is completed once the last call has ended after {@link #close}. */
+  /** Completes when the last call ends after {@link #close}. */
   private final CompletableFuture<@Nullable Void> idle = new CompletableFuture<>();
 
   private Dispatcher(
@@ -79,7 +81,7 @@ public final class Dispatcher implements RequestHandler {
     this.watchAdmission = new Admission(options.requestLimit(), options.byteLimit());
     this.delay = new CoDel(options.queueDelay().toNanos(), options.queueInterval().toNanos());
     this.waitedTooLong =
-        "the request has waited too long for a thread (expected: <= %s ms while more comes than can be done)"
+        "the request waited too long for a thread (the limit during overload is %s ms)"
             .formatted(options.queueDelay().toMillis());
     this.writesWait = options.writesWait();
     this.threads = options.newModel(clock);
@@ -88,9 +90,9 @@ public final class Dispatcher implements RequestHandler {
   }
 
   /**
-   * Makes a dispatcher and starts its threads.
+   * Creates a dispatcher and starts its threads.
    *
-   * @param platform its clock is the one on which the deadlines of requests are
+   * @param platform supplies the clock that request deadlines refer to
    */
   public static Dispatcher start(
       RequestService service,
@@ -104,24 +106,24 @@ public final class Dispatcher implements RequestHandler {
 
   @Override
   public void handle(RequestContext context, Request request, Responder responder) {
-    Call call = letIn(context, request, responder);
+    Call call = admit(context, request, responder);
     if (call != null) {
       submit(threadsFor(call.kind()), new CallBatch(this, call));
     }
   }
 
-  /** Several short requests are one task: handing it over costs more than carrying one out. */
+  /** Batches short requests into one task, because a handoff costs more than a request. */
   @Override
   public void handleAll(List<Arrival> arrivals) {
     CallBatch run = null;
     for (Arrival arrival : arrivals) {
-      Call call = letIn(arrival.context(), arrival.request(), arrival.responder());
+      Call call = admit(arrival.context(), arrival.request(), arrival.responder());
       if (call == null) {
         continue;
       }
       if (service.takesLong(call.kind())) {
         submit(threadsFor(call.kind()), new CallBatch(this, call));
-      } else if (!threads.takesRuns() || (writesWait && call.request().isWrite())) {
+      } else if (!threads.allowsBatches() || (writesWait && call.request().isWrite())) {
         submit(threads, new CallBatch(this, call));
       } else if (run == null) {
         run = new CallBatch(this, call);
@@ -147,16 +149,18 @@ public final class Dispatcher implements RequestHandler {
 
   private void submit(ExecutionModel model, CallBatch run) {
     boolean waits = writesWait && run.isWrite();
-    if (!(waits ? model.executeWaiting(run) : model.execute(run))) {
+    if (!(waits ? model.executeBlocking(run) : model.execute(run))) {
       if (model == threads) {
-        delay.turnAway(clock.nanos());
+        delay.recordRejection(clock.nanos());
       }
-      run.refuse(new Refusal(ErrorCode.OVERLOADED, "too many requests wait for a thread"));
+      run.refuse(
+          new RejectedRequestException(
+              ErrorCode.OVERLOADED, "too many requests are waiting for a thread"));
     }
   }
 
-  /** Returns the call of a request that is to be run, null if it was seen to. */
-  private @Nullable Call letIn(RequestContext context, Request request, Responder responder) {
+  /** Returns the call to run, or null if the request was answered, rejected or is a scan. */
+  private @Nullable Call admit(RequestContext context, Request request, Responder responder) {
     RequestKind kind = RequestKind.of(request);
     if (kind == RequestKind.PING) {
       responder.answer(Response.Done.INSTANCE, true);
@@ -164,20 +168,20 @@ public final class Dispatcher implements RequestHandler {
     }
     long now = clock.nanos();
     long waited = responder.waitedNanos(now);
-    // What takes long waits for its turn until its deadline.
-    if (!kind.takesLong() && !delay.isWorthwhile(waited, now)) {
+    // Long requests may stay queued until their deadline.
+    if (!kind.takesLong() && !delay.shouldRun(waited, now)) {
       refuse(kind, responder, waitedTooLong, waited);
       return null;
     }
     long bytes = RequestSize.of(request);
-    if (!room(kind).enter(bytes)) {
-      delay.turnAway(now);
-      refuse(kind, responder, admission.noRoom(), waited);
+    if (!admissionFor(kind).tryAcquire(bytes)) {
+      delay.recordRejection(now);
+      refuse(kind, responder, admission.rejectionMessage(), waited);
       return null;
     }
     Call call = new Call(this, context, request, responder, kind, bytes, now - waited);
     if (closed) {
-      call.fail(new Refusal(ErrorCode.UNAVAILABLE, "the node is stopping"));
+      call.fail(new RejectedRequestException(ErrorCode.UNAVAILABLE, "the node is stopping"));
     } else if (kind == RequestKind.SCAN) {
       ScanStream stream = new ScanStream(this, call, longThreads);
       streams.add(stream);
@@ -190,7 +194,7 @@ public final class Dispatcher implements RequestHandler {
 
   private void refuse(RequestKind kind, Responder responder, String why, long waitedNanos) {
     listener.refused(kind, ErrorCode.OVERLOADED, waitedNanos);
-    responder.fail(new Refusal(ErrorCode.OVERLOADED, why));
+    responder.fail(new RejectedRequestException(ErrorCode.OVERLOADED, why));
   }
 
   void run(Call call) {
@@ -204,7 +208,7 @@ public final class Dispatcher implements RequestHandler {
       call.begin(now);
       if (call.kind() == RequestKind.WATCH) {
         watches.add(call);
-        if (nothingChanges) {
+        if (watchesEnded) {
           endWatches();
         }
       }
@@ -216,28 +220,28 @@ public final class Dispatcher implements RequestHandler {
 
   private @Nullable KvException refusal(Call call, long now) {
     long waited = call.waitedNanos(now);
-    if (!call.kind().takesLong() && !delay.isWorthwhile(waited, now)) {
-      return new Refusal(ErrorCode.OVERLOADED, waitedTooLong);
+    if (!call.kind().takesLong() && !delay.shouldRun(waited, now)) {
+      return new RejectedRequestException(ErrorCode.OVERLOADED, waitedTooLong);
     }
     return call.abandoned(now);
   }
 
-  /** Returns how many requests are under way, those included that wait for a change. */
+  /** Returns the number of in-flight requests, including watches. */
   public int requestsUnderWay() {
     return admission.requests() + watchAdmission.requests();
   }
 
-  /** Returns about how many bytes the requests under way take. */
+  /** Returns the estimated size of the in-flight requests in bytes, excluding watches. */
   public long bytesUnderWay() {
     return admission.bytes();
   }
 
-  /** Returns how many requests wait for a thread. */
+  /** Returns the number of requests that are waiting for a thread. */
   public int waiting() {
     return threads.waiting() + longThreads.waiting() + watchThreads.waiting();
   }
 
-  /** Returns the calls of the last minutes that took longest, the longest first. */
+  /** Returns the slowest calls of the last few minutes, slowest first. */
   public List<SlowCall> slowest() {
     return slow.longest();
   }
@@ -248,10 +252,10 @@ public final class Dispatcher implements RequestHandler {
   }
 
   /**
-   * Turns away what comes from now on, ends streams, has what was let in carried out and answered,
-   * and ends the threads. Blocks for at most {@code timeout}.
+   * Rejects new requests, ends scans and watches, waits for the admitted requests, and stops the
+   * threads. Blocks for at most {@code timeout}.
    *
-   * @return whether everything was answered in time
+   * @return whether all requests completed in time
    */
   public boolean close(Duration timeout) {
     closed = true;
@@ -270,12 +274,9 @@ public final class Dispatcher implements RequestHandler {
     return awaitIdle(left(timeout, began)) && all;
   }
 
-  /**
-   * Answers those who wait for a change, now and from now on: a listener that drains waits until
-   * all are answered.
-   */
+  /** Fails all current and future watches, which would otherwise keep a listener from draining. */
   public void endWatches() {
-    nothingChanges = true;
+    watchesEnded = true;
     for (Call watch : watches) {
       watch.fail(KvException.notApplied(ErrorCode.UNAVAILABLE, "the node is stopping"));
     }
@@ -286,7 +287,7 @@ public final class Dispatcher implements RequestHandler {
     return left.isNegative() ? Duration.ZERO : left;
   }
 
-  /** Waits for those who are answered by no thread of the models. */
+  /** Waits for asynchronous requests, which hold no thread. */
   private boolean awaitIdle(Duration timeout) {
     if (admission.requests() == 0) {
       return true;
@@ -306,7 +307,7 @@ public final class Dispatcher implements RequestHandler {
     sweep = platform.scheduler().schedule(this::sweep, SWEEP);
   }
 
-  /** Ends streams whose deadline has passed while they waited for their caller. */
+  /** Ends scan streams that timed out or were cancelled while waiting for the client to read. */
   private void sweep() {
     long now = clock.nanos();
     for (ScanStream stream : streams) {
@@ -333,12 +334,12 @@ public final class Dispatcher implements RequestHandler {
     return clock.nanos();
   }
 
-  private Admission room(RequestKind kind) {
+  private Admission admissionFor(RequestKind kind) {
     return kind == RequestKind.WATCH ? watchAdmission : admission;
   }
 
   void left(RequestKind kind, long bytes) {
-    room(kind).leave(bytes);
+    admissionFor(kind).release(bytes);
     if (closed && admission.requests() == 0) {
       idle.complete(null);
     }

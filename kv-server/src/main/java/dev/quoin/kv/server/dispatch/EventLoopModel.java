@@ -3,9 +3,9 @@ package dev.quoin.kv.server.dispatch;
 import java.time.Duration;
 
 /**
- * Runs a request on the thread of the transport that read it: no hand-over, and no queue but the
- * operating system's. For engines that answer from memory and writes that wait for no device; what
- * blocks holds up every connection of that thread.
+ * Runs each request on the transport thread that read it, with no handoff and no queue other than
+ * the socket buffer. Suits requests that never block: one that does stalls every connection of its
+ * thread.
  */
 final class EventLoopModel implements ExecutionModel {
   static final String NAME = "event-loop";

@@ -2,38 +2,38 @@ package dev.quoin.kv.server.dispatch;
 
 import java.time.Duration;
 
-/** On which threads requests are run: a choice of the configuration. Thread-safe. */
+/** Determines which threads run requests. Thread-safe. */
 public interface ExecutionModel {
-  /** Returns the name of the model, as in the configuration. */
+  /** Returns the model's name in the configuration. */
   String name();
 
   /**
-   * Has a task run, here and now or later on another thread. Does not block where it is not run
-   * here. A task that was accepted is run, also when the model is closed meanwhile.
+   * Runs a task on the calling thread, or hands it to another thread without blocking. An accepted
+   * task always runs, even if the model is closed meanwhile.
    *
-   * @param task never throws
-   * @return false if there is no room for it, or the model is closed; it is then not run
+   * @param task must not throw
+   * @return false if the task was rejected because the queue is full or the model is closed
    */
   boolean execute(Runnable task);
 
-  /** As {@link #execute}, for a task that is to wait for a device. */
-  default boolean executeWaiting(Runnable task) {
+  /** Like {@link #execute}, for a task that is known to block on I/O. */
+  default boolean executeBlocking(Runnable task) {
     return execute(task);
   }
 
-  /** Returns whether a task may be several requests. */
-  default boolean takesRuns() {
+  /** Returns whether several requests may be batched into one task. */
+  default boolean allowsBatches() {
     return true;
   }
 
-  /** Returns how many tasks wait for a thread. */
+  /** Returns the number of tasks that are waiting for a thread. */
   int waiting();
 
   /**
-   * Takes no more tasks and ends the threads when they have run the accepted ones. Blocks for at
+   * Rejects new tasks, and stops the threads once they have run the accepted ones. Blocks for at
    * most {@code timeout}.
    *
-   * @return whether all threads have ended
+   * @return whether all threads have stopped
    */
   boolean close(Duration timeout);
 }

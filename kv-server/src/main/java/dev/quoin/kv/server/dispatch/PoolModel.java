@@ -7,16 +7,14 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A fixed number of threads over one bounded queue that all of them share. */
+/** A fixed number of threads that share one bounded queue. */
 final class PoolModel implements ExecutionModel {
   static final String NAME = "pool";
 
-  /** What tells a thread that nothing comes any more. */
+  /** A poison pill: the thread that takes it exits. */
   private record Stop() implements Runnable {
     @Override
-    public void run() {
-      // A thread ends instead of running it.
-    }
+    public void run() {}
   }
 
   private final ArrayBlockingQueue<Runnable> queue;
@@ -45,7 +43,7 @@ final class PoolModel implements ExecutionModel {
       return false;
     }
     if (ended) {
-      runRest();
+      runRemaining();
     }
     return true;
   }
@@ -63,7 +61,7 @@ final class PoolModel implements ExecutionModel {
     }
   }
 
-  /** Nobody interrupts these threads but a task that went wrong; the next one shall not notice. */
+  /** Takes the next task, ignoring any interrupt that a previous task left behind. */
   private Runnable next() {
     while (true) {
       try {
@@ -95,13 +93,13 @@ final class PoolModel implements ExecutionModel {
     }
     if (all) {
       ended = true;
-      runRest();
+      runRemaining();
     }
     return all;
   }
 
-  /** Runs what came in while the last thread ended. */
-  private void runRest() {
+  /** Runs the tasks that were accepted while the last thread was exiting. */
+  private void runRemaining() {
     @Nullable Runnable task = queue.poll();
     while (task != null) {
       task.run();

@@ -62,7 +62,7 @@ public enum RequestKind {
   }
 
   /** Returns whether the kind counts as traffic in the overview and in the list of slow calls. */
-  public boolean isOfEntries() {
+  public boolean isDataRequest() {
     return this == MANY || READS.contains(this) || WRITES.contains(this);
   }
 

@@ -5,51 +5,54 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * Who carries requests out. Thread-safe. It may block and answer before it returns, or return at
- * once and answer later: no thread is held meanwhile.
+ * Executes requests. An implementation may block and respond before it returns, or return
+ * immediately and respond later. Thread-safe.
  */
 public interface RequestService {
   /**
-   * Carries a request out and tells the caller what became of it, once. What this throws is told to
-   * the caller as well.
+   * Executes a request and reports its outcome to {@code caller} once. If this method throws, the
+   * dispatcher reports the exception as the outcome.
    */
   void execute(RequestContext context, Request request, Caller caller);
 
-  /** Returns whether a request of a kind may hold its thread for long here. */
+  /** Returns whether this service may block a thread for long on requests of the given kind. */
   default boolean takesLong(RequestKind kind) {
     return kind.takesLong();
   }
 
-  /** Begins a scan. */
+  /** Starts a scan. */
   Pages scan(RequestContext context, Request.Scan scan);
 
   /**
-   * Who waits for what becomes of a request. Does not block. For any thread; what it is told after
-   * the first time goes nowhere.
+   * Receives the outcome of a request. Methods may be called from any thread and do not block. Only
+   * the first outcome counts.
    */
   interface Caller {
-    /** Is told the answer. */
+    /** Completes the request with a response. */
     void answer(Response response);
 
-    /** Returns from where the request came, or an empty text if that is not known. */
+    /** Returns the client's address, or an empty string if it is unknown. */
     default String client() {
       return "";
     }
 
     /**
-     * Is told of a failure.
+     * Fails the request.
      *
-     * @param failure a {@link dev.quoin.kv.KvException}; whatever else is a defect of this software
+     * @param failure a {@link dev.quoin.kv.KvException}; any other exception is treated as a bug
      */
     void fail(Throwable failure);
   }
 
-  /** The pages of a scan. Holds nothing between two of them. For one thread at a time. */
+  /** The pages of a scan. Holds no resources between pages. For one thread at a time. */
   interface Pages {
-    /** Returns whether there is another page; there always is a first one. */
+    /** Returns whether there is another page. Every scan has at least one. */
     boolean hasNext();
 
-    /** Reads the next page, as {@link #execute}; {@link #hasNext} is right when it is answered. */
+    /**
+     * Reads the next page and reports it like {@link #execute}. {@link #hasNext} is valid once the
+     * page is reported.
+     */
     void next(Caller caller);
   }
 }

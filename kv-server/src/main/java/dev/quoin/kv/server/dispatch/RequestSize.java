@@ -3,21 +3,21 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 
-/** About how much memory a request takes while it is under way. */
+/** Estimates the memory that an in-flight request uses. */
 final class RequestSize {
-  /** What one takes beside its keys and values. */
-  private static final long FIXED = 128;
+  /** The overhead of a request beyond its keys and values. */
+  private static final long OVERHEAD_BYTES = 128;
 
-  /** A page of a scan is never longer than this, whatever is asked for. */
-  private static final int LONGEST_PAGE = 2 << 20;
+  /** An upper bound on the size of a scan page, whatever size is requested. */
+  private static final int MAX_PAGE_BYTES = 2 << 20;
 
   private RequestSize() {}
 
   static long of(Request request) {
     long more =
         RequestType.of(request) == RequestType.SCAN
-            ? Math.min(((Request.Scan) request).scan().pageBytes(), LONGEST_PAGE)
-            : FIXED * RequestType.parts(request).size();
-    return FIXED + request.bytes() + more;
+            ? Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES)
+            : OVERHEAD_BYTES * RequestType.parts(request).size();
+    return OVERHEAD_BYTES + request.bytes() + more;
   }
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan that is answered page by page as fast as the caller reads. Each page is a task of its own,
- * so that long scans take turns; while the caller has no room for a page, none is read and no
- * thread is held.
+ * Streams the pages of a scan as fast as the client reads them. Each page is a separate task, so
+ * that long scans interleave. While the client is not ready, the stream reads no page and holds no
+ * thread.
  */
 final class ScanStream implements RequestService.Caller {
   private final Dispatcher dispatcher;
@@ -18,12 +18,12 @@ final class ScanStream implements RequestService.Caller {
   private final ExecutionModel threads;
 
   /**
-   * Reasons to take a turn that came since the last one; above 0 one is under way or to come. A
-   * turn lasts until its page is read, on whatever thread that ends.
+   * The number of unprocessed wake-ups. While it is positive, a step is running or scheduled. A
+   * step lasts until its page has been read, which may complete on any thread.
    */
-  private final AtomicInteger reasons = new AtomicInteger();
+  private final AtomicInteger wakeUps = new AtomicInteger();
 
-  /** How many reasons the turn under way has seen. */
+  /** The number of wake-ups that the current step has seen. */
   private int seen;
 
   private RequestService.@Nullable Pages pages;
@@ -39,21 +39,21 @@ final class ScanStream implements RequestService.Caller {
     wake();
   }
 
-  /** Has a turn taken soon; for any thread, never blocks. */
+  /** Schedules a step unless one is pending. May be called from any thread; never blocks. */
   void wake() {
-    if (reasons.getAndIncrement() == 0) {
+    if (wakeUps.getAndIncrement() == 0) {
       submit();
     }
   }
 
-  /** Wakes the stream if it is to end though nobody is going to make room for a page. */
+  /** Wakes a cancelled or timed-out stream, because the client may never read again. */
   void wakeIfAbandoned(long nowNanos) {
     if (call.abandoned(nowNanos) != null) {
       wake();
     }
   }
 
-  /** Ends the stream, whatever it does; the reasons then stay above 0, so that nothing happens. */
+  /** Ends the stream. The wake-up count is not reset, so the stream takes no further steps. */
   @Override
   public void fail(Throwable failure) {
     call.fail(failure);
@@ -61,13 +61,15 @@ final class ScanStream implements RequestService.Caller {
   }
 
   private void submit() {
-    if (!threads.execute(this::turn)) {
-      fail(new Refusal(ErrorCode.OVERLOADED, "too many scans and counts wait for a thread"));
+    if (!threads.execute(this::step)) {
+      fail(
+          new RejectedRequestException(
+              ErrorCode.OVERLOADED, "too many scans and counts are waiting for a thread"));
     }
   }
 
-  private void turn() {
-    seen = reasons.get();
+  private void step() {
+    seen = wakeUps.get();
     try {
       long now = dispatcher.nanos();
       KvException abandoned = call.abandoned(now);
@@ -82,27 +84,27 @@ final class ScanStream implements RequestService.Caller {
       } else if (call.responder().isReady()) {
         pages.next(this);
       } else {
-        endTurn();
+        endStep();
       }
     } catch (RuntimeException | Error e) {
       fail(e);
     }
   }
 
-  /** Is told the page of this turn. */
+  /** Receives the page that the current step has read. */
   @Override
   public void answer(Response page) {
     if (pages != null && pages.hasNext()) {
       call.answerPart(page);
-      endTurn();
+      endStep();
     } else {
       call.answer(page);
       dispatcher.ended(this);
     }
   }
 
-  private void endTurn() {
-    if (call.responder().isReady() || reasons.addAndGet(-seen) != 0) {
+  private void endStep() {
+    if (call.responder().isReady() || wakeUps.addAndGet(-seen) != 0) {
       submit();
     }
   }

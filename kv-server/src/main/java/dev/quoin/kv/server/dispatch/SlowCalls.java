@@ -16,15 +16,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that took longest, of the last five to ten minutes. Most calls pay two comparisons for
- * it. Thread-safe.
+ * Tracks the slowest calls of the last five to ten minutes. Recording usually costs two
+ * comparisons. Thread-safe.
  */
 final class SlowCalls {
   static final int KEPT = 20;
 
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** As much of a key as is kept, so that the list stays small whatever keys are like. */
+  /** Longer keys are truncated, to bound the memory used. */
   private static final int KEY_BYTES = 256;
 
   private static final Comparator<SlowCall> LONGEST_FIRST =
@@ -35,24 +35,24 @@ final class SlowCalls {
   private List<SlowCall> current = new ArrayList<>();
   private volatile long beganNanos;
 
-  /** What a call has to exceed to be kept. */
-  private volatile long leastNanos;
+  /** The latency that a call must exceed to be recorded. */
+  private volatile long thresholdNanos;
 
   SlowCalls(Clock clock) {
     this.clock = clock;
     this.beganNanos = clock.nanos();
   }
 
-  /** Takes note of a call that has ended. */
+  /** Records a completed call if it is among the slowest. */
   void ended(
       Request request,
       Responder caller,
       @Nullable ErrorCode failure,
       long tookNanos,
       long nowNanos) {
-    if (tookNanos > leastNanos || nowNanos - beganNanos >= WINDOW_NANOS) {
+    if (tookNanos > thresholdNanos || nowNanos - beganNanos >= WINDOW_NANOS) {
       RequestKind kind = RequestKind.of(request);
-      if (kind.isOfEntries()) {
+      if (kind.isDataRequest()) {
         keep(slow(kind, request, caller, failure, tookNanos), nowNanos);
       }
     }
@@ -74,43 +74,43 @@ final class SlowCalls {
         caller.wire(),
         kind.label(),
         keyspace == null ? "" : keyspace,
-        key == null ? null : beginning(key),
+        key == null ? null : prefix(key),
         failure == null ? "ok" : failure.name().toLowerCase(Locale.ROOT));
   }
 
-  /** A copy, as a key is a part of the buffer that the whole request came in. */
-  private static Bytes beginning(Bytes key) {
+  /** Copies the start of a key, so that the request's whole buffer is not retained. */
+  private static Bytes prefix(Bytes key) {
     int length = Math.min(key.length(), KEY_BYTES);
     return Bytes.copyOf(UnsafeBytes.array(key), UnsafeBytes.offset(key), length);
   }
 
   private synchronized void keep(SlowCall slow, long nowNanos) {
-    turn(nowNanos);
-    if (slow.nanos() <= leastNanos) {
+    rotateWindow(nowNanos);
+    if (slow.nanos() <= thresholdNanos) {
       return;
     }
     current.add(slow);
     if (current.size() > KEPT) {
       current.sort(LONGEST_FIRST);
       current.remove(KEPT);
-      leastNanos = current.get(KEPT - 1).nanos();
+      thresholdNanos = current.get(KEPT - 1).nanos();
     }
   }
 
-  /** Begins a new window when the time of this one is up. */
-  private void turn(long nowNanos) {
+  /** Starts a new window if the current one has ended. */
+  private void rotateWindow(long nowNanos) {
     long passed = nowNanos - beganNanos;
     if (passed >= WINDOW_NANOS) {
       before = passed < 2 * WINDOW_NANOS ? current : List.of();
       current = new ArrayList<>();
       beganNanos = nowNanos;
-      leastNanos = 0;
+      thresholdNanos = 0;
     }
   }
 
-  /** Returns the calls that took longest, the longest first. */
+  /** Returns the slowest calls, slowest first. */
   synchronized List<SlowCall> longest() {
-    turn(clock.nanos());
+    rotateWindow(clock.nanos());
     List<SlowCall> all = new ArrayList<>(before);
     all.addAll(current);
     all.sort(LONGEST_FIRST);

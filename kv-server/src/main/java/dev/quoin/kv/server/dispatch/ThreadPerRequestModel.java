@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A thread for each request, virtual on a JDK that has them (21 and later), up to a number at once.
- * Platform threads are kept for a while to be used again.
+ * Runs each request on its own thread, up to a limit. Uses virtual threads on JDK 21 and later, and
+ * cached platform threads otherwise.
  */
 final class ThreadPerRequestModel implements ExecutionModel {
   static final String NAME = "thread-per-request";
@@ -25,7 +25,7 @@ final class ThreadPerRequestModel implements ExecutionModel {
     this.threads = perTask();
   }
 
-  /** By reflection, as the baseline is JDK 17. */
+  /** Uses reflection, because the code must also run on JDK 17. */
   private static ExecutorService perTask() {
     try {
       return (ExecutorService)
@@ -33,7 +33,7 @@ final class ThreadPerRequestModel implements ExecutionModel {
     } catch (NoSuchMethodException | IllegalAccessException e) {
       return platformThreads();
     } catch (InvocationTargetException e) {
-      throw new IllegalStateException("virtual threads cannot be made", e);
+      throw new IllegalStateException("cannot create the virtual thread executor", e);
     }
   }
 
@@ -53,7 +53,7 @@ final class ThreadPerRequestModel implements ExecutionModel {
   }
 
   @Override
-  public boolean takesRuns() {
+  public boolean allowsBatches() {
     return false;
   }
 
@@ -67,7 +67,7 @@ final class ThreadPerRequestModel implements ExecutionModel {
       threads.execute(() -> run(task));
       return true;
     } catch (RejectedExecutionException e) {
-      // Closed: the caller is told as it is told that there is no room.
+      // The model is closed.
       accepted.decrementAndGet();
       return false;
     }

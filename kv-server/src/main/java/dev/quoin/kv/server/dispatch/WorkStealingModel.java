@@ -6,7 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A fixed number of threads with a queue each, from which idle ones steal. */
+/** A fixed number of threads with one queue each. Idle threads steal from the others' queues. */
 final class WorkStealingModel implements ExecutionModel {
   static final String NAME = "work-stealing";
 
@@ -16,7 +16,7 @@ final class WorkStealingModel implements ExecutionModel {
 
   WorkStealingModel(int threads, int queueLimit) {
     this.queueLimit = queueLimit;
-    // First in, first out: requests are no subtasks of each other.
+    // FIFO mode, because requests are independent tasks.
     this.pool =
         new ForkJoinPool(threads, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
   }
@@ -40,7 +40,7 @@ final class WorkStealingModel implements ExecutionModel {
           });
       return true;
     } catch (RejectedExecutionException e) {
-      // Closed: the caller is told as it is told of a full queue.
+      // The model is closed.
       waiting.decrementAndGet();
       return false;
     }

@@ -1,9 +1,9 @@
 /**
- * What stands between the transports and whatever carries requests out: who is let in, on which
- * threads a request runs, how long it may wait, and how a stream of answers is paced.
+ * Sits between the transports and the service that executes requests: admission control, threading,
+ * load shedding, and flow control for scans.
  *
- * <p>Start at {@link dev.quoin.kv.server.dispatch.Dispatcher}. May use {@code spi.message}, {@code
- * spi.transport}, {@code spi.runtime} and {@code dev.quoin.kv} only.
+ * <p>Start at {@link dev.quoin.kv.server.dispatch.Dispatcher}. May use only {@code spi.message},
+ * {@code spi.transport}, {@code spi.runtime} and {@code dev.quoin.kv}.
  */
 @NullMarked
 package dev.quoin.kv.server.dispatch;

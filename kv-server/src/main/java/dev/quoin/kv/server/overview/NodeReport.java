@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What a node tells others of itself. Immutable.
+ * The status that a node sends to the node that assembles an overview. Immutable.
  *
- * @param facts what it answers {@code Describe}
- * @param replicas how its replicas are doing
- * @param steps what it was asked lately
- * @param slowest which of that took longest
+ * @param facts its {@code Describe} response
+ * @param replicas the status of its replicas
+ * @param steps its recent traffic
+ * @param slowest its slowest recent calls
  */
 record NodeReport(
     Map<String, String> facts,
@@ -42,7 +42,7 @@ record NodeReport(
   }
 
   static NodeReport decode(Bytes bytes) {
-    BinaryReader in = new BinaryReader(bytes, "report of a node");
+    BinaryReader in = new BinaryReader(bytes, "node report");
     in.format(FORMAT);
     Map<String, String> facts = new LinkedHashMap<>();
     for (int left = in.number("facts", 0, in.remaining()); left > 0; left--) {
@@ -66,7 +66,7 @@ record NodeReport(
     return items;
   }
 
-  @SuppressWarnings("EnumOrdinal") // Their order is stable.
+  @SuppressWarnings("EnumOrdinal") // The order of the roles is stable.
   private static void write(BinaryWriter out, ReplicaStatus replica) {
     String leader = replica.leader();
     out.number(replica.group())
@@ -102,11 +102,11 @@ record NodeReport(
   }
 
   private static void write(BinaryWriter out, Step step) {
-    RequestTotals asked = step.asked();
+    RequestTotals requests = step.requests();
     out.number(step.number()).number(step.nanos());
-    out.number(asked.reads()).number(asked.writes()).number(asked.failures());
-    out.number(asked.buckets().size());
-    asked.buckets().forEach(out::number);
+    out.number(requests.reads()).number(requests.writes()).number(requests.failures());
+    out.number(requests.buckets().size());
+    requests.buckets().forEach(out::number);
   }
 
   private static Step step(BinaryReader in) {

@@ -29,24 +29,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@link Request.GetOverview}, and leaves all else to who carries requests out. In a
- * cluster each node is asked how it is doing, so that any of them can tell of all. Thread-safe.
+ * Executes {@link Request.GetOverview} and delegates all other requests. In a cluster it collects a
+ * report from every node, so any node can describe the whole cluster. Thread-safe.
  */
 public final class Overviews implements RequestService, AutoCloseable {
-  /** How long another node may take; one that is well takes no time. */
+  /** How long to wait for another node's report. A healthy node responds almost immediately. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final int SLOWEST = 20;
 
   /**
-   * What is known of the node itself.
+   * The sources of the local node's report.
    *
-   * @param name its name
-   * @param facts what it answers {@code Describe}
-   * @param endpoints where it listens, by the name of the wire
-   * @param counts what its metrics have counted
-   * @param slowest its calls that took longest
-   * @param cluster its part in a cluster, or null if it is a store of its own
+   * @param name the node's name
+   * @param facts its {@code Describe} response
+   * @param endpoints its client endpoints, by transport name
+   * @param counts its request counters
+   * @param slowest its slowest recent calls
+   * @param cluster its cluster, or null for a standalone node
    */
   public record Self(
       String name,
@@ -71,13 +71,13 @@ public final class Overviews implements RequestService, AutoCloseable {
   }
 
   /**
-   * Begins to keep what the metrics count, and to answer other nodes.
+   * Starts sampling the request counters and serving reports to other nodes.
    *
-   * @param requests carries out all other requests
+   * @param requests executes all other requests
    */
   public static Overviews start(RequestService requests, Self self, Platform platform) {
     Overviews overviews = new Overviews(requests, self, platform);
-    overviews.traffic.count();
+    overviews.traffic.sample();
     Cluster cluster = self.cluster();
     if (cluster != null) {
       cluster.reports(() -> overviews.report().encode());
@@ -110,21 +110,21 @@ public final class Overviews implements RequestService, AutoCloseable {
     }
     Cluster cluster = self.cluster();
     if (cluster == null) {
-      caller.answer(new Response.Told(alone()));
+      caller.answer(new Response.Told(standaloneOverview()));
       return;
     }
     CatalogState catalog = cluster.catalog();
     ShardMap map = cluster.shardMap();
-    Map<String, CompletableFuture<Answer>> asked = new TreeMap<>();
+    Map<String, CompletableFuture<Fetched>> pending = new TreeMap<>();
     for (String node : map.nodes().keySet()) {
-      asked.put(node, node.equals(self.name()) ? own() : ask(cluster, node));
+      pending.put(node, node.equals(self.name()) ? localReport() : fetchReport(cluster, node));
     }
     var unused =
-        CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
             .thenRunAsync(
                 () -> {
-                  Map<String, Answer> answers = new TreeMap<>();
-                  asked.forEach((node, answer) -> answers.put(node, answer.join()));
+                  Map<String, Fetched> answers = new TreeMap<>();
+                  pending.forEach((node, answer) -> answers.put(node, answer.join()));
                   caller.answer(new Response.Told(overview(map, catalog, answers)));
                 },
                 platform.scheduler()::execute)
@@ -135,19 +135,19 @@ public final class Overviews implements RequestService, AutoCloseable {
                 });
   }
 
-  /** What a node has said, or why it has not. */
-  private record Answer(@Nullable NodeReport report, String failure) {}
+  /** A node's report, or the reason why it could not be fetched. */
+  private record Fetched(@Nullable NodeReport report, String failure) {}
 
-  private CompletableFuture<Answer> own() {
-    return CompletableFuture.completedFuture(new Answer(report(), ""));
+  private CompletableFuture<Fetched> localReport() {
+    return CompletableFuture.completedFuture(new Fetched(report(), ""));
   }
 
-  private CompletableFuture<Answer> ask(Cluster cluster, String node) {
+  private CompletableFuture<Fetched> fetchReport(Cluster cluster, String node) {
     long deadline = platform.clock().nanos() + TIMEOUT.toNanos();
-    CompletableFuture<Bytes> asked = cluster.report(node, deadline);
-    return asked
-        .thenApply(bytes -> new Answer(NodeReport.decode(bytes), ""))
-        .exceptionally(failure -> new Answer(null, reason(failure)));
+    CompletableFuture<Bytes> pending = cluster.report(node, deadline);
+    return pending
+        .thenApply(bytes -> new Fetched(NodeReport.decode(bytes), ""))
+        .exceptionally(failure -> new Fetched(null, reason(failure)));
   }
 
   private static String reason(Throwable failure) {
@@ -155,14 +155,14 @@ public final class Overviews implements RequestService, AutoCloseable {
     return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
-  private Overview alone() {
+  private Overview standaloneOverview() {
     NodeReport report = report();
     ShardMap.Node node = new ShardMap.Node(self.name(), self.endpoints().get());
     ShardMap map = new ShardMap("", 0, Map.of(node.name(), node), Map.of(), Map.of());
-    return overview(map, CatalogState.EMPTY, Map.of(node.name(), new Answer(report, "")));
+    return overview(map, CatalogState.EMPTY, Map.of(node.name(), new Fetched(report, "")));
   }
 
-  private Overview overview(ShardMap map, CatalogState catalog, Map<String, Answer> answers) {
+  private Overview overview(ShardMap map, CatalogState catalog, Map<String, Fetched> answers) {
     Map<String, Optional<List<ReplicaStatus>>> replicas = new TreeMap<>();
     List<Overview.Node> nodes = new ArrayList<>();
     List<List<TrafficLog.Step>> steps = new ArrayList<>();
@@ -176,8 +176,9 @@ public final class Overviews implements RequestService, AutoCloseable {
             nodes.add(new Overview.Node(name, state, answer.failure(), Map.of(), null));
             return;
           }
-          List<Overview.Traffic> its = sum.of(List.of(report.steps()));
-          Overview.Traffic latest = its.isEmpty() ? null : its.get(its.size() - 1);
+          List<Overview.Traffic> nodeTraffic = sum.of(List.of(report.steps()));
+          Overview.Traffic latest =
+              nodeTraffic.isEmpty() ? null : nodeTraffic.get(nodeTraffic.size() - 1);
           nodes.add(new Overview.Node(name, state, "", report.facts(), latest));
           steps.add(report.steps());
           report.slowest().forEach(call -> slowest.add(call.at(name)));
@@ -202,7 +203,7 @@ public final class Overviews implements RequestService, AutoCloseable {
     };
   }
 
-  /** Keeps nothing any more. */
+  /** Stops sampling. */
   @Override
   public void close() {
     traffic.close();

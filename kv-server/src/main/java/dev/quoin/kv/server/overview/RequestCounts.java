@@ -3,14 +3,14 @@ package dev.quoin.kv.server.overview;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the metrics of a node have counted. Thread-safe. */
+/** A node's request counters. Thread-safe. */
 public interface RequestCounts {
-  /** Has requests counted from now on: a node of which nobody wants to know pays nothing. */
+  /** Enables counting, which is off at first so that an unmonitored node does not pay for it. */
   void begin();
 
-  /** Returns what clients have asked so far, or null while nothing is counted. */
+  /** Returns the totals so far, or null if counting is not enabled. */
   @Nullable RequestTotals totals();
 
-  /** Returns the bounds of the buckets of {@link RequestTotals}. */
+  /** Returns the upper bounds of the latency buckets in {@link RequestTotals}. */
   List<Long> boundNanos();
 }

@@ -4,20 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What clients have asked of the entries of a node, as its metrics count it. Immutable.
+ * Counts of the data requests that a node has received. Immutable.
  *
- * @param reads how many reads there were
- * @param writes how many writes
- * @param failures how many requests failed or were turned away
- * @param buckets how many requests took how long: one number for each bound, and one for the rest
+ * @param reads the number of reads
+ * @param writes the number of writes
+ * @param failures the number of failed or rejected requests
+ * @param buckets a latency histogram: one count per bound, and one for slower requests
  */
 public record RequestTotals(long reads, long writes, long failures, List<Long> buckets) {
-  /** Keeps a copy. */
+  /** Copies the buckets. */
   public RequestTotals {
     buckets = List.copyOf(buckets);
   }
 
-  /** Returns what was added since earlier totals. */
+  /** Returns the difference between these totals and earlier ones. */
   RequestTotals since(RequestTotals earlier) {
     List<Long> added = new ArrayList<>(buckets.size());
     for (int i = 0; i < buckets.size(); i++) {

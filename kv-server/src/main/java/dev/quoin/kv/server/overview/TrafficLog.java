@@ -10,82 +10,77 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node was asked in the last minutes, in steps: the differences of what its metrics count.
- * Steps are numbered by the time of day, so that those of several nodes can be added up.
- * Thread-safe.
+ * A node's traffic in the last minutes, as the change of its request counters per time step. Steps
+ * are numbered by wall-clock time, so that those of several nodes can be summed. Thread-safe.
  */
 final class TrafficLog implements AutoCloseable {
   static final long STEP_MILLIS = 2_000;
 
-  /** Five minutes. */
-  static final int KEPT = 150;
+  /** Five minutes of steps. */
+  static final int MAX_STEPS = 150;
 
   /**
-   * One step.
+   * The traffic of one step.
    *
-   * @param number its end in steps since 1970
-   * @param nanos over how long it was counted: longer where the node was late
-   * @param asked what was asked meanwhile
+   * @param number the step's end, in steps since the epoch
+   * @param nanos the time that {@code requests} covers, which exceeds a step if the sample was late
+   * @param requests the requests counted in that time
    */
-  record Step(long number, long nanos, RequestTotals asked) {}
+  record Step(long number, long nanos, RequestTotals requests) {}
 
-  /** What was counted last. */
-  private record Count(long number, long atNanos, RequestTotals totals) {}
+  /** A reading of the counters. */
+  private record Sample(long number, long atNanos, RequestTotals totals) {}
 
   private final Platform platform;
   private final Supplier<@Nullable RequestTotals> metrics;
   private final Deque<Step> steps = new ArrayDeque<>();
-  private @Nullable Count last;
+  private @Nullable Sample last;
   private @Nullable Cancellable next;
   private boolean closed;
 
-  /**
-   * Makes an empty log.
-   *
-   * @param metrics returns null while nothing is counted
-   */
+  /** Creates an empty log. {@code metrics} returns null while counting is disabled. */
   TrafficLog(Platform platform, Supplier<@Nullable RequestTotals> metrics) {
     this.platform = platform;
     this.metrics = metrics;
   }
 
-  /** Counts now, and at the end of each step from then on. */
-  synchronized void count() {
+  /** Samples the counters now, and then at the end of every step. */
+  synchronized void sample() {
     if (closed) {
       return;
     }
     long wallMillis = platform.clock().wallMillis();
     RequestTotals totals = metrics.get();
     if (totals != null) {
-      add(new Count(wallMillis / STEP_MILLIS, platform.clock().nanos(), totals));
+      add(new Sample(wallMillis / STEP_MILLIS, platform.clock().nanos(), totals));
     }
     Duration untilNext = Duration.ofMillis(STEP_MILLIS - wallMillis % STEP_MILLIS);
-    next = platform.scheduler().schedule(this::count, untilNext);
+    next = platform.scheduler().schedule(this::sample, untilNext);
   }
 
-  private void add(Count now) {
-    Count before = last;
+  private void add(Sample now) {
+    Sample before = last;
     if (before != null && now.number() == before.number()) {
       return;
     }
     last = now;
     if (before == null || now.number() < before.number()) {
-      // The time of day was set back.
+      // This is the first sample, or the wall clock was set back.
       steps.clear();
       return;
     }
     long nanos = now.atNanos() - before.atNanos();
-    RequestTotals asked = now.totals().since(before.totals());
-    long first = Math.max(before.number(), now.number() - KEPT) + 1;
+    RequestTotals requests = now.totals().since(before.totals());
+    long first = Math.max(before.number(), now.number() - MAX_STEPS) + 1;
     for (long number = first; number <= now.number(); number++) {
-      steps.add(new Step(number, nanos, asked));
+      steps.add(new Step(number, nanos, requests));
     }
-    while (steps.size() > KEPT) {
+    while (steps.size() > MAX_STEPS) {
       steps.remove();
     }
   }
 
-  /** Returns the steps, the oldest first. */
+  /** Returns the steps, oldest first. */
   synchronized List<Step> steps() {
     return List.copyOf(steps);
   }

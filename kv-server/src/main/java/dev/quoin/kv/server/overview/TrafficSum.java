@@ -8,24 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Adds up what several nodes were asked.
- *
- * @param boundNanos the bounds of the buckets
- */
+/** Sums the traffic of several nodes, given the upper bounds of the latency buckets. */
 record TrafficSum(List<Long> boundNanos) {
-  /** By how many steps a node may be behind for the others to be shown only as far as it is. */
-  private static final int TIMEOUT = 3;
+  /** The sum waits for a lagging node's steps unless it is more than this many behind. */
+  private static final int MAX_LAG_STEPS = 3;
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** Returns the sum of each step that all nodes have, the oldest first. */
+  /** Returns the sum of each step, oldest first, up to the last that all nodes have reported. */
   List<Traffic> of(Collection<List<Step>> nodes) {
     long newest = nodes.stream().mapToLong(TrafficSum::last).max().orElse(0);
     long end =
         nodes.stream()
             .mapToLong(TrafficSum::last)
-            .filter(last -> newest - last <= TIMEOUT)
+            .filter(last -> newest - last <= MAX_LAG_STEPS)
             .min()
             .orElse(0);
     Map<Long, List<Step>> byNumber = new TreeMap<>();
@@ -50,13 +46,13 @@ record TrafficSum(List<Long> boundNanos) {
     long[] buckets = new long[boundNanos.size() + 1];
     for (Step step : steps) {
       double seconds = step.nanos() / NANOS_PER_SECOND;
-      reads += step.asked().reads() / seconds;
-      writes += step.asked().writes() / seconds;
-      failures += step.asked().failures() / seconds;
-      // A node of another release may have others.
-      List<Long> its = step.asked().buckets();
-      for (int i = 0; i < Math.min(buckets.length, its.size()); i++) {
-        buckets[i] += its.get(i);
+      reads += step.requests().reads() / seconds;
+      writes += step.requests().writes() / seconds;
+      failures += step.requests().failures() / seconds;
+      // A node of another release may have a different number of buckets.
+      List<Long> stepBuckets = step.requests().buckets();
+      for (int i = 0; i < Math.min(buckets.length, stepBuckets.size()); i++) {
+        buckets[i] += stepBuckets.get(i);
       }
     }
     return new Traffic(
@@ -68,7 +64,7 @@ record TrafficSum(List<Long> boundNanos) {
         quantile(buckets, 0.99));
   }
 
-  /** As histogram_quantile of Prometheus: even within a bucket, and no more than the last bound. */
+  /** Like Prometheus's histogram_quantile: linear within a bucket, capped at the last bound. */
   private long quantile(long[] buckets, double share) {
     long all = 0;
     for (long count : buckets) {

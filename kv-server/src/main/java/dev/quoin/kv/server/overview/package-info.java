@@ -1,6 +1,5 @@
 /**
- * How a node, and the whole cluster it is in, is doing: for people, and for programs that look
- * after them.
+ * Reports the state and traffic of a node and its cluster to operators and monitoring tools.
  *
  * <p>Start at {@link dev.quoin.kv.server.overview.Overviews}. May use {@code server.dispatch},
  * kv-consensus and kv-spi.

@@ -122,7 +122,7 @@ class TokensTest {
       assertThat(refusal(all, token)).isEqualTo("taken as ann");
     }
     for (String token : List.of(byRsa, byEdwards, bySecret)) {
-      assertThat(refusal(curveOnly, token)).contains("is not signed with a key of this node");
+      assertThat(refusal(curveOnly, token)).contains("is not signed with a trusted key");
     }
     String longer = token(rsa.getPrivateKey(), AlgorithmIdentifiers.RSA_USING_SHA512, c -> {});
     assertThat(refusal(all, longer)).contains("expected: RS256, ES256, EdDSA or HS256");
@@ -168,12 +168,12 @@ class TokensTest {
     JsonWebKey secret = OctJwkGenerator.generateJwk(256);
     Tokens tokens = tokens(publicKeys(secret));
     assertThat(refusal(tokens, signed(secret, c -> c.setAudience("others"))))
-        .contains("is for somebody else (expected: aud = quoin)");
+        .contains("has a wrong or missing audience (expected: aud = quoin)");
     assertThat(refusal(tokens, signed(secret, c -> c.unsetClaim("aud")))).contains("aud = quoin");
     assertThat(refusal(tokens, signed(secret, c -> c.setIssuer("them")))).contains("iss = us");
     assertThat(refusal(tokens, signed(secret, c -> c.unsetClaim("iss")))).contains("iss = us");
     assertThat(refusal(tokens, signed(secret, c -> c.setExpirationTimeMinutesInTheFuture(-1))))
-        .contains("is over");
+        .contains("has expired");
     assertThat(refusal(tokens, signed(secret, c -> c.setNotBeforeMinutesInThePast(-2))))
         .contains("is not valid yet");
     for (String claim : List.of("exp", "sub")) {
@@ -194,7 +194,7 @@ class TokensTest {
     JsonWebKey first = OctJwkGenerator.generateJwk(256);
     JsonWebKey second = OctJwkGenerator.generateJwk(256);
     Tokens tokens = tokens(publicKeys(first));
-    KnownUser ann = tokens.check(signed(first, c -> {}));
+    AuthenticatedUser ann = tokens.check(signed(first, c -> {}));
     Platform platform = Platform.system();
     assertThat(ann.rights(new AccountTable(List.of()), platform.clock())).isNotNull();
 
@@ -216,7 +216,7 @@ class TokensTest {
     String weak = publicKeys(OctJwkGenerator.generateJwk(128));
     for (String content : Arrays.asList("{\"keys\":[]}", "\n", weak, null)) {
       Tokens tokens = tokens(publicKeys(key));
-      KnownUser connected = tokens.check(token);
+      AuthenticatedUser connected = tokens.check(token);
       if (content == null) {
         Files.delete(file());
       } else {
@@ -256,7 +256,7 @@ class TokensTest {
       assertThatThrownBy(() -> tokens(content))
           .as(content)
           .isInstanceOf(KvException.class)
-          .hasMessageContaining("expected: a JWKS file or a public key in PEM");
+          .hasMessageContaining("expected: a JWKS file or a PEM public key");
     }
   }
 

@@ -81,7 +81,7 @@ final class TransactionAccessTest {
     Path file = directory.resolve("audit.log");
     try (AuditLog log =
         AuditLog.open(new SecurityConfig.Audit(file, false, 1 << 20, 1), Platform.system())) {
-      Responder watched = log.watch(request, new FakeResponder());
+      Responder watched = log.auditIfNeeded(request, new FakeResponder());
       if (answer instanceof Response.Failed failed) {
         watched.fail(failed.toException());
       } else {

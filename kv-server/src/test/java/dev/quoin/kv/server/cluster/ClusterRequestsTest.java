@@ -97,7 +97,7 @@ class ClusterRequestsTest {
             KvException.class,
             () -> early.scan(World.PLAIN, new Request.Scan("k", dev.quoin.kv.Scan.all(), 1)));
     assertThat(refused.isRetryable()).isTrue();
-    assertThat(refused).hasMessageContaining("n1 knows of no cluster yet");
+    assertThat(refused).hasMessageContaining("n1 has not joined a cluster yet");
   }
 
   @Test
@@ -157,7 +157,7 @@ class ClusterRequestsTest {
     Request remove = new Request.DeleteRange("default", KeyRange.all());
     KvException partly = world.refusal(World.PLAIN, remove);
     assertThat(partly.outcome()).isEqualTo(Outcome.IN_DOUBT);
-    assertThat(partly).hasMessage("no leader; on 3 of 4 shards it has happened");
+    assertThat(partly).hasMessage("no leader; the write was applied on 3 of 4 shards");
     world
         .cluster
         .shards

@@ -77,9 +77,9 @@ class ClusterWatchesTest {
   }
 
   private Told ask() {
-    Told told = new Told();
-    world.requests.execute(World.PLAIN, watch("default", token.encode()), told);
-    return told;
+    Told reported = new Told();
+    world.requests.execute(World.PLAIN, watch("default", token.encode()), reported);
+    return reported;
   }
 
   private List<FakeShard> shards() {
@@ -92,27 +92,27 @@ class ClusterWatchesTest {
 
   @Test
   void theFirstShardThatHasSomethingIsTold() {
-    Told told = ask();
-    assertThat(told.response).isNull();
+    Told reported = ask();
+    assertThat(reported.response).isNull();
     FakeShard second = shards().get(1);
     waiting(second).complete(part(second, 101));
-    assertThat(told.response)
+    assertThat(reported.response)
         .isEqualTo(new Response.Changes(token.keyspace(), List.of(part(second, 101))));
     assertThat(waiting(shards().get(0))).isCancelled();
-    assertThat(token.after((Response.Changes) told.response).positions().index(second.group()))
+    assertThat(token.after((Response.Changes) reported.response).positions().index(second.group()))
         .isEqualTo(101);
   }
 
   @Test
   void aShardWithoutAReplicaKeepsNobodyFromTheOthers() {
-    Told told = ask();
+    Told reported = ask();
     waiting(shards().get(0))
         .completeExceptionally(KvException.notApplied(ErrorCode.UNAVAILABLE, "away"));
-    assertThat(told.failure).isNull();
+    assertThat(reported.failure).isNull();
     for (FakeShard shard : shards().subList(1, 4)) {
       waiting(shard).complete(new Part(shard.group(), 105, List.of()));
     }
-    assertThat(((Response.Changes) told.response).parts()).hasSize(3);
+    assertThat(((Response.Changes) reported.response).parts()).hasSize(3);
     world.cluster.shards.values().forEach(shard -> shard.changes.remove(BEGIN));
     Told alone = ask();
     shards()
@@ -125,10 +125,10 @@ class ClusterWatchesTest {
 
   @Test
   void historyThatIsGoneEndsIt() {
-    Told told = ask();
+    Told reported = ask();
     waiting(shards().get(2))
         .completeExceptionally(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
-    assertThat(told.failure).hasMessage("gone");
+    assertThat(reported.failure).hasMessage("gone");
   }
 
   @Test

@@ -72,9 +72,9 @@ class UnknownKeyspacesTest {
 
   @Test
   void thereAreOnlySoMany() {
-    int made = 0;
+    int creation = 0;
     while (world.cluster.shardMap().keyspaces().size() < World.KEYSPACE_LIMIT) {
-      world.call(World.put("k" + made++, "a", "1"));
+      world.call(World.put("k" + creation++, "a", "1"));
     }
     KvException refused = world.refusal(World.PLAIN, World.put("another", "a", "1"));
     assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);

@@ -64,20 +64,20 @@ class ClusterConfigTest {
       delimiter = '|',
       textBlock =
           """
-          n1 | quoin.store.durability = buffered | quoin.store.durability: buffered (expected: sync, as most nodes of a cluster sync a write before it is answered)
+          n1 | quoin.store.durability = buffered | quoin.store.durability: buffered (expected: sync, because a cluster always syncs a write on a majority before acknowledging it)
           n1 | quoin.cluster.founders.n4 = here  | quoin.cluster.founders.n4: here (expected: host:port, such as localhost:7400)
-          n1 | quoin.cluster.founders.n4 = "a:0" | quoin.cluster.founders.n4: a:0 (expected: host:port with a port that the other nodes can know)
-          n1 | quoin.cluster.founders."a b" = "a:3" | quoin.cluster.founders: a b (expected: 1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . or -)
-          n1 | quoin.cluster.heartbeat = 2s      | quoin.cluster.heartbeat: 2s (expected: a time from 10 ms to 1000 ms)
-          n1 | quoin.cluster.pears = 2           | there is no setting quoin.cluster.pears (did you mean quoin.cluster.peer?)
-          n1 | quoin.cluster.peer.prot = 2       | there is no setting quoin.cluster.peer.prot
-          n1 | quoin.node.cluster-id = "a b"     | quoin.node.cluster-id: a b (expected: 1 to 64 of
-          n4 | quoin.cluster.shards = 3          | quoin.cluster.peer: no endpoint (expected: where n4 listens to the other nodes, as it is none of the founders n1, n2, n3)
-          n4 | quoin.cluster.peer.endpoint = "0.0.0.0:1" | quoin.cluster: no host (expected: the host by which others reach n4)
+          n1 | quoin.cluster.founders.n4 = "a:0" | quoin.cluster.founders.n4: a:0 (expected: host:port with a port other than 0)
+          n1 | quoin.cluster.founders."a b" = "a:3" | quoin.cluster.founders: a b (expected: 1 to 64 letters, digits, '.', '_' or '-', not starting with '.' or '-')
+          n1 | quoin.cluster.heartbeat = 2s      | quoin.cluster.heartbeat: 2s (expected: a duration from 10 ms to 1000 ms)
+          n1 | quoin.cluster.pears = 2           | unknown setting quoin.cluster.pears (did you mean quoin.cluster.peer?)
+          n1 | quoin.cluster.peer.prot = 2       | unknown setting quoin.cluster.peer.prot
+          n1 | quoin.node.cluster-id = "a b"     | quoin.node.cluster-id: a b (expected: 1 to 64 letters
+          n4 | quoin.cluster.shards = 3          | quoin.cluster.peer: no endpoint (expected: a peer endpoint for n4, which is not among the founders n1, n2, n3)
+          n4 | quoin.cluster.peer.endpoint = "0.0.0.0:1" | quoin.cluster: no host (expected: the host name or address at which other nodes reach n4)
           """)
   void whatMakesNoSenseIsRefused(String node, String more, String message) {
-    KvException refusal = catchThrowableOfType(KvException.class, () -> parse(node, more));
-    assertThat(refusal).hasMessageContaining(message);
-    assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    KvException invalid = catchThrowableOfType(KvException.class, () -> parse(node, more));
+    assertThat(invalid).hasMessageContaining(message);
+    assertThat(invalid.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 }

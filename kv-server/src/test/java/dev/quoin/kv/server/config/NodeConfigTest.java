@@ -28,11 +28,11 @@ class NodeConfigTest {
     return NodeConfig.parse(text, "node.conf", Map.of());
   }
 
-  private static KvException refusal(String text) {
-    KvException refusal = catchThrowableOfType(KvException.class, () -> parse(text));
-    assertThat(refusal).as("%s is refused", text).isNotNull();
-    assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    return refusal;
+  private static KvException invalid(String text) {
+    KvException invalid = catchThrowableOfType(KvException.class, () -> parse(text));
+    assertThat(invalid).as("%s is refused", text).isNotNull();
+    assertThat(invalid.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    return invalid;
   }
 
   @Test
@@ -120,10 +120,10 @@ class NodeConfigTest {
       delimiter = '|',
       textBlock =
           """
-          quoin.dispatch.modle = pool  | node.conf: 1: there is no setting quoin.dispatch.modle (did you mean quoin.dispatch.model?)
-          quoin.dispach.model = pool   | node.conf: 1: there is no setting quoin.dispach (did you mean quoin.dispatch?)
-          quoin.store.colour = red     | node.conf: 1: there is no setting quoin.store.colour (expected: one of data, durability, engine, keyspaces, settings, value-limit)
-          quoin.listeners.a.prot = 1   | node.conf: 1: there is no setting quoin.listeners.a.prot (expected: one of endpoint, handshake-timeout, max-connections, max-frame, settings, tls, transport, write-stall-timeout)
+          quoin.dispatch.modle = pool  | node.conf: 1: unknown setting quoin.dispatch.modle (did you mean quoin.dispatch.model?)
+          quoin.dispach.model = pool   | node.conf: 1: unknown setting quoin.dispach (did you mean quoin.dispatch?)
+          quoin.store.colour = red     | node.conf: 1: unknown setting quoin.store.colour (expected: one of data, durability, engine, keyspaces, settings, value-limit)
+          quoin.listeners.a.prot = 1   | node.conf: 1: unknown setting quoin.listeners.a.prot (expected: one of endpoint, handshake-timeout, max-connections, max-frame, settings, tls, transport, write-stall-timeout)
           quoin.dispatch.queue = many  | node.conf: 1: quoin.dispatch.queue: many (expected: a number from 1 to 1048576)
           quoin.dispatch.queue = 0     | node.conf: 1: quoin.dispatch.queue: 0 (expected: a number from 1 to 1048576)
           quoin.dispatch.threads = few | node.conf: 1: quoin.dispatch.threads: few (expected: auto or a number from 1 to 4096)
@@ -132,17 +132,17 @@ class NodeConfigTest {
           quoin.dispatch = 7           | node.conf: 1: quoin.dispatch: 7 (expected: a block)
           quoin.store.durability = on  | node.conf: 1: quoin.store.durability: on (expected: one of auto, none, buffered, sync)
           quoin.store.value-limit = 1G | node.conf: 1: quoin.store.value-limit: 1G (expected: a size from 1 bytes to 16 MiB)
-          quoin.store.engine = ""      | node.conf: 1: quoin.store.engine:  (expected: a text that is not empty)
-          quoin.shutdown.patience = -1 | node.conf: 1: quoin.shutdown.patience: -1 (expected: a time such as 10s, more than 0)
-          quoin.sessions.idle = soon   | node.conf: 1: quoin.sessions.idle: soon (expected: a time such as 10s, more than 0)
+          quoin.store.engine = ""      | node.conf: 1: quoin.store.engine:  (expected: a non-empty string)
+          quoin.shutdown.patience = -1 | node.conf: 1: quoin.shutdown.patience: -1 (expected: a positive duration, such as 10s)
+          quoin.sessions.idle = soon   | node.conf: 1: quoin.sessions.idle: soon (expected: a positive duration, such as 10s)
           quoin.limits.bytes = 1 MiB   | node.conf: 1: quoin.limits.bytes: 1 MiB (expected: a size from 20 MiB to 1099511627775 bytes)
-          quoin.listeners = 5          | quoin.listeners: no block (expected: a block for each listener)
+          quoin.listeners = 5          | quoin.listeners must be a block that contains one block per listener
           quoin.listeners.main.endpoint = here | node.conf: 1: quoin.listeners.main.endpoint: here (expected: host:port, such as localhost:7400)
-          quoin.store.settings.a.b = 1 | node.conf: 1: quoin.store.settings.a: {b=1} (expected: a text)
-          qoin.node.name = x           | node.conf: 1: qoin (expected: a block quoin { … })
+          quoin.store.settings.a.b = 1 | node.conf: 1: quoin.store.settings.a: {b=1} (expected: a string)
+          qoin.node.name = x           | node.conf: 1: unknown top-level key qoin; settings belong in the block quoin { … }
           """)
   void whatIsNotUnderstoodIsRefusedWithItsPlace(String text, String message) {
-    assertThat(refusal(text)).hasMessage(message);
+    assertThat(invalid(text)).hasMessage(message);
   }
 
   @Test
@@ -158,7 +158,8 @@ class NodeConfigTest {
             () -> NodeConfig.parse("", "x", Map.of("QUOIN_DISPATCH_QUEUE", "lots")));
     assertThat(fromEnvironment)
         .hasMessage(
-            "variable QUOIN_DISPATCH_QUEUE: quoin.dispatch.queue: lots (expected: a number from 1 to 1048576)");
+            "variable QUOIN_DISPATCH_QUEUE: quoin.dispatch.queue: lots (expected: a number from 1"
+                + " to 1048576)");
   }
 
   @Test
@@ -167,8 +168,8 @@ class NodeConfigTest {
     KvException gone =
         catchThrowableOfType(KvException.class, () -> NodeConfig.read(missing, Map.of()));
     assertThat(gone).hasMessageContaining("missing.conf cannot be read");
-    assertThat(refusal("quoin {")).hasMessageContaining("malformed");
-    assertThat(refusal("quoin.node.name = ${NOWHERE}")).hasMessageContaining("NOWHERE");
+    assertThat(invalid("quoin {")).hasMessageContaining("malformed");
+    assertThat(invalid("quoin.node.name = ${NOWHERE}")).hasMessageContaining("NOWHERE");
     Path broken = directory.resolve("broken.conf");
     Files.writeString(broken, "quoin {\n\n = 3 }");
     KvException malformed =
@@ -186,10 +187,10 @@ class NodeConfigTest {
     }
     Files.write(file, ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE));
     assertThat(catchThrowableOfType(KvException.class, () -> NodeConfig.read(file, Map.of())))
-        .hasMessageContaining("node.conf has UTF-16 (expected: UTF-8 and line feeds; save it so)");
+        .hasMessageContaining("node.conf uses UTF-16; save it as UTF-8 with LF line endings");
     Files.writeString(file, ("# a node\n" + text).replace('\n', '\r'));
     assertThat(catchThrowableOfType(KvException.class, () -> NodeConfig.read(file, Map.of())))
-        .hasMessageContaining("node.conf has carriage returns for line ends");
+        .hasMessageContaining("node.conf uses CR line endings");
     Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
     assertThat(catchThrowableOfType(KvException.class, () -> NodeConfig.read(file, Map.of())))
         .hasMessageContaining("node.conf:3: quoin.store.data")
@@ -200,13 +201,14 @@ class NodeConfigTest {
   void whatStandsBesideOurBlockMayBeForAnotherProgram() {
     String text = "quoin.node.name = a\nother.directory = ${user.home}/other\ncoin = 1";
     assertThat(parse(text).name()).isEqualTo("a");
-    assertThat(refusal(text + "\nqoin.node.name = b"))
-        .hasMessage("node.conf: 4: qoin (expected: a block quoin { … })");
+    assertThat(invalid(text + "\nqoin.node.name = b"))
+        .hasMessage(
+            "node.conf: 4: unknown top-level key qoin; settings belong in the block quoin { … }");
   }
 
   @Test
   void aNodeWithAPeerEndpointHasFounders() {
-    assertThat(refusal("quoin.cluster.peer.endpoint = \"a:1\""))
-        .hasMessageContaining("quoin.cluster.peer.endpoint: a:1 (expected: it beside");
+    assertThat(invalid("quoin.cluster.peer.endpoint = \"a:1\""))
+        .hasMessageContaining("quoin.cluster.peer.endpoint: a:1 (expected: no value unless");
   }
 }

@@ -63,18 +63,18 @@ class ValueFileTest {
 
   @Test
   void mistakesAreNamedWithoutTheContent() throws IOException {
-    refused(Map.of(PASSWORD_FILE, file("sesame"), PASSWORD, "sesame"), "are both set");
-    refused(Map.of(PASSWORD_FILE, "sesame"), "does not exist");
-    refused(Map.of(PASSWORD_FILE, ""), "empty");
-    refused(Map.of(PASSWORD_FILE, directory.toString()), PASSWORD_FILE);
-    refused(Map.of(PASSWORD_FILE, file("\n")), "is empty");
-    refused(Map.of(PASSWORD_FILE, file("sesame\nmore")), "has 2 lines");
-    refused(Map.of(PASSWORD_FILE, file("sesame".repeat(20_000))), "larger than");
-    refused(Map.of(PASSWORD_FILE, file("sesame é", "ISO-8859-1")), "save it as UTF-8");
-    refused(Map.of(PASSWORD, "sesame\uFFFD"), "text in UTF-8");
-    refused(Map.of("QUOIN_DISPATCH_QUEUE_FILE", file("sesame")), "expected: a number");
-    refused(Map.of("QUOIN_NODE_NAEM_FILE", "x"), "did you mean QUOIN_NODE_NAME_FILE?");
-    refused(
+    invalid(Map.of(PASSWORD_FILE, file("sesame"), PASSWORD, "sesame"), "are both set");
+    invalid(Map.of(PASSWORD_FILE, "sesame"), "does not exist");
+    invalid(Map.of(PASSWORD_FILE, ""), "empty");
+    invalid(Map.of(PASSWORD_FILE, directory.toString()), PASSWORD_FILE);
+    invalid(Map.of(PASSWORD_FILE, file("\n")), "is empty");
+    invalid(Map.of(PASSWORD_FILE, file("sesame\nmore")), "has 2 lines");
+    invalid(Map.of(PASSWORD_FILE, file("sesame".repeat(20_000))), "larger than");
+    invalid(Map.of(PASSWORD_FILE, file("sesame é", "ISO-8859-1")), "save it as UTF-8");
+    invalid(Map.of(PASSWORD, "sesame\uFFFD"), "text in UTF-8");
+    invalid(Map.of("QUOIN_DISPATCH_QUEUE_FILE", file("sesame")), "expected: a number");
+    invalid(Map.of("QUOIN_NODE_NAEM_FILE", "x"), "did you mean QUOIN_NODE_NAME_FILE?");
+    invalid(
         Map.of("QUOIN_SECURITY_TOKENS_KEYS_FILE", file("{\"k\":\"sesame\"}")),
         "set QUOIN_SECURITY_TOKENS_KEYS instead");
   }
@@ -106,7 +106,7 @@ class ValueFileTest {
             new EffectiveSetting("quoin.store.settings.url", "s3://********@b/c", config + ":1"));
   }
 
-  private static void refused(Map<String, String> environment, String message) {
+  private static void invalid(Map<String, String> environment, String message) {
     assertThatThrownBy(() -> read(environment))
         .isInstanceOf(KvException.class)
         .hasMessageContaining(message)

@@ -50,12 +50,12 @@ class VariablesTest {
       delimiter = '|',
       textBlock =
           """
-          QUOIN_DISPATCH_MODLE          | there is no such setting (did you mean QUOIN_DISPATCH_MODEL?)
-          QUOIN_LISTENER_MAIN_ENDPOINT  | there is no such setting (did you mean QUOIN_LISTENERS_MAIN_ENDPOINT?)
-          QUOIN_LISTENERS_GRPC_ENDPOINT | there is no such setting (expected: one that has a default or that the file names)
-          QUOIN_STORE_SETTINGS_X        | there is no such setting (expected: one that has a default or that the file names)
-          QUOIN_CLUSTER_FOUNDERS        | there is no such setting (expected: one that has a default or that the file names)
-          QUOIN_CLUSTER_FOUNDERS_KV_2   | KV_2 (expected: a name of letters and digits, as QUOIN_CLUSTER_FOUNDERS_N1 for n1; the file can name others)
+          QUOIN_DISPATCH_MODLE          | unknown setting (did you mean QUOIN_DISPATCH_MODEL?)
+          QUOIN_LISTENER_MAIN_ENDPOINT  | unknown setting (did you mean QUOIN_LISTENERS_MAIN_ENDPOINT?)
+          QUOIN_LISTENERS_GRPC_ENDPOINT | unknown setting (a variable can only override a setting that has a default or is in the configuration file)
+          QUOIN_STORE_SETTINGS_X        | unknown setting (a variable can only override a setting that has a default or is in the configuration file)
+          QUOIN_CLUSTER_FOUNDERS        | unknown setting (a variable can only override a setting that has a default or is in the configuration file)
+          QUOIN_CLUSTER_FOUNDERS_KV_2   | founder name KV_2 must contain only letters and digits, as in QUOIN_CLUSTER_FOUNDERS_N1 for n1; define other names in the configuration file
           """)
   void whatSeemsToBeASettingAndIsNoneIsRefused(String variable, String message) {
     KvException refusal =

@@ -24,27 +24,27 @@ class AdaptiveModelTest {
   /** Returns whether a task that takes so long ran on this thread. */
   private boolean runsHere(Duration time) {
     Thread caller = Thread.currentThread();
-    boolean[] here = new boolean[1];
+    boolean[] eventLoop = new boolean[1];
     assertThat(
             model.execute(
                 () -> {
                   if (Thread.currentThread() == caller) {
-                    here[0] = true;
+                    eventLoop[0] = true;
                     clock.pass(time);
                   }
                 }))
         .isTrue();
-    return here[0];
+    return eventLoop[0];
   }
 
   /** Returns how many slow tasks ran here until one did not. */
   private int untilAway() {
-    int here = 0;
+    int eventLoop = 0;
     while (runsHere(SLOW)) {
-      here++;
-      assertThat(here).isLessThan(100);
+      eventLoop++;
+      assertThat(eventLoop).isLessThan(100);
     }
-    return here;
+    return eventLoop;
   }
 
   @Test
@@ -85,7 +85,7 @@ class AdaptiveModelTest {
   @Test
   void whatWaitsForADeviceNeverRunsHere() {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
-    assertThat(model.executeWaiting(() -> ran.complete(Thread.currentThread()))).isTrue();
+    assertThat(model.executeBlocking(() -> ran.complete(Thread.currentThread()))).isTrue();
     assertThat(ran.join()).isNotSameAs(Thread.currentThread());
   }
 }

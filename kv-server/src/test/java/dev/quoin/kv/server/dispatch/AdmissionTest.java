@@ -16,31 +16,31 @@ class AdmissionTest {
   @Test
   void countAndBytesAreBoundsOfTheirOwn() {
     Admission admission = new Admission(3, 100);
-    assertThat(admission.enter(60)).isTrue();
-    assertThat(admission.enter(41)).as("too many bytes").isFalse();
-    assertThat(admission.enter(40)).isTrue();
-    assertThat(admission.enter(0)).isTrue();
-    assertThat(admission.enter(0)).as("too many requests").isFalse();
+    assertThat(admission.tryAcquire(60)).isTrue();
+    assertThat(admission.tryAcquire(41)).as("too many bytes").isFalse();
+    assertThat(admission.tryAcquire(40)).isTrue();
+    assertThat(admission.tryAcquire(0)).isTrue();
+    assertThat(admission.tryAcquire(0)).as("too many requests").isFalse();
     assertThat(admission.requests()).isEqualTo(3);
     assertThat(admission.bytes()).isEqualTo(100);
-    assertThat(admission.noRoom())
-        .isEqualTo("too much is under way (expected: <= 3 requests with <= 100 bytes)");
-    admission.leave(60);
-    assertThat(admission.enter(60)).isTrue();
+    assertThat(admission.rejectionMessage())
+        .isEqualTo("too many requests are in flight (limits: 3 requests, 100 bytes)");
+    admission.release(60);
+    assertThat(admission.tryAcquire(60)).isTrue();
   }
 
   @Test
   void theLargestBoundsCanBeFilled() {
     Admission admission = new Admission(Admission.MAX_REQUESTS, Admission.MAX_BYTES);
-    assertThat(admission.enter(Admission.MAX_BYTES)).isTrue();
-    assertThat(admission.enter(1)).isFalse();
+    assertThat(admission.tryAcquire(Admission.MAX_BYTES)).isTrue();
+    assertThat(admission.tryAcquire(1)).isFalse();
     for (int i = 1; i < Admission.MAX_REQUESTS; i++) {
-      admission.enter(0);
+      admission.tryAcquire(0);
     }
     assertThat(admission.requests()).isEqualTo(Admission.MAX_REQUESTS);
     assertThat(admission.bytes()).isEqualTo(Admission.MAX_BYTES);
-    assertThat(admission.enter(0)).isFalse();
-    admission.leave(Admission.MAX_BYTES);
+    assertThat(admission.tryAcquire(0)).isFalse();
+    admission.release(Admission.MAX_BYTES);
     assertThat(admission.requests()).isEqualTo(Admission.MAX_REQUESTS - 1);
     assertThat(admission.bytes()).isZero();
   }
@@ -72,12 +72,12 @@ class AdmissionTest {
                 () -> {
                   for (int i = 0; i < 20_000; i++) {
                     long bytes = random.nextInt(400);
-                    if (admission.enter(bytes)) {
+                    if (admission.tryAcquire(bytes)) {
                       mostRequests.accumulateAndGet(inside.incrementAndGet(), Math::max);
                       mostBytes.accumulateAndGet(insideBytes.addAndGet(bytes), Math::max);
                       inside.decrementAndGet();
                       insideBytes.addAndGet(-bytes);
-                      admission.leave(bytes);
+                      admission.release(bytes);
                     }
                   }
                 }));

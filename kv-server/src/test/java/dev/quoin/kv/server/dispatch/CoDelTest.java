@@ -28,14 +28,14 @@ class CoDelTest {
         if (queue.size() < ROOM) {
           queue.add(now);
         } else {
-          delay.turnAway(now);
+          delay.recordRejection(now);
           refused++;
         }
       }
       int done = 0;
       while (done < 10 && !queue.isEmpty()) {
         long waited = now - queue.remove();
-        if (delay.isWorthwhile(waited, now)) {
+        if (delay.shouldRun(waited, now)) {
           done++;
           accepted++;
           longest = Math.max(longest, waited);
@@ -48,16 +48,16 @@ class CoDelTest {
 
   @Test
   void aRequestMayWaitAsLongAsTheInterval() {
-    assertThat(delay.isWorthwhile(500 * MILLI, 0)).isTrue();
-    assertThat(delay.isWorthwhile(500 * MILLI, 10_000 * MILLI)).as("again and again").isTrue();
-    assertThat(delay.isWorthwhile(501 * MILLI, 10_000 * MILLI)).isFalse();
+    assertThat(delay.shouldRun(500 * MILLI, 0)).isTrue();
+    assertThat(delay.shouldRun(500 * MILLI, 10_000 * MILLI)).as("again and again").isTrue();
+    assertThat(delay.shouldRun(501 * MILLI, 10_000 * MILLI)).isFalse();
   }
 
   @Test
   void onceOneWasTurnedAwayARequestMayWaitAsLongAsTheTarget() {
-    delay.turnAway(0);
-    assertThat(delay.isWorthwhile(5 * MILLI, MILLI)).isTrue();
-    assertThat(delay.isWorthwhile(6 * MILLI, 2 * MILLI)).isFalse();
+    delay.recordRejection(0);
+    assertThat(delay.shouldRun(5 * MILLI, MILLI)).isTrue();
+    assertThat(delay.shouldRun(6 * MILLI, 2 * MILLI)).isFalse();
   }
 
   @Test
@@ -97,7 +97,7 @@ class CoDelTest {
     load(30, 3_000);
     queue.clear();
     millis += 10_000;
-    delay.isWorthwhile(0, millis * MILLI);
-    assertThat(delay.isWorthwhile(100 * MILLI, millis * MILLI)).isTrue();
+    delay.shouldRun(0, millis * MILLI);
+    assertThat(delay.shouldRun(100 * MILLI, millis * MILLI)).isTrue();
   }
 }

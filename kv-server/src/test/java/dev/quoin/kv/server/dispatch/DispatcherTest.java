@@ -154,7 +154,7 @@ class DispatcherTest {
     FakeResponder refused = handle(PUT);
     assertThat(refused.hasEnded()).isTrue();
     assertThat(refused.failure().isRetryable()).isTrue();
-    assertThat(refused.failure()).hasMessageContaining("<= 4 requests");
+    assertThat(refused.failure()).hasMessageContaining("limits: 4 requests");
     assertThat(dispatching.requestsUnderWay()).isEqualTo(4);
     service.open();
     accepted.forEach(FakeResponder::answer);
@@ -243,7 +243,7 @@ class DispatcherTest {
     clock.pass(Duration.ofMillis(150));
     service.open();
     assertThat(waited.code()).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(waited.failure()).hasMessageContaining("has waited too long");
+    assertThat(waited.failure()).hasMessageContaining("waited too long");
     assertThat(waited.failure().isRetryable()).isTrue();
     Awaits.until(() -> dispatching.requestsUnderWay() == 0);
     assertThat(service.executed.get()).isEqualTo(3);

@@ -34,7 +34,7 @@ final class TrafficTest {
   @Test
   void stepsHaveWhatWasAddedSinceTheLast() {
     try (TrafficLog log = new TrafficLog(platform, () -> totals)) {
-      log.count();
+      log.sample();
       pass(STEP);
       totals = totals(10, 0, 10L, 0L, 0L);
       pass(STEP);
@@ -56,11 +56,11 @@ final class TrafficTest {
   void onlyTheLastMinutesAreKept() {
     totals = totals(0, 0, 0L, 0L, 0L);
     try (TrafficLog log = new TrafficLog(platform, () -> totals)) {
-      log.count();
+      log.sample();
       pass(Duration.ofDays(1));
-      assertThat(log.steps()).hasSize(TrafficLog.KEPT);
+      assertThat(log.steps()).hasSize(TrafficLog.MAX_STEPS);
       pass(STEP);
-      assertThat(log.steps()).hasSize(TrafficLog.KEPT);
+      assertThat(log.steps()).hasSize(TrafficLog.MAX_STEPS);
     }
   }
 

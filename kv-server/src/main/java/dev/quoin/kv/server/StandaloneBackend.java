@@ -21,33 +21,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A store of the node's own. */
-final class StoreBackend implements NodeBackend {
+/** The backend of a standalone node: an embedded store. */
+final class StandaloneBackend implements NodeBackend {
   private final EmbeddedKv store;
   private final StoreService service;
-  private final DeviceWatch device;
+  private final DeviceFailureListener device;
   private final Tracer tracer;
 
-  private StoreBackend(EmbeddedKv store, StoreService service, DeviceWatch device, Tracer tracer) {
+  private StandaloneBackend(
+      EmbeddedKv store, StoreService service, DeviceFailureListener device, Tracer tracer) {
     this.store = store;
     this.service = service;
     this.device = device;
     this.tracer = tracer;
   }
 
-  static StoreBackend open(
+  static StandaloneBackend open(
       NodeConfig config, NodeParts parts, SessionListener sessions, Closers closers) {
-    DeviceWatch device = new DeviceWatch();
+    DeviceFailureListener device = new DeviceFailureListener();
     EmbeddedKv store = store(config.store(), parts, device);
     closers.add(store::close);
-    closers.add(new DirectoryWatch(config.store().data(), parts.platform(), device)::close);
+    closers.add(new DirectoryMonitor(config.store().data(), parts.platform(), device)::close);
     StoreService service = StoreService.open(store, config.sessions(), sessions);
     closers.add(service::close);
     service.limitKeyspaces(config.store().keyspaceLimit());
-    return new StoreBackend(store, service, device, parts.platform().tracer());
+    return new StandaloneBackend(store, service, device, parts.platform().tracer());
   }
 
-  private static EmbeddedKv store(StoreConfig config, NodeParts parts, DeviceWatch device) {
+  private static EmbeddedKv store(
+      StoreConfig config, NodeParts parts, DeviceFailureListener device) {
     StorageListener listener = StorageListener.both(parts.storageListener(), device);
     StorageEngine engine =
         parts
@@ -63,7 +65,7 @@ final class StoreBackend implements NodeBackend {
 
   @Override
   public RequestService requests(Supplier<Map<String, String>> facts) {
-    return new StoreRequests(service, facts, tracer);
+    return new StandaloneRequests(service, facts, tracer);
   }
 
   @Override
@@ -92,8 +94,8 @@ final class StoreBackend implements NodeBackend {
   }
 
   @Override
-  public void serves(Map<String, Endpoint> endpoints) {
-    // Whoever is to know has been told by people.
+  public void advertise(Map<String, Endpoint> endpoints) {
+    // Clients of a standalone node are configured with its address.
   }
 
   @Override

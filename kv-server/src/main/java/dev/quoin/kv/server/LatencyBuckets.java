@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** The bounds of histograms. Those there are stay: queries name them. */
-final class Buckets {
-  /** Close enough to each other to tell p50, p95 and p99 from, from 20 µs to 10 s. */
+/** The bucket bounds of latency histograms. Existing bounds must stay, because queries use them. */
+final class LatencyBuckets {
+  /** From 20 µs to 10 s, fine enough to estimate p50, p95 and p99. */
   private static final Duration[] LATENCIES = {
     Duration.ofNanos(20_000),
     Duration.ofNanos(50_000),
@@ -28,7 +28,7 @@ final class Buckets {
     Duration.ofSeconds(10)
   };
 
-  private Buckets() {}
+  private LatencyBuckets() {}
 
   static List<Long> latencyNanos() {
     return Arrays.stream(LATENCIES).map(Duration::toNanos).toList();

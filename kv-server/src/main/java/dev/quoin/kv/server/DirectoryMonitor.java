@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Notices that the directory of a store was removed. Its files can still be written then, as long
- * as they are open, and are gone with the process.
+ * Reports a device failure if the data directory is removed. Writes to open files would still
+ * succeed after that, but would be lost when the process exits.
  */
-final class DirectoryWatch implements AutoCloseable {
+final class DirectoryMonitor implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final Path directory;
@@ -22,26 +22,27 @@ final class DirectoryWatch implements AutoCloseable {
   private Scheduler.Cancellable next;
   private boolean closed;
 
-  DirectoryWatch(Path directory, Platform platform, StorageListener listener) {
+  DirectoryMonitor(Path directory, Platform platform, StorageListener listener) {
     this.directory = directory;
     this.platform = platform;
     this.listener = listener;
-    this.next = platform.scheduler().schedule(this::look, PERIOD);
+    this.next = platform.scheduler().schedule(this::check, PERIOD);
   }
 
-  private void look() {
-    boolean isThere = platform.files().exists(directory);
+  private void check() {
+    boolean directoryExists = platform.files().exists(directory);
     synchronized (this) {
       if (closed) {
         return;
       }
-      if (isThere) {
-        next = platform.scheduler().schedule(this::look, PERIOD);
+      if (directoryExists) {
+        next = platform.scheduler().schedule(this::check, PERIOD);
         return;
       }
     }
     listener.deviceFailed(
-        directory, new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "it was removed"));
+        directory,
+        new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the directory was removed"));
   }
 
   @Override

@@ -18,48 +18,49 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Registers sessions wherever a write of them may go now. As that may be done twice, a leader that
- * does not answer soon is not waited for: the next attempt goes to whoever leads by then. A node
- * that reaches nobody says so, and its caller asks another one.
+ * Registers a session with every data shard. Registration is idempotent, so an attempt at a slow
+ * leader times out early and the next attempt goes to the current leader. A node that reaches no
+ * leader fails the request, so that the client tries another node.
  */
-final class SessionOpening {
-  /** How long the first attempt may take; each further one has twice the time of the one before. */
+final class SessionRegistration {
+  /** The timeout of the first attempt. It doubles with each retry. */
   private static final long TIMEOUT_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** A shard that has no leader after an attempt of this length is not waited for. */
+  /** A shard that is still leaderless after an attempt with this timeout is not retried. */
   private static final long LAST_TIMEOUT_NANOS = 4 * TIMEOUT_NANOS;
 
   private final Shards shards;
   private final Clock clock;
 
-  SessionOpening(Shards shards, Clock clock) {
+  SessionRegistration(Shards shards, Clock clock) {
     this.shards = shards;
     this.clock = clock;
   }
 
-  CompletableFuture<Answer> open(RoutingContext asked, Request.OpenSession open) {
+  CompletableFuture<Answer> open(RoutingContext routing, Request.OpenSession open) {
     if (open.session() == RequestContext.NO_SESSION) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "session: 0 (expected: another number)");
+          ErrorCode.INVALID_ARGUMENT, "session: 0 (expected: a nonzero ID)");
     }
-    RoutingContext plain = asked.withoutSession();
+    RoutingContext plain = routing.withoutSession();
     List<CompletableFuture<Answer>> parts = new ArrayList<>();
-    for (ShardMap.Shard shard : ofClients(asked.map())) {
+    for (ShardMap.Shard shard : dataShards(routing.map())) {
       parts.add(register(plain, shard, open, TIMEOUT_NANOS));
     }
     return AnswerCollector.writes(parts, answers -> Answer.of(Response.Done.INSTANCE))
         .exceptionallyCompose(
             failure ->
-                isOpenWhereItCanBe(parts)
+                isOpenOnAvailableShards(parts)
                     ? CompletableFuture.completedFuture(Answer.of(Response.Done.INSTANCE))
                     : CompletableFuture.failedFuture(Futures.unwrap(failure)));
   }
 
   /**
-   * Writes to shards that are well do not wait for one without a majority. That one will say
-   * SESSION_EXPIRED when it is back, and the client opens another session then.
+   * Returns whether registration succeeded on at least one shard, and failed only on unavailable
+   * ones. A shard without a majority must not block writes to healthy shards. When it recovers it
+   * returns SESSION_EXPIRED, and the client opens a new session.
    */
-  private static boolean isOpenWhereItCanBe(List<CompletableFuture<Answer>> parts) {
+  private static boolean isOpenOnAvailableShards(List<CompletableFuture<Answer>> parts) {
     boolean isOpen = false;
     for (CompletableFuture<Answer> part : parts) {
       if (!part.isCompletedExceptionally()) {
@@ -76,7 +77,7 @@ final class SessionOpening {
         && why.code() == ErrorCode.UNAVAILABLE;
   }
 
-  private static List<ShardMap.Shard> ofClients(ShardMap map) {
+  private static List<ShardMap.Shard> dataShards(ShardMap map) {
     return map.pools().values().stream()
         .filter(pool -> !pool.name().equals(CatalogState.CATALOG_POOL))
         .flatMap(pool -> pool.shards().stream())
@@ -84,26 +85,26 @@ final class SessionOpening {
   }
 
   private CompletableFuture<Answer> register(
-      RoutingContext asked, ShardMap.Shard shard, Request.OpenSession open, long timeoutNanos) {
+      RoutingContext routing, ShardMap.Shard shard, Request.OpenSession open, long timeoutNanos) {
     long began = clock.nanos();
     long end = began + timeoutNanos;
-    boolean isLast = end - asked.deadlineNanos() >= 0;
+    boolean isLast = end - routing.deadlineNanos() >= 0;
     return shards
         .write(
-            isLast ? asked : asked.withDeadline(end),
+            isLast ? routing : routing.withDeadline(end),
             shard,
             open,
             new Command.RegisterSession(open.session()))
         .exceptionallyCompose(
             failure -> {
-              // What fails at once would do so again.
-              boolean tookItsTime = clock.nanos() - began >= timeoutNanos / 2;
+              // An attempt that failed immediately would fail again.
+              boolean wasSlow = clock.nanos() - began >= timeoutNanos / 2;
               return isLast
-                      || !tookItsTime
+                      || !wasSlow
                       || !isRetryable(failure)
-                      || isGivenUp(shard, timeoutNanos)
+                      || shouldStopRetrying(shard, timeoutNanos)
                   ? CompletableFuture.<Answer>failedFuture(Futures.unwrap(failure))
-                  : register(asked, shard, open, 2 * timeoutNanos);
+                  : register(routing, shard, open, 2 * timeoutNanos);
             });
   }
 
@@ -112,14 +113,14 @@ final class SessionOpening {
   }
 
   /**
-   * One that is cut off knows of no leader at all; where one node is lost, others lead, and soon
-   * this shard too if it can.
+   * Returns whether to stop retrying a shard. A partitioned node sees no leader at all and stops at
+   * once. Otherwise the shard gets some time to elect a leader.
    */
-  private boolean isGivenUp(ShardMap.Shard shard, long timeoutNanos) {
+  private boolean shouldStopRetrying(ShardMap.Shard shard, long timeoutNanos) {
     List<ShardMap.Shard> leaderless =
-        ofClients(shards.map()).stream().filter(one -> one.leader() == null).toList();
-    boolean isAlone = leaderless.size() == ofClients(shards.map()).size();
-    return isAlone
+        dataShards(shards.map()).stream().filter(one -> one.leader() == null).toList();
+    boolean isPartitioned = leaderless.size() == dataShards(shards.map()).size();
+    return isPartitioned
         || (timeoutNanos >= LAST_TIMEOUT_NANOS
             && leaderless.stream().anyMatch(one -> one.group() == shard.group()));
   }

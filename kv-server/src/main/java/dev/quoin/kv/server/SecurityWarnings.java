@@ -9,23 +9,23 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says which ports of a node other machines reach without TLS. */
-final class Exposure {
-  private static final System.Logger LOG = System.getLogger(Exposure.class.getName());
+/** Logs warnings about insecure configurations, such as non-loopback ports without TLS. */
+final class SecurityWarnings {
+  private static final System.Logger LOG = System.getLogger(SecurityWarnings.class.getName());
 
-  private Exposure() {}
+  private SecurityWarnings() {}
 
   static void warn(NodeConfig config) {
     List<String> open = open(config);
     if (!open.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "{0} listens to other machines without TLS at {1}: {2}; see docs/security.md",
+          "{0} accepts remote connections without TLS at {1}: {2}; see docs/security.md",
           config.name(),
           String.join(", ", open),
           config.security().enabled()
-              ? "passwords and data can be read on their way"
-              : "whoever reaches it reads and changes all data");
+              ? "passwords and data can be read in transit"
+              : "any client that can connect can read and change all data");
     }
     if (hasUsersButOpenPeers(config)) {
       LOG.log(
@@ -37,8 +37,8 @@ final class Exposure {
     if (!config.security().enabled() && !config.security().isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "{0} asks nobody who he is, and notes nothing: quoin.security has settings, and is not"
-              + " enabled; see docs/security.md",
+          "{0} neither authenticates clients nor writes an audit log: quoin.security has settings,"
+              + " but quoin.security.enabled is false; see docs/security.md",
           config.name());
     }
   }
@@ -48,7 +48,7 @@ final class Exposure {
     return config.security().enabled() && cluster != null && cluster.tls() == null;
   }
 
-  /** Returns where, with the name of each listener. */
+  /** Returns the non-loopback endpoints that have no TLS, each with the name of its listener. */
   static List<String> open(NodeConfig config) {
     List<String> open = new ArrayList<>();
     for (ListenerConfig listener : config.listeners()) {

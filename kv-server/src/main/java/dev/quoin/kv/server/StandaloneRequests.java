@@ -17,13 +17,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Carries requests out on a store, and has the node speak for itself. */
-final class StoreRequests implements RequestService {
+/** Executes the requests of a standalone node on its store. */
+final class StandaloneRequests implements RequestService {
   private final StoreService store;
   private final Supplier<Map<String, String>> facts;
   private final Tracer tracer;
 
-  StoreRequests(StoreService store, Supplier<Map<String, String>> facts, Tracer tracer) {
+  StandaloneRequests(StoreService store, Supplier<Map<String, String>> facts, Tracer tracer) {
     this.store = store;
     this.facts = facts;
     this.tracer = tracer;
@@ -39,7 +39,7 @@ final class StoreRequests implements RequestService {
       default ->
           caller.answer(
               context.trace() != null && request.isWrite()
-                  ? recorded(context, request)
+                  ? executeTraced(context, request)
                   : store.execute(context, request));
     }
   }
@@ -60,7 +60,7 @@ final class StoreRequests implements RequestService {
                 });
   }
 
-  private Response recorded(RequestContext context, Request request) {
+  private Response executeTraced(RequestContext context, Request request) {
     Span span = tracer.begin(Span.Kind.INTERNAL, "apply", context.trace());
     @Nullable ErrorCode failure = ErrorCode.INTERNAL;
     try {

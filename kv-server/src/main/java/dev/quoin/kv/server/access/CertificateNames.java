@@ -4,14 +4,14 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** Whom a certificate names. */
-final class Certified {
-  private Certified() {}
+/** Extracts the user name from a client certificate's subject. */
+final class CertificateNames {
+  private CertificateNames() {}
 
-  /** Returns the common name of a subject, as {@code CN=alice,O=Example}; empty if it has none. */
+  /** Returns the common name in a subject like {@code CN=alice,O=Example}, or "" if absent. */
   static String name(String subject) {
     try {
-      // The most specific part is the last one here.
+      // LdapName lists the most specific component last.
       String name = "";
       for (Rdn part : new LdapName(subject).getRdns()) {
         if (part.getType().equalsIgnoreCase("CN")) {

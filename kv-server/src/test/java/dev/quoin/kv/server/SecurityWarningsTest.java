@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ExposureTest {
+class SecurityWarningsTest {
   private static final String FOUNDERS =
-      "quoin.cluster { founders.n1 = \"0.0.0.0:7500\", host = kv1.example }, quoin.node.name = n1\n";
+      "quoin.cluster { founders.n1 = \"0.0.0.0:7500\", host = kv1.example }, quoin.node.name ="
+          + " n1\n";
 
   private static Iterable<String> open(String text) {
-    return Exposure.open(NodeConfig.parse(text, "test", Map.of()));
+    return SecurityWarnings.open(NodeConfig.parse(text, "test", Map.of()));
   }
 
   @Test
@@ -37,7 +38,8 @@ class ExposureTest {
     String users = "quoin.security.enabled = true\n";
     String tls = "quoin.cluster.peer.tls { certificate = a, key = b, ca = c }";
     assertThat(List.of(FOUNDERS + users, FOUNDERS + users + tls, FOUNDERS, users))
-        .map(text -> Exposure.hasUsersButOpenPeers(NodeConfig.parse(text, "test", Map.of())))
+        .map(
+            text -> SecurityWarnings.hasUsersButOpenPeers(NodeConfig.parse(text, "test", Map.of())))
         .containsExactly(true, false, false, false);
   }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Requests that came together are refused one by one. */
-final class SelectionTest {
+final class PartialAuthorizationTest {
   private static final Response WRITTEN = new Response.Written(new Version(7, 0));
   private static final RequestContext NO_SESSION = RequestContext.until(1);
 
@@ -55,9 +55,10 @@ final class SelectionTest {
     return new Request.Put(keyspace, utf8("k"), utf8("v"), PutOptions.ALWAYS);
   }
 
-  private static Selection select(String... keyspaces) {
-    Request.Many many = new Request.Many(Stream.of(keyspaces).map(SelectionTest::put).toList());
-    return Selection.of(many, new Rights(List.of(Grant.parse("write:mine"))), "ann");
+  private static PartialAuthorization select(String... keyspaces) {
+    Request.Many many =
+        new Request.Many(Stream.of(keyspaces).map(PartialAuthorizationTest::put).toList());
+    return PartialAuthorization.of(many, new Rights(List.of(Grant.parse("write:mine"))), "ann");
   }
 
   private List<Object> told() {

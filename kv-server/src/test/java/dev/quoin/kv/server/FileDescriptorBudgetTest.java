@@ -8,7 +8,7 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class DescriptorsTest {
+class FileDescriptorBudgetTest {
   private static ListenerConfig listener(int maxConnections) {
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0));
     return new ListenerConfig("main", "netty", options.maxConnections(maxConnections), Map.of());
@@ -16,16 +16,17 @@ class DescriptorsTest {
 
   @Test
   void connectionsLeaveHalfOfThemToTheStore() {
-    Descriptors few = new Descriptors(200, 2);
+    FileDescriptorBudget few = new FileDescriptorBudget(200, 2);
     assertThat(few.options(listener(16_384)).maxConnections()).isEqualTo(50);
     assertThat(few.options(listener(10)).maxConnections()).isEqualTo(10);
-    assertThat(new Descriptors(0, 1).options(listener(10)).maxConnections()).isEqualTo(1);
-    assertThat(new Descriptors(Long.MAX_VALUE, 1).options(listener(16_384)).maxConnections())
+    assertThat(new FileDescriptorBudget(0, 1).options(listener(10)).maxConnections()).isEqualTo(1);
+    assertThat(
+            new FileDescriptorBudget(Long.MAX_VALUE, 1).options(listener(16_384)).maxConnections())
         .isEqualTo(16_384);
   }
 
   @Test
   void theProcessKnowsHowManyThereAre() {
-    assertThat(Descriptors.now(1).options(listener(1)).maxConnections()).isEqualTo(1);
+    assertThat(FileDescriptorBudget.now(1).options(listener(1)).maxConnections()).isEqualTo(1);
   }
 }

@@ -5,13 +5,13 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 
 /**
- * A request turned away before it was carried out, NOT_APPLIED. Has no stack trace: under overload
- * there are many, and what turning one away costs is taken from those that are accepted.
+ * Fails a request before execution, with outcome NOT_APPLIED. It has no stack trace, because
+ * rejections must be cheap under overload.
  */
-final class Refusal extends KvException {
+final class RejectedRequestException extends KvException {
   private static final long serialVersionUID = 1L;
 
-  Refusal(ErrorCode code, String message) {
+  RejectedRequestException(ErrorCode code, String message) {
     super(code, Outcome.NOT_APPLIED, message);
   }
 

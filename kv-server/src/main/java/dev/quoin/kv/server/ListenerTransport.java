@@ -11,26 +11,24 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a listener speaks. Made before the store is opened, so that a wrong setting is told at once.
- */
-record Wire(ListenerConfig config, ServerTransport transport, @Nullable Tls tls) {
-  /** Throws INVALID_ARGUMENT for settings and files that make no sense, UNSUPPORTED without TLS. */
-  static Wire of(ListenerConfig config, NodeParts parts) {
+/** A listener's transport and TLS context, created first so that bad settings fail fast. */
+record ListenerTransport(ListenerConfig config, ServerTransport transport, @Nullable Tls tls) {
+  /** Throws INVALID_ARGUMENT for invalid settings, UNSUPPORTED if the transport lacks TLS. */
+  static ListenerTransport of(ListenerConfig config, NodeParts parts) {
     ServerTransport transport =
         parts
             .transport(config.name(), config.transport())
             .create(parts.platform(), config.settings());
     if (config.tls() == null) {
-      return new Wire(config, transport, null);
+      return new ListenerTransport(config, transport, null);
     }
     if (!transport.hasTls()) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "quoin.listeners.%s.tls: wire %s has no TLS (expected: another transport)"
+          "quoin.listeners.%s.tls is set, but transport %s does not support TLS"
               .formatted(config.name(), config.transport()));
     }
-    return new Wire(config, transport, Tls.open(config.tls(), parts.platform()));
+    return new ListenerTransport(config, transport, Tls.open(config.tls(), parts.platform()));
   }
 
   Listener listen(ListenOptions options, RequestHandler handler, NodeProbe probe) {

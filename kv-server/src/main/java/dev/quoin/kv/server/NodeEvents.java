@@ -12,27 +12,22 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells everybody who listens, and writes to the log what an operator has to look at. */
-final class Events implements DispatchListener, SessionListener {
+/** Forwards dispatch events to all listeners, and logs the failures that an operator should see. */
+final class NodeEvents implements DispatchListener, SessionListener {
   private static final Logger LOG = System.getLogger(Node.class.getName());
 
   private final String node;
   private final DispatchListener own;
   private final Guarded[] listeners;
 
-  /** A listener that is not ours, so that no request depends on it. */
+  /** An application's listener, guarded so that its exceptions cannot fail a request. */
   private record Guarded(DispatchListener listener, ListenerGuard guard) {
     void tell(Consumer<DispatchListener> event) {
       guard.tell(() -> event.accept(listener));
     }
   }
 
-  /**
-   * Makes one.
-   *
-   * @param own of the node itself: it never throws
-   */
-  Events(String node, DispatchListener own, List<DispatchListener> listeners) {
+  NodeEvents(String node, DispatchListener own, List<DispatchListener> listeners) {
     this.node = node;
     this.own = own;
     this.listeners =
@@ -67,7 +62,10 @@ final class Events implements DispatchListener, SessionListener {
 
   @Override
   public void defect(RequestKind kind, Throwable defect) {
-    LOG.log(Level.ERROR, node + ": a defect in carrying out a " + kind.label(), defect);
+    LOG.log(
+        Level.ERROR,
+        node + ": internal error while executing a " + kind.label() + " request",
+        defect);
     own.defect(kind, defect);
     for (Guarded listener : listeners) {
       listener.tell(it -> it.defect(kind, defect));
@@ -76,10 +74,10 @@ final class Events implements DispatchListener, SessionListener {
 
   @Override
   public void expiryFailed(KvException failure) {
-    LOG.log(Level.WARNING, node + ": idle sessions cannot be removed now", failure);
+    LOG.log(Level.WARNING, node + ": failed to remove idle sessions", failure);
   }
 
   void drainFailed(RuntimeException failure) {
-    LOG.log(Level.WARNING, node + ": a listener could not be drained", failure);
+    LOG.log(Level.WARNING, node + ": failed to drain a listener", failure);
   }
 }

@@ -25,29 +25,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** What the cluster is asked of itself, and told to become. */
-final class CatalogVerbs {
+/** Executes the requests that read or change the catalog: pools, keyspaces and nodes. */
+final class CatalogOperations {
   private static final int MAX_SHARDS = 4096;
 
   private final Cluster cluster;
   private final int valueLimitBytes;
 
-  /**
-   * Makes the verbs of a cluster.
-   *
-   * @param valueLimitBytes the longest value of keyspaces that are made here
-   */
-  CatalogVerbs(Cluster cluster, int valueLimitBytes) {
+  CatalogOperations(Cluster cluster, int valueLimitBytes) {
     this.cluster = cluster;
     this.valueLimitBytes = valueLimitBytes;
   }
 
-  Response map(RoutingContext asked, Request.GetShardMap get) {
-    if (get.epoch() >= asked.map().epoch()) {
+  Response map(RoutingContext routing, Request.GetShardMap get) {
+    if (get.epoch() >= routing.map().epoch()) {
       return Response.Done.INSTANCE;
     }
-    boolean wantsTimes = asked.context().stamp() != RequestContext.NO_STAMP;
-    return new Response.Mapped(wantsTimes ? withTimes(asked.map()) : asked.map());
+    boolean wantsTimes = routing.context().stamp() != RequestContext.NO_STAMP;
+    return new Response.Mapped(wantsTimes ? withTimes(routing.map()) : routing.map());
   }
 
   private ShardMap withTimes(ShardMap map) {
@@ -66,19 +61,19 @@ final class CatalogVerbs {
     return new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());
   }
 
-  static Response keyspaces(RoutingContext asked) {
-    return new Response.Names(List.copyOf(asked.map().keyspaces().keySet()));
+  static Response keyspaces(RoutingContext routing) {
+    return new Response.Names(List.copyOf(routing.map().keyspaces().keySet()));
   }
 
-  /** Places the shards of a pool beside those there are. */
-  CompletableFuture<Answer> createPool(RoutingContext asked, Request.CreatePool create) {
+  /** Creates a pool, placing its shards with regard to the existing ones. */
+  CompletableFuture<Answer> createPool(RoutingContext routing, Request.CreatePool create) {
     Names.check("pool", create.name());
     CatalogState state = cluster.catalog();
-    CatalogState.Pool first = state.pools().get(firstPool(asked.map()));
+    CatalogState.Pool first = state.pools().get(firstPool(routing.map()));
     if (first == null || !(create.engine().isEmpty() || create.engine().equals(first.engine()))) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "engine: %s (expected: %s, with which the nodes were started)"
+          "engine: %s (expected: %s, which the nodes were started with)"
               .formatted(create.engine(), first == null ? "none" : first.engine()));
     }
     int shards = create.shards() == 0 ? first.groups().size() : create.shards();
@@ -97,26 +92,26 @@ final class CatalogVerbs {
             .map(PlacedGroup::replicas)
             .toList();
     return change(
-        asked,
+        routing,
         new CatalogCommand.CreatePool(create.name(), first.engine(), replicas, create.mode()));
   }
 
-  CompletableFuture<Answer> create(RoutingContext asked, Request.CreateKeyspace create) {
-    return change(asked, creation(asked, create, CatalogCommand.CreateKeyspace.NO_LIMIT));
+  CompletableFuture<Answer> create(RoutingContext routing, Request.CreateKeyspace create) {
+    return change(routing, creation(routing, create, CatalogCommand.CreateKeyspace.NO_LIMIT));
   }
 
-  /**
-   * Creates a keyspace if there are fewer than {@code limit}. Only feature level 6 enforces that.
-   */
-  CompletableFuture<Answer> create(RoutingContext asked, Request.CreateKeyspace create, int limit) {
+  /** Creates a keyspace if fewer than {@code limit} exist (enforced from feature level 6). */
+  CompletableFuture<Answer> create(
+      RoutingContext routing, Request.CreateKeyspace create, int limit) {
     return cluster
-        .change(creation(asked, create, limit), asked.deadlineNanos())
+        .change(creation(routing, create, limit), routing.deadlineNanos())
         .thenApply(accepted -> Answer.of(Response.Done.INSTANCE));
   }
 
-  private CatalogCommand creation(RoutingContext asked, Request.CreateKeyspace create, int limit) {
+  private CatalogCommand creation(
+      RoutingContext routing, Request.CreateKeyspace create, int limit) {
     boolean isEnforced = cluster.catalog().featureLevel() >= FeatureLevel.IDENTITIES;
-    String pool = create.pool().isEmpty() ? firstPool(asked.map()) : create.pool();
+    String pool = create.pool().isEmpty() ? firstPool(routing.map()) : create.pool();
     return new CatalogCommand.CreateKeyspace(
         create.name(),
         pool,
@@ -126,7 +121,7 @@ final class CatalogVerbs {
         isEnforced ? limit : CatalogCommand.CreateKeyspace.NO_LIMIT);
   }
 
-  /** The pool that was there first has the lowest groups. */
+  /** Returns the oldest pool, which has the lowest group numbers. */
   private static String firstPool(ShardMap map) {
     return map.pools().values().stream()
         .filter(pool -> !pool.name().equals(CatalogState.CATALOG_POOL))
@@ -135,13 +130,13 @@ final class CatalogVerbs {
         .orElse("");
   }
 
-  CompletableFuture<Answer> drop(RoutingContext asked, Request.DropKeyspace drop) {
-    return change(asked, new CatalogCommand.DropKeyspace(drop.name()));
+  CompletableFuture<Answer> drop(RoutingContext routing, Request.DropKeyspace drop) {
+    return change(routing, new CatalogCommand.DropKeyspace(drop.name()));
   }
 
-  CompletableFuture<Answer> changeNode(RoutingContext asked, Request.ChangeNode change) {
+  CompletableFuture<Answer> changeNode(RoutingContext routing, Request.ChangeNode change) {
     return change(
-        asked,
+        routing,
         switch (change.change()) {
           case ADD -> new CatalogCommand.AdmitNode(change.node());
           case DRAIN -> new CatalogCommand.DrainNode(change.node(), change.force());
@@ -149,15 +144,15 @@ final class CatalogVerbs {
         });
   }
 
-  CompletableFuture<Answer> finishUpgrade(RoutingContext asked) {
-    return change(asked, new CatalogCommand.RaiseFeatureLevel(FeatureLevel.LATEST));
+  CompletableFuture<Answer> finishUpgrade(RoutingContext routing) {
+    return change(routing, new CatalogCommand.RaiseFeatureLevel(FeatureLevel.LATEST));
   }
 
-  /** The administrator's next request may go to another node, and should see the change. */
-  private CompletableFuture<Answer> change(RoutingContext asked, CatalogCommand command) {
+  /** Commits and propagates a change, because the client's next request may go to any node. */
+  private CompletableFuture<Answer> change(RoutingContext routing, CatalogCommand command) {
     return cluster
-        .change(command, asked.deadlineNanos())
-        .thenCompose(accepted -> cluster.spread(accepted.epoch(), asked.deadlineNanos()))
+        .change(command, routing.deadlineNanos())
+        .thenCompose(accepted -> cluster.spread(accepted.epoch(), routing.deadlineNanos()))
         .thenApply(known -> Answer.of(Response.Done.INSTANCE));
   }
 }

@@ -15,26 +15,26 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two histograms of requests that {@link NodeMetrics} has, under the same names, for a few
- * nanoseconds a request. Each thread mostly counts in a stripe of its own. Thread-safe.
+ * A faster implementation of the two request histograms of {@link NodeMetrics}, under the same
+ * names. Counters are striped by thread, so recording takes a few nanoseconds. Thread-safe.
  */
-@SuppressWarnings("EnumOrdinal") // Rows in memory, which nobody keeps.
-final class RequestTimes implements MultiCollector {
+@SuppressWarnings("EnumOrdinal") // The ordinals only index arrays in memory.
+final class RequestHistograms implements MultiCollector {
   private static final int STRIPES = 16;
   private static final RequestKind[] KINDS = RequestKind.values();
   private static final ErrorCode[] FAILURES = ErrorCode.values();
-  private static final Duration[] BOUNDS = Buckets.latencies();
+  private static final Duration[] BOUNDS = LatencyBuckets.latencies();
 
-  /** The buckets, that for all that took longer, and the sum of all times. */
+  /** Cells per row: one per bucket bound, the overflow bucket, and the sum of all samples. */
   private static final int CELLS = BOUNDS.length + 2;
 
   private static final int SUM = CELLS - 1;
 
-  /** For each kind the time in the queue, and that until the end by outcome. */
+  /** Rows per request kind: queue time, latency on success, and latency for each error code. */
   private static final int ROWS = FAILURES.length + 2;
 
-  /** The bucket of each number of bits, or the first of those that share it. */
-  private static final byte[] FIRST = new byte[Long.SIZE + 1];
+  /** The first bucket that a value may fall into, indexed by the value's bit length. */
+  private static final byte[] FIRST_BUCKET = new byte[Long.SIZE + 1];
 
   private static final long[] BOUND_NANOS = new long[BOUNDS.length];
 
@@ -43,18 +43,18 @@ final class RequestTimes implements MultiCollector {
       BOUND_NANOS[i] = BOUNDS[i].toNanos();
     }
     for (int bits = 0; bits <= Long.SIZE; bits++) {
-      long least = bits == 0 ? 0 : 1L << (bits - 1);
+      long min = bits == 0 ? 0 : 1L << (bits - 1);
       byte bucket = 0;
-      while (bucket < BOUNDS.length && (least < 0 || BOUND_NANOS[bucket] < least)) {
+      while (bucket < BOUNDS.length && (min < 0 || BOUND_NANOS[bucket] < min)) {
         bucket++;
       }
-      FIRST[bits] = bucket;
+      FIRST_BUCKET[bits] = bucket;
     }
   }
 
   private final AtomicLongArray[] stripes = new AtomicLongArray[STRIPES];
 
-  RequestTimes() {
+  RequestHistograms() {
     for (int i = 0; i < STRIPES; i++) {
       stripes[i] = new AtomicLongArray(KINDS.length * ROWS * CELLS);
     }
@@ -68,7 +68,7 @@ final class RequestTimes implements MultiCollector {
   }
 
   private static void add(AtomicLongArray cells, int row, long nanos) {
-    int bucket = FIRST[Long.SIZE - Long.numberOfLeadingZeros(nanos)];
+    int bucket = FIRST_BUCKET[Long.SIZE - Long.numberOfLeadingZeros(nanos)];
     while (bucket < BOUND_NANOS.length && BOUND_NANOS[bucket] < nanos) {
       bucket++;
     }
@@ -76,23 +76,19 @@ final class RequestTimes implements MultiCollector {
     cells.getAndAdd(row * CELLS + SUM, nanos);
   }
 
-  /**
-   * Returns what clients have asked of the entries.
-   *
-   * @param others counts what is no time
-   */
+  /** Returns the totals of data requests, including the counts that {@code others} keeps. */
   RequestTotals totals(NodeMetrics others) {
     long reads = others.readsTogether();
     long writes = others.writesTogether();
     long failures = others.refused();
     long[] buckets = new long[BOUNDS.length + 1];
     for (RequestKind kind : KINDS) {
-      for (int outcome = 1; kind.isOfEntries() && outcome < ROWS; outcome++) {
+      for (int outcome = 1; kind.isDataRequest() && outcome < ROWS; outcome++) {
         long count = 0;
         for (int bucket = 0; bucket < buckets.length; bucket++) {
-          long its = sum(kind.ordinal() * ROWS + outcome, bucket);
-          buckets[bucket] += its;
-          count += its;
+          long inBucket = sum(kind.ordinal() * ROWS + outcome, bucket);
+          buckets[bucket] += inBucket;
+          count += inBucket;
         }
         reads += RequestKind.READS.contains(kind) ? count : 0;
         writes += RequestKind.WRITES.contains(kind) ? count : 0;
@@ -107,11 +103,11 @@ final class RequestTimes implements MultiCollector {
     HistogramSnapshot.Builder queue =
         HistogramSnapshot.builder()
             .name("quoin_server_queue_seconds")
-            .help("How long requests waited for a thread");
+            .help("Time that requests waited for a thread");
     HistogramSnapshot.Builder requests =
         HistogramSnapshot.builder()
             .name("quoin_server_requests_seconds")
-            .help("How long requests took, from their arrival to their last answer");
+            .help("Request latency, from arrival to the last response");
     for (RequestKind kind : KINDS) {
       int row = kind.ordinal() * ROWS;
       queue.dataPoint(point(row, Labels.of("kind", kind.label())));
