@@ -1,6 +1,6 @@
 /**
- * What a keyspace means, in every mode: start at {@link dev.quoin.kv.core.EmbeddedKv}. The packages
- * below it are for the other modules of the project.
+ * The embedded store, and the key-value semantics that it shares with replicas. Start at {@link
+ * dev.quoin.kv.core.EmbeddedKv}. The subpackages are for Quoin's other modules only.
  */
 module dev.quoin.kv.core {
   requires transitive dev.quoin.kv.spi;

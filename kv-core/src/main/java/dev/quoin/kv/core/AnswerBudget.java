@@ -11,40 +11,40 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** How much the answers that travel together may have. For one thread at a time. */
+/** Limits the total size of the responses that are sent in one message. Not thread-safe. */
 public final class AnswerBudget {
-  /** The most bytes of keys and values that are read for one answer. */
-  public static final long MAX_BYTES = KeyspaceReader.MAX_ANSWER_BYTES;
+  /** The maximum size of the keys and values in one message. */
+  public static final long MAX_BYTES = KeyspaceReader.MAX_RESPONSE_BYTES;
 
   private static final long MAX_CHANGES_BYTES = 4 << 20;
 
-  private static final Response TOO_MUCH =
+  private static final Response OVER_BUDGET =
       new Response.Failed(
           ErrorCode.OVERLOADED,
           Outcome.NOT_APPLIED,
-          "the answers that travel together have more than " + MAX_BYTES + " bytes");
+          "the responses to this group of requests exceed "
+              + MAX_BYTES
+              + " bytes; retry the request separately");
 
   private long bytes;
 
-  /** Makes one of which nothing is used. */
+  /** Creates an unused budget. */
   public AnswerBudget() {}
 
-  /**
-   * Returns an answer, or a refusal in its place if there is no room; the first one always fits.
-   */
+  /** Returns the response, or OVERLOADED if it exceeds the budget. The first always fits. */
   public Response take(Response response) {
     Entry entry = response instanceof Response.Found found ? found.entry() : null;
-    long more = entry == null ? 0 : (long) entry.key().length() + entry.value().length();
-    if (bytes > 0 && bytes + more > MAX_BYTES) {
-      return TOO_MUCH;
+    long size = entry == null ? 0 : (long) entry.key().length() + entry.value().length();
+    if (bytes > 0 && bytes + size > MAX_BYTES) {
+      return OVER_BUDGET;
     }
-    bytes += more;
+    bytes += size;
     return response;
   }
 
   /**
-   * Returns as much of the changes as one answer may carry, and at least one part. The parts left
-   * out do not advance the watch's token, so they are asked for again.
+   * Returns the parts that fit in one response, and at least one. Omitted parts do not advance the
+   * watch token, so the client requests them again.
    *
    * @param first the index of the part to begin with; rotate it so that no shard starves
    */
@@ -63,7 +63,7 @@ public final class AnswerBudget {
     return kept;
   }
 
-  /** Drops the previous value of a change that would not fit into an answer with it. */
+  /** Drops the previous value of each change that would otherwise exceed {@link #MAX_BYTES}. */
   public static Part fit(Part part) {
     if (part.changes().stream().allMatch(change -> bytes(change) <= MAX_BYTES)) {
       return part;

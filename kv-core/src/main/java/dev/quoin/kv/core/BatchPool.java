@@ -5,12 +5,12 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** Batches of an engine kept to be used again, as many as threads write at once, up to a few. */
+/** A small pool of reusable write batches, with slots chosen by thread id. Thread-safe. */
 final class BatchPool {
   private static final int SLOTS = 16;
 
-  /** A batch that grew beyond this is closed, not kept. */
-  private static final long KEPT_BYTES = 1 << 20;
+  /** Larger batches are closed instead of pooled. */
+  private static final long MAX_POOLED_BYTES = 1 << 20;
 
   private final StorageEngine engine;
   private final AtomicReferenceArray<@Nullable WriteBatch> slots =
@@ -21,35 +21,35 @@ final class BatchPool {
     this.engine = engine;
   }
 
-  /** Returns an empty batch, to be given back. */
-  WriteBatch take() {
-    WriteBatch kept = slots.getAndSet(slot(), null);
-    return kept != null ? kept : engine.newBatch();
+  /** Returns an empty batch, which the caller must pass to {@link #release}. */
+  WriteBatch acquire() {
+    WriteBatch pooled = slots.getAndSet(slot(), null);
+    return pooled != null ? pooled : engine.newBatch();
   }
 
-  /** Takes back a batch, whatever is in it. */
-  void giveBack(WriteBatch batch) {
-    if (closed || batch.bytes() > KEPT_BYTES) {
+  /** Clears a batch and returns it to the pool. */
+  void release(WriteBatch batch) {
+    if (closed || batch.bytes() > MAX_POOLED_BYTES) {
       batch.close();
       return;
     }
     batch.clear();
-    WriteBatch kept = slots.getAndSet(slot(), batch);
-    if (kept != null) {
-      kept.close();
+    WriteBatch pooled = slots.getAndSet(slot(), batch);
+    if (pooled != null) {
+      pooled.close();
     }
     if (closed) {
       close();
     }
   }
 
-  /** Closes the batches that are not in use; those in use are closed when they are given back. */
+  /** Closes the pooled batches. Batches in use are closed when they are released. */
   void close() {
     closed = true;
     for (int slot = 0; slot < SLOTS; slot++) {
-      WriteBatch kept = slots.getAndSet(slot, null);
-      if (kept != null) {
-        kept.close();
+      WriteBatch pooled = slots.getAndSet(slot, null);
+      if (pooled != null) {
+        pooled.close();
       }
     }
   }

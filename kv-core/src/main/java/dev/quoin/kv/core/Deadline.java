@@ -7,38 +7,37 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 
-/** The moment at which a call that takes several steps is to give up. */
+/** The deadline of a call that takes several steps. */
 final class Deadline {
   private final Clock clock;
-  private final long beganNanos;
+  private final long startNanos;
   private final long atNanos;
 
-  /** Makes the deadline of a call that begins now. */
   Deadline(Clock clock, Duration timeout) {
     this.clock = clock;
-    this.beganNanos = clock.nanos();
-    this.atNanos = beganNanos + Arguments.nanos(timeout);
+    this.startNanos = clock.nanos();
+    this.atNanos = startNanos + Arguments.nanos(timeout);
   }
 
-  /** Makes a deadline that was set elsewhere, on the same clock. */
+  /** Creates a deadline at an absolute time of {@code clock}. */
   Deadline(Clock clock, long atNanos) {
     this.clock = clock;
-    this.beganNanos = clock.nanos();
+    this.startNanos = clock.nanos();
     this.atNanos = atNanos;
   }
 
-  /** Returns how long is left, 0 or less if nothing is. */
+  /** Returns the remaining time, or 0 or less if the deadline has passed. */
   long remainingNanos() {
     return atNanos - clock.nanos();
   }
 
-  /** Throws DEADLINE_EXCEEDED if the time is up. */
+  /** Throws DEADLINE_EXCEEDED if the deadline has passed. */
   void check(Outcome outcome) {
     if (remainingNanos() <= 0) {
       throw new KvException(
           ErrorCode.DEADLINE_EXCEEDED,
           outcome,
-          "the call's time of " + Duration.ofNanos(atNanos - beganNanos) + " was up");
+          "the call timed out after " + Duration.ofNanos(atNanos - startNanos));
     }
   }
 }

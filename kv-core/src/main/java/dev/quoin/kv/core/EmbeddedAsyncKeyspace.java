@@ -26,9 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A keyspace whose calls run on the store's threads. A call's time runs while it waits for one; it
- * is given up before it began, never in the middle of a write. A future that was cancelled before
- * its call began keeps the call from beginning.
+ * A keyspace whose calls run on the store's executor. Time in the queue counts toward a call's
+ * timeout. A call that times out or is cancelled while it is queued never starts; a write that has
+ * started is never abandoned halfway.
  */
 final class EmbeddedAsyncKeyspace implements Edits.Async {
   private final EmbeddedStore store;
@@ -117,30 +117,30 @@ final class EmbeddedAsyncKeyspace implements Edits.Async {
     return call(keyspace -> keyspace.count(range));
   }
 
-  private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> verb) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+  private <T> CompletableFuture<T> call(Function<EmbeddedKeyspace, T> operation) {
+    CompletableFuture<T> future = new CompletableFuture<>();
     Deadline deadline = new Deadline(store.clock, timeout());
-    if (!store.execute(() -> run(verb, deadline, answer))) {
-      answer.completeExceptionally(
+    if (!store.execute(() -> run(operation, deadline, future))) {
+      future.completeExceptionally(
           KvException.notApplied(
               ErrorCode.OVERLOADED,
-              "more than %s asynchronous calls are waiting".formatted(store.options.asyncQueue())));
+              "more than %s asynchronous calls are queued".formatted(store.options.asyncQueue())));
     }
-    return answer;
+    return future;
   }
 
   private <T> void run(
-      Function<EmbeddedKeyspace, T> verb, Deadline deadline, CompletableFuture<T> answer) {
-    if (answer.isDone()) {
+      Function<EmbeddedKeyspace, T> operation, Deadline deadline, CompletableFuture<T> future) {
+    if (future.isDone()) {
       return;
     }
     try {
       deadline.check(Outcome.NOT_APPLIED);
-      Duration left = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
-      T result = verb.apply(blocking.withTimeout(left));
-      store.callbacks.execute(() -> answer.complete(result));
+      Duration remaining = Duration.ofNanos(Math.max(1, deadline.remainingNanos()));
+      T result = operation.apply(blocking.withTimeout(remaining));
+      store.callbacks.execute(() -> future.complete(result));
     } catch (RuntimeException | Error e) {
-      store.callbacks.execute(() -> answer.completeExceptionally(e));
+      store.callbacks.execute(() -> future.completeExceptionally(e));
     }
   }
 }

@@ -31,9 +31,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A keyspace of an embedded store. One copy gives every consistency level, so read options change
- * nothing. Calls that cannot be cut short (one read or one write of the engine) look at no clock;
- * they begin when they are made.
+ * A keyspace of an embedded store. The single copy satisfies every consistency level, so read
+ * options have no effect. Calls that consist of one engine read or write start immediately and
+ * cannot be aborted, so they do not read the clock.
  */
 final class EmbeddedKeyspace implements Edits.Blocking {
   private final EmbeddedStore store;

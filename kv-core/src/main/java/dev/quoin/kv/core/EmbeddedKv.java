@@ -17,20 +17,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value API on one storage engine in this process, with no network.
+ * A {@link Kv} that runs in this process, on one storage engine, without a network.
  *
- * <p>The store owns the engine it was opened on: closing the store closes the engine, also when
- * opening the store fails, unless {@link EmbeddedOptions#keepEngineOpen} was asked for. Nobody else
- * writes to the engine meanwhile. Keyspaces are made by the first write to them; reading one that
- * was never written finds nothing. All keys of a keyspace are of one route, so a batch may hold any
- * of them, unless {@link EmbeddedOptions#route} says otherwise; every {@link
- * dev.quoin.kv.Consistency} is given.
+ * <p>The store owns its engine, and closes it when the store is closed or fails to open, unless
+ * {@link EmbeddedOptions#keepEngineOpen} is set. No other code may write to the engine while the
+ * store is open.
  *
- * <p><b>Durability.</b> What a write has survived when it returns is said by {@link
- * EmbeddedOptions#durability}. A version is never given twice, whatever crash there was.
+ * <p>The first write to a keyspace creates it; a keyspace that does not exist reads as empty. By
+ * default all keys of a keyspace share one route, so a batch may contain any of them (see {@link
+ * EmbeddedOptions#route}). Reads satisfy every {@link dev.quoin.kv.Consistency}.
  *
- * <p><b>Threads.</b> Reads take no lock. Writes of one key wait for each other; so do writes and
- * each step of a range's removal. Safe on virtual threads.
+ * <p><b>Durability.</b> {@link EmbeddedOptions#durability} determines how durable a write is when
+ * it returns. A version is never reused, even after a crash.
+ *
+ * <p><b>Threads.</b> Thread-safe, and suitable for virtual threads. Reads take no lock. Writes to
+ * the same key are serialized, and each step of a range deletion blocks all other writes.
  */
 public final class EmbeddedKv implements Kv {
   private final EmbeddedStore store;
@@ -43,7 +44,7 @@ public final class EmbeddedKv implements Kv {
             new EmbeddedTransactions(store), store.options.platform(), store.options.timeout());
   }
 
-  /** Opens a store on an engine, which it then owns, with the default options. */
+  /** Opens a store with the default options. The store takes ownership of the engine. */
   public static EmbeddedKv open(StorageEngine engine) {
     return open(engine, EmbeddedOptions.defaults());
   }
@@ -51,8 +52,8 @@ public final class EmbeddedKv implements Kv {
   /**
    * Opens a store on an engine.
    *
-   * @throws dev.quoin.kv.KvException WRONG_ENGINE if the engine holds the data of a replica,
-   *     FORMAT_TOO_NEW, DAMAGED, IO_ERROR
+   * @throws dev.quoin.kv.KvException WRONG_ENGINE if the engine holds the data of a replica;
+   *     FORMAT_TOO_NEW, DAMAGED or IO_ERROR if the data cannot be read
    */
   public static EmbeddedKv open(StorageEngine engine, EmbeddedOptions options) {
     boolean opened = false;
@@ -110,11 +111,11 @@ public final class EmbeddedKv implements Kv {
   }
 
   /**
-   * Drops a keyspace with all its entries, durably, and gives their space back. A write to its name
-   * makes a new one; who writes to it while it is dropped is told NOT_FOUND.
+   * Durably drops a keyspace with all its entries, and reclaims their space. Concurrent writes to
+   * it fail with NOT_FOUND. A later write creates a new keyspace of the same name.
    *
-   * @throws dev.quoin.kv.KvException NOT_FOUND if there is none of this name; PARTIAL if it is
-   *     gone, but its space comes back only when the store is opened again
+   * @throws dev.quoin.kv.KvException NOT_FOUND if the keyspace does not exist. The outcome PARTIAL
+   *     means that it was dropped, but its space is reclaimed only when the store is reopened
    */
   public void dropKeyspace(String name) {
     store.checkOpen();
@@ -122,12 +123,12 @@ public final class EmbeddedKv implements Kv {
   }
 
   /**
-   * Reads every entry of every keyspace and checks its checksum, then has the engine check all it
-   * has on disk. Blocks for as long as that takes; others read and write meanwhile.
+   * Verifies the checksum of every entry, then has the engine verify its files. Blocks until done;
+   * reads and writes can continue meanwhile.
    *
-   * @param listener is told how far it is, and of every damaged entry
-   * @throws dev.quoin.kv.KvException DAMAGED if the engine finds damage below the entries, by which
-   *     it cannot be read on; CLOSED, IO_ERROR
+   * @param listener receives progress reports and each damaged entry
+   * @throws dev.quoin.kv.KvException DAMAGED if the engine's own structures are too damaged to
+   *     continue; CLOSED or IO_ERROR
    */
   public VerifyReport verify(VerifyListener listener) {
     store.checkOpen();

@@ -6,22 +6,19 @@ import dev.quoin.kv.spi.storage.Durability;
 import java.time.Duration;
 
 /**
- * How an {@link EmbeddedKv} is run. Immutable; read as {@code
+ * The options of an {@link EmbeddedKv}. Immutable. For example: {@code
  * EmbeddedOptions.defaults().durability(Durability.SYNC)}.
  *
- * @param durability what a write has survived when it returns; {@link Durability#BUFFERED} unless
- *     told otherwise
- * @param timeout the time a call may take; 10 seconds unless told otherwise
- * @param valueLimitBytes the longest value of keyspaces made from now on; 1 MiB unless told
- *     otherwise, 16 MiB at most
- * @param route which part of a key is its route, in keyspaces made from now on; all keys are of one
- *     route unless told otherwise. An application that is to move to a cluster meets its
- *     CROSS_SHARD here
- * @param asyncParallelism how many asynchronous calls run at once; 64 unless told otherwise
- * @param asyncQueue how many asynchronous calls may wait for their turn before further ones are
- *     turned away with OVERLOADED; 65,536 unless told otherwise
- * @param closesEngine whether closing the store closes its engine; true unless told otherwise
- * @param platform the time and the threads; the system's unless told otherwise
+ * @param durability how durable a write is when it returns; {@link Durability#BUFFERED} by default
+ * @param timeout the timeout of each call; 10 seconds by default
+ * @param valueLimitBytes the maximum value size of new keyspaces; 1 MiB by default, at most 16 MiB
+ * @param route the route rule of new keyspaces; by default all keys share one route. Set it to find
+ *     CROSS_SHARD errors before an application moves to a cluster
+ * @param asyncParallelism the maximum number of asynchronous calls that run at once; 64 by default
+ * @param asyncQueue the maximum number of queued asynchronous calls, beyond which calls fail with
+ *     OVERLOADED; 65,536 by default
+ * @param closesEngine whether closing the store closes its engine; true by default
+ * @param platform the source of time, threads and randomness; the system's by default
  */
 public record EmbeddedOptions(
     Durability durability,
@@ -32,7 +29,7 @@ public record EmbeddedOptions(
     int asyncQueue,
     boolean closesEngine,
     Platform platform) {
-  /** The largest value limit a keyspace may have. */
+  /** The upper bound of {@link #valueLimitBytes()}. */
   public static final int MAX_VALUE_LIMIT_BYTES = 16 << 20;
 
   private static final EmbeddedOptions DEFAULTS =
@@ -46,7 +43,7 @@ public record EmbeddedOptions(
           true,
           Platform.system());
 
-  /** Refuses what makes no sense with an IllegalArgumentException. */
+  /** Throws an IllegalArgumentException if an option is out of range. */
   public EmbeddedOptions {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
@@ -68,12 +65,12 @@ public record EmbeddedOptions(
     }
   }
 
-  /** Returns the options with which a store is run unless told otherwise. */
+  /** Returns the default options. */
   public static EmbeddedOptions defaults() {
     return DEFAULTS;
   }
 
-  /** Returns the same options with another durability. */
+  /** Returns a copy with the given durability. */
   public EmbeddedOptions durability(Durability other) {
     return new EmbeddedOptions(
         other,
@@ -86,7 +83,7 @@ public record EmbeddedOptions(
         platform);
   }
 
-  /** Returns the same options with another time that a call may take. */
+  /** Returns a copy with the given call timeout. */
   public EmbeddedOptions timeout(Duration other) {
     return new EmbeddedOptions(
         durability,
@@ -99,13 +96,13 @@ public record EmbeddedOptions(
         platform);
   }
 
-  /** Returns the same options with another limit for the values of new keyspaces. */
+  /** Returns a copy with the given maximum value size for new keyspaces. */
   public EmbeddedOptions valueLimitBytes(int other) {
     return new EmbeddedOptions(
         durability, timeout, other, route, asyncParallelism, asyncQueue, closesEngine, platform);
   }
 
-  /** Returns the same options with another rule for the routes of new keyspaces. */
+  /** Returns a copy with the given route rule for new keyspaces. */
   public EmbeddedOptions route(RouteRule other) {
     return new EmbeddedOptions(
         durability,
@@ -118,19 +115,19 @@ public record EmbeddedOptions(
         platform);
   }
 
-  /** Returns the same options with other bounds for asynchronous calls. */
+  /** Returns a copy with the given limits on running and queued asynchronous calls. */
   public EmbeddedOptions async(int parallelism, int queue) {
     return new EmbeddedOptions(
         durability, timeout, valueLimitBytes, route, parallelism, queue, closesEngine, platform);
   }
 
-  /** Returns the same options under which the engine stays open when the store is closed. */
+  /** Returns a copy that leaves the engine open when the store is closed. */
   public EmbeddedOptions keepEngineOpen() {
     return new EmbeddedOptions(
         durability, timeout, valueLimitBytes, route, asyncParallelism, asyncQueue, false, platform);
   }
 
-  /** Returns the same options with the time and threads of another platform. */
+  /** Returns a copy with the given platform. */
   public EmbeddedOptions platform(Platform other) {
     return new EmbeddedOptions(
         durability,

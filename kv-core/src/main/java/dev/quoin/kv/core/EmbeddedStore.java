@@ -12,7 +12,7 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What all keyspaces of one embedded store share. */
+/** The state that all keyspaces of one embedded store share. */
 final class EmbeddedStore {
   final StorageEngine engine;
   final EmbeddedOptions options;
@@ -25,12 +25,10 @@ final class EmbeddedStore {
   final BatchPool batches;
   final WriteFeed feed;
   private final BoundedExecutor executor;
-  private final long mostAsyncCalls;
+  private final long maxAsyncCalls;
   private final AtomicLong asyncCalls = new AtomicLong();
 
-  /**
-   * Runs what is hung on asynchronous calls, so that what blocks there takes none of their threads.
-   */
+  /** Completes asynchronous calls, so that a blocking callback does not occupy the executor. */
   final Callbacks callbacks;
 
   private volatile boolean closed;
@@ -46,19 +44,19 @@ final class EmbeddedStore {
     this.directory =
         new KeyspaceDirectory(engine, meta, options.valueLimitBytes(), options.route(), clock);
     this.revisions = new RevisionSource(engine, meta, options.platform());
-    this.feed = new WriteFeed(options.platform(), locks, revisions, this::judgedAt);
+    this.feed = new WriteFeed(options.platform(), locks, revisions, this::expiryTime);
     this.expiries =
         new Expiries(engine, options.platform(), directory, locks, feed, revisions.time());
     this.batches = new BatchPool(engine);
     this.executor =
         new BoundedExecutor(options.platform().scheduler()::execute, options.asyncParallelism());
-    this.mostAsyncCalls = (long) options.asyncParallelism() + options.asyncQueue();
+    this.maxAsyncCalls = (long) options.asyncParallelism() + options.asyncQueue();
     this.callbacks = new Callbacks(options.platform());
   }
 
-  /** Runs an asynchronous call, which must not throw; false if too many wait. */
+  /** Submits an asynchronous call, which must not throw. Returns false if the queue is full. */
   boolean execute(Runnable call) {
-    if (asyncCalls.incrementAndGet() > mostAsyncCalls) {
+    if (asyncCalls.incrementAndGet() > maxAsyncCalls) {
       asyncCalls.decrementAndGet();
       return false;
     }
@@ -73,7 +71,7 @@ final class EmbeddedStore {
     return true;
   }
 
-  private long judgedAt() {
+  private long expiryTime() {
     return expiries.now();
   }
 

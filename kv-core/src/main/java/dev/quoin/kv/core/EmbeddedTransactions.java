@@ -31,8 +31,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions on an embedded store. One holds the locks of all keys that it concerns, of the whole
- * store if it has read a range, while it looks at them and writes, and is one write of the engine.
+ * Executes transactions on an embedded store. A transaction locks all its keys, or the whole store
+ * if it checks a range, and commits as one engine write.
  */
 final class EmbeddedTransactions implements TransactionalStore {
   private final EmbeddedStore store;
@@ -41,7 +41,7 @@ final class EmbeddedTransactions implements TransactionalStore {
     this.store = store;
   }
 
-  /** What a transaction needs while it is carried out. */
+  /** The views, lock stripes and batch of one transaction. */
   private final class Plan {
     final Map<String, LockedView> views = new HashMap<>();
     final Map<Integer, LockedView> byNumber = new HashMap<>();
@@ -59,13 +59,13 @@ final class EmbeddedTransactions implements TransactionalStore {
           String.valueOf(name),
           each -> {
             Arguments.checkKeyspace(each);
-            KeyspaceTable table = store.directory.findOrMake(each);
-            LockedView made =
+            KeyspaceTable table = store.directory.findOrCreate(each);
+            LockedView created =
                 byNumber.isEmpty()
                     ? new LockedView(store, table, durability, batch)
-                    : byNumber.values().iterator().next().beside(table);
-            byNumber.put(made.keyspace().number(), made);
-            return made;
+                    : byNumber.values().iterator().next().sibling(table);
+            byNumber.put(created.keyspace().number(), created);
+            return created;
           });
     }
 
@@ -105,9 +105,9 @@ final class EmbeddedTransactions implements TransactionalStore {
   }
 
   /**
-   * Carries a transaction out.
+   * Executes a transaction.
    *
-   * @param receipt has the result remembered together with the effect, or null
+   * @param receipt stores the result in the same batch as the effect; null without a session
    */
   Result execute(
       Request.Transact request,
@@ -116,7 +116,7 @@ final class EmbeddedTransactions implements TransactionalStore {
       Deadline deadline) {
     store.checkOpen();
     deadline.check(Outcome.NOT_APPLIED);
-    WriteBatch batch = store.batches.take();
+    WriteBatch batch = store.batches.acquire();
     try {
       Plan plan = new Plan(durability, batch);
       Operation command = plan.command(request);
@@ -144,7 +144,7 @@ final class EmbeddedTransactions implements TransactionalStore {
         store.locks.unlock(plan.stripes);
       }
     } finally {
-      store.batches.giveBack(batch);
+      store.batches.release(batch);
     }
   }
 

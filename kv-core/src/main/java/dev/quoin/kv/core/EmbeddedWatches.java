@@ -15,10 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
-/** What has changed in an embedded store. */
+/** Serves watches from an embedded store's {@link WriteFeed}. */
 record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
-  /** After how many bytes of changes an answer is full. */
-  private static final int ANSWER_BYTES = 1 << 20;
+  /** The size of changes at which a response is full. */
+  private static final int RESPONSE_BYTES = 1 << 20;
 
   @Override
   public CompletableFuture<Response.Changes> ask(Request.Watch request) {
@@ -34,9 +34,8 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
       if (from == 0) {
         throw KvException.notApplied(
             ErrorCode.HISTORY_GONE,
-            "the store was opened again since the watch was there, and keeps changes in memory"
-                + " (expected: a token from after that); read the entries anew, and watch from then"
-                + " on");
+            "the watch token predates a restart of the store, whose change history is kept only in"
+                + " memory; scan the range again and start a new watch");
       }
     }
     Query.ReadChanges query =
@@ -46,47 +45,48 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
             group,
             from,
             request.previous(),
-            ANSWER_BYTES,
+            RESPONSE_BYTES,
             table == null
                 ? Math.min(request.waitMillis(), Query.ReadChanges.LOOK_MILLIS)
                 : request.waitMillis());
     CompletableFuture<Response.Changes.Part> part =
         store.feed.read(query, new Deadline(store.clock, store.options.timeout()));
-    CompletableFuture<Response.Changes> answer =
+    CompletableFuture<Response.Changes> response =
         table == null && from != Query.ReadChanges.NOW
-            ? part.thenCompose(found -> look(request, found))
+            ? part.thenCompose(found -> awaitKeyspace(request, found))
             : part.thenApply(found -> new Response.Changes(keyspace, List.of(found)));
     var unused =
-        answer.whenComplete(
+        response.whenComplete(
             (done, failure) -> {
-              if (answer.isCancelled()) {
+              if (response.isCancelled()) {
                 part.cancel(true);
               }
             });
-    return answer;
+    return response;
   }
 
-  /** Goes on waiting for a keyspace; up to where it was not there nothing was written to it. */
-  private CompletableFuture<Response.Changes> look(
+  /** Keeps polling for a missing keyspace. The token advances only while it is still missing. */
+  private CompletableFuture<Response.Changes> awaitKeyspace(
       Request.Watch request, Response.Changes.Part reached) {
-    boolean isThere = store.directory.find(request.keyspace()) != null;
+    boolean exists = store.directory.find(request.keyspace()) != null;
     Response.Changes nothing =
-        new Response.Changes(WatchToken.NO_KEYSPACE, isThere ? List.of() : List.of(reached));
-    int left = request.waitMillis() - Query.ReadChanges.LOOK_MILLIS;
-    if (left <= 0) {
+        new Response.Changes(WatchToken.NO_KEYSPACE, exists ? List.of() : List.of(reached));
+    int remainingMillis = request.waitMillis() - Query.ReadChanges.LOOK_MILLIS;
+    if (remainingMillis <= 0) {
       return CompletableFuture.completedFuture(nothing);
     }
     Bytes token = WatchToken.decode(request.token()).after(nothing).encode();
     return ask(
-        new Request.Watch(request.keyspace(), request.range(), token, request.previous(), left));
+        new Request.Watch(
+            request.keyspace(), request.range(), token, request.previous(), remainingMillis));
   }
 
   @Override
-  public Response.Changes await(CompletableFuture<Response.Changes> answer) {
+  public Response.Changes await(CompletableFuture<Response.Changes> response) {
     try {
-      return answer.get();
+      return response.get();
     } catch (InterruptedException e) {
-      answer.cancel(true);
+      response.cancel(true);
       Thread.currentThread().interrupt();
       throw KvException.notApplied(ErrorCode.CANCELLED, "interrupted while watching", e);
     } catch (ExecutionException e) {
@@ -94,7 +94,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
         throw new KvException(
             known.code(), known.outcome(), String.valueOf(known.getMessage()), known);
       }
-      throw new IllegalStateException("a watch ended with " + e.getCause(), e);
+      throw new IllegalStateException("the watch failed with " + e.getCause(), e);
     }
   }
 

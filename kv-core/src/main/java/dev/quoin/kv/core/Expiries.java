@@ -29,25 +29,25 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of an embedded store that expire: by which time they are judged, and how their space
- * comes back, in the background, a few at a time. A store without any pays nothing. Thread-safe.
+ * Provides the time by which an embedded store's entries expire, and deletes expired entries in the
+ * background, in small steps. Does nothing until an entry has an expiry. Thread-safe.
  */
 final class Expiries {
   private static final System.Logger LOG = System.getLogger(Expiries.class.getName());
 
-  private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final Duration STEP_PAUSE = Duration.ofMillis(10);
 
-  /** How long others may write the same keys before they are left for later. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  /** How long a sweep waits for key locks before it gives up until the next period. */
+  private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
 
-  /** Entries between two pauses. */
-  private static final int STEP = 1_024;
+  /** The number of entries to delete between two pauses. */
+  private static final int ENTRIES_PER_STEP = 1_024;
 
-  /** Entries that are removed by one write, whose locks are held meanwhile. */
-  private static final int TOGETHER = 32;
+  /** The number of entries to delete in one write, while their locks are held. */
+  private static final int ENTRIES_PER_WRITE = 32;
 
-  /** Records that are looked for at once: engines prepare each scan. */
-  private static final int FOUND = 8 * STEP;
+  /** The number of index records to read in one scan; large, because opening a scan is costly. */
+  private static final int RECORDS_PER_SCAN = 8 * ENTRIES_PER_STEP;
 
   private final StorageEngine engine;
   private final Platform platform;
@@ -55,18 +55,18 @@ final class Expiries {
   private final StripedLocks locks;
   private final WriteFeed feed;
   private final HybridLogicalClock time;
-  private final ReentrantLock making = new ReentrantLock();
+  private final ReentrantLock creationLock = new ReentrantLock();
   private volatile @Nullable Table index;
   private volatile boolean closed;
   private volatile boolean hasLeases;
 
-  /** Where the search begins, in milliseconds since 1970; for the thread that removes. */
+  /** Where the next index scan starts, in milliseconds since 1970. Sweeping thread only. */
   private long from;
 
-  /** Where it goes on once what was found is removed. */
+  /** The value of {@link #from} once {@link #due} is drained. */
   private long nextFrom;
 
-  /** What was found and is not removed yet, in order; for the thread that removes. */
+  /** The due records that are not yet processed, in order. Sweeping thread only. */
   private final Deque<Due> due = new ArrayDeque<>();
 
   Expiries(
@@ -87,29 +87,29 @@ final class Expiries {
     }
   }
 
-  /** Returns the hybrid time by which entries have expired. */
+  /** Returns the hybrid time that decides which entries have expired. */
   long now() {
     return index == null ? KeyspaceReader.NOTHING_EXPIRES : time.now();
   }
 
-  /** Returns the table of {@link ExpiryIndex}, which is made if there is none. */
+  /** Returns the {@link ExpiryIndex} table. The first call creates it and starts the sweeps. */
   Table index() {
     Table known = index;
     if (known != null) {
       return known;
     }
-    making.lock();
+    creationLock.lock();
     try {
       known = index;
       if (known == null) {
-        StoreLayout.EMBEDDED.keepForExpiry(engine);
+        StoreLayout.EMBEDDED.requireExpirySupport(engine);
         known = engine.table(StoreLayout.table(ExpiryIndex.KEYSPACE));
         index = known;
-        later(ExpirySweep.PERIOD);
+        scheduleSweep(ExpirySweep.PERIOD);
       }
       return known;
     } finally {
-      making.unlock();
+      creationLock.unlock();
     }
   }
 
@@ -121,13 +121,13 @@ final class Expiries {
     }
   }
 
-  /** Lets the store's time follow a jump of the wall clock, once the leases are extended. */
+  /** After a forward jump of the wall clock, extends the leases and advances the store's time. */
   private void followJump() {
     long to = hasLeases ? time.holdBackJumps() : 0;
     if (to == 0) {
       return;
     }
-    locks.lock(locks.all(), new Deadline(platform.clock(), TIMEOUT));
+    locks.lock(locks.all(), new Deadline(platform.clock(), LOCK_TIMEOUT));
     try (WriteBatch batch = engine.newBatch()) {
       long from = time.now();
       ValueHeader stamp = new ValueHeader(0, 0, Math.max(from, to), ValueHeader.NEVER);
@@ -143,42 +143,44 @@ final class Expiries {
     }
   }
 
-  private void later(Duration delay) {
-    var unused = platform.scheduler().schedule(this::remove, delay);
+  private void scheduleSweep(Duration delay) {
+    var unused = platform.scheduler().schedule(this::sweep, delay);
   }
 
-  private void remove() {
+  private void sweep() {
     if (closed) {
       return;
     }
     Duration delay = ExpirySweep.PERIOD;
     try {
-      delay = removeSome(index()) ? PAUSE : ExpirySweep.PERIOD;
+      delay = sweepStep(index()) ? STEP_PAUSE : ExpirySweep.PERIOD;
       followJump();
     } catch (RuntimeException e) {
       if (!closed) {
-        LOG.log(System.Logger.Level.WARNING, "the space of expired entries comes back later", e);
+        LOG.log(System.Logger.Level.WARNING, "failed to delete expired entries; will retry", e);
       }
     }
-    later(delay);
+    scheduleSweep(delay);
   }
 
-  /** Removes the next entries that have expired; returns whether there were any. */
-  private boolean removeSome(Table table) {
+  /** Deletes the next expired entries. Returns whether any index records were due. */
+  private boolean sweepStep(Table table) {
     if (due.isEmpty()) {
       find(table);
     }
     boolean found = !due.isEmpty();
     try (WriteBatch batch = engine.newBatch()) {
-      for (int removed = 0; removed < STEP && !due.isEmpty() && !closed; removed += TOGETHER) {
-        List<Due> next = new ArrayList<>(TOGETHER);
-        while (next.size() < TOGETHER && !due.isEmpty()) {
+      for (int removed = 0;
+          removed < ENTRIES_PER_STEP && !due.isEmpty() && !closed;
+          removed += ENTRIES_PER_WRITE) {
+        List<Due> next = new ArrayList<>(ENTRIES_PER_WRITE);
+        while (next.size() < ENTRIES_PER_WRITE && !due.isEmpty()) {
           next.add(due.remove());
         }
         remove(next, table, batch);
       }
     } catch (RuntimeException e) {
-      // They are found again.
+      // The next scan finds these records again.
       due.clear();
       throw e;
     }
@@ -191,12 +193,12 @@ final class Expiries {
     from = now < from ? 0 : from;
     nextFrom = Math.max(0, now - ExpirySweep.LOOKBACK_MILLIS);
     try (Cursor cursor = engine.scan(table, ScanRange.forward(ExpiryIndex.due(from, now)))) {
-      while (due.size() < FOUND && cursor.next()) {
+      while (due.size() < RECORDS_PER_SCAN && cursor.next()) {
         Bytes record = cursor.key();
         due.add(new Due(record, place(table, record, cursor.value())));
       }
     }
-    if (due.size() == FOUND) {
+    if (due.size() == RECORDS_PER_SCAN) {
       nextFrom = ExpiryIndex.notBefore(due.getLast().record());
     }
   }
@@ -211,8 +213,8 @@ final class Expiries {
     for (Due each : next) {
       stripes.set(StripedLocks.stripe(each.place().keyspace(), each.place().key()));
     }
-    locks.lock(stripes, new Deadline(platform.clock(), TIMEOUT));
-    WriteFeed.Write told = feed.begin();
+    locks.lock(stripes, new Deadline(platform.clock(), LOCK_TIMEOUT));
+    WriteFeed.Write feedWrite = feed.begin();
     boolean written = false;
     try {
       batch.clear();
@@ -220,31 +222,31 @@ final class Expiries {
       ExpirySweep.remove(
           next,
           new IndexView(engine, () -> table, batch, () -> stamp),
-          place -> removeIfExpired(place, batch, told));
+          place -> removeIfExpired(place, batch, feedWrite));
       engine.write(batch, Durability.BUFFERED);
       written = true;
     } finally {
-      if (told != null) {
-        told.end(written);
+      if (feedWrite != null) {
+        feedWrite.end(written);
       }
       locks.unlock(stripes);
     }
   }
 
   private boolean removeIfExpired(
-      ExpiryIndex.Place place, WriteBatch batch, WriteFeed.@Nullable Write told) {
+      ExpiryIndex.Place place, WriteBatch batch, WriteFeed.@Nullable Write feedWrite) {
     KeyspaceTable keyspace = directory.find(place.keyspace());
     if (keyspace == null || !hasExpired(keyspace, place.key())) {
       return false;
     }
-    if (told != null) {
-      told.expire(keyspace, place.key());
+    if (feedWrite != null) {
+      feedWrite.expire(keyspace, place.key());
     }
     batch.delete(keyspace.table(), place.key());
     return true;
   }
 
-  /** A damaged entry stays for whoever looks for damage, and keeps no other one from going. */
+  /** Returns false for a damaged entry, so that the sweep skips it and verification finds it. */
   private boolean hasExpired(KeyspaceTable keyspace, Bytes key) {
     try {
       return keyspace.reader().hasExpired(key, time.now());
@@ -252,12 +254,15 @@ final class Expiries {
       if (e.code() != ErrorCode.DAMAGED) {
         throw e;
       }
-      LOG.log(System.Logger.Level.WARNING, "an entry that may have expired cannot be read", e);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot check whether a damaged entry has expired; skipping it",
+          e);
       return false;
     }
   }
 
-  /** Removes nothing more, but for an entry that is being removed. */
+  /** Stops the sweeps. A write in progress still completes. */
   void close() {
     closed = true;
   }

@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command sees of an embedded store's expiry index. Its changes go into a batch, which it
- * does not see. The caller holds the locks of the leases that it concerns.
+ * An operation's view of an embedded store's expiry index. Changes go into a batch and are not
+ * visible through this view. The caller must hold the locks of the leases involved.
  *
  * @param table returns the index, and creates it on first use
- * @param stamps returns the header for what is written
+ * @param stamps supplies the headers of written records
  */
 record IndexView(
     StorageEngine engine, Supplier<Table> table, WriteBatch batch, Supplier<ValueHeader> stamps)
@@ -80,6 +80,6 @@ record IndexView(
 
   @Override
   public Result.Measured measure(int keyspace, KeyRange range) {
-    throw new IllegalStateException("no check can name the expiry index");
+    throw new IllegalStateException("a range check cannot refer to the expiry index");
   }
 }

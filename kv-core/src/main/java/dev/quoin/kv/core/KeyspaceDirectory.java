@@ -31,10 +31,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keyspaces of an embedded store, kept in the table {@code meta}: under {@code keyspace/NAME}
- * its number, key limit and value limit, four bytes each, and its route as text, or nothing if all
- * keys are of one route; under {@code keyspaces} the last number given. The entries of keyspace 7
- * lie in the table {@code d7}.
+ * The keyspaces of an embedded store, persisted in the table {@code meta}. The record {@code
+ * keyspace/NAME} holds the keyspace's number, key limit and value limit (four bytes each), then its
+ * route rule as text, which is omitted for a single route. The record {@code keyspaces} holds the
+ * last number assigned. The entries of keyspace 7 are in the table {@code d7}.
  */
 final class KeyspaceDirectory {
   private static final Bytes PREFIX = Bytes.utf8("keyspace/");
@@ -47,9 +47,9 @@ final class KeyspaceDirectory {
   private final int valueLimitBytes;
   private final RouteRule route;
   private final KeyspaceLifetimes lifetimes;
-  private final ConcurrentHashMap<String, KeyspaceTable> known = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, KeyspaceTable> byName = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Integer, KeyspaceTable> byNumber = new ConcurrentHashMap<>();
-  private final ReentrantLock making = new ReentrantLock();
+  private final ReentrantLock lock = new ReentrantLock();
   private volatile int limit = Integer.MAX_VALUE;
   private volatile int lastNumber;
 
@@ -74,23 +74,25 @@ final class KeyspaceDirectory {
         add(table(new KeyspaceRoute(name, number, NO_POOL, rule(fields), keyLimit, valueLimit)));
       }
     }
-    removeLeftovers();
+    dropOrphanedTables();
   }
 
-  /** A crash may have come between the end of a keyspace, or its beginning, and its table's. */
-  private void removeLeftovers() {
-    Set<String> left = new TreeSet<>(engine.tableNames());
-    left.removeIf(table -> !StoreLayout.isKeyspace(table));
-    left.remove(StoreLayout.table(ExpiryIndex.KEYSPACE));
-    known.values().forEach(keyspace -> left.remove(keyspace.table().name()));
-    for (String table : left) {
+  /** Drops orphaned tables, left by a crash while a keyspace was being created or dropped. */
+  private void dropOrphanedTables() {
+    Set<String> orphans = new TreeSet<>(engine.tableNames());
+    orphans.removeIf(table -> !StoreLayout.isKeyspace(table));
+    orphans.remove(StoreLayout.table(ExpiryIndex.KEYSPACE));
+    byName.values().forEach(keyspace -> orphans.remove(keyspace.table().name()));
+    for (String table : orphans) {
       try {
         engine.dropTable(engine.table(table));
       } catch (KvException e) {
         System.getLogger(KeyspaceDirectory.class.getName())
             .log(
                 System.Logger.Level.WARNING,
-                "table " + table + " of a dropped keyspace stays until the store is opened again",
+                "failed to delete table "
+                    + table
+                    + " of a dropped keyspace; will retry when the store is reopened",
                 e);
       }
     }
@@ -99,7 +101,7 @@ final class KeyspaceDirectory {
   private void add(KeyspaceTable keyspace) {
     byNumber.put(keyspace.route().number(), keyspace);
     lifetimes.created(keyspace.route());
-    known.put(keyspace.route().name(), keyspace);
+    byName.put(keyspace.route().name(), keyspace);
   }
 
   private KeyspaceTable table(KeyspaceRoute route) {
@@ -113,18 +115,18 @@ final class KeyspaceDirectory {
   }
 
   Set<String> names() {
-    return Collections.unmodifiableSet(new TreeSet<>(known.keySet()));
+    return Collections.unmodifiableSet(new TreeSet<>(byName.keySet()));
   }
 
   List<KeyspaceRoute> routes() {
-    return known.values().stream().map(KeyspaceTable::route).toList();
+    return byName.values().stream().map(KeyspaceTable::route).toList();
   }
 
   KeyspaceLifetimes lifetimes() {
     return lifetimes;
   }
 
-  /** Returns the highest number a keyspace ever had. */
+  /** Returns the highest keyspace number ever assigned. */
   int lastNumber() {
     return lastNumber;
   }
@@ -134,76 +136,74 @@ final class KeyspaceDirectory {
   }
 
   @Nullable KeyspaceTable find(String name) {
-    return known.get(name);
+    return byName.get(name);
   }
 
-  /** Makes no further keyspace from now on while there are so many. */
-  void limit(int most) {
-    limit = most;
+  /** Sets the number of keyspaces at which creating another one fails. */
+  void limit(int max) {
+    limit = max;
   }
 
   /**
-   * Returns a keyspace, which is made, durably, if there is none.
+   * Returns a keyspace, creating it durably if it does not exist.
    *
-   * @throws KvException NOT_APPLIED if it cannot be made
+   * @throws KvException with the outcome NOT_APPLIED if it cannot be created
    */
-  KeyspaceTable findOrMake(String name) {
-    KeyspaceTable found = known.get(name);
+  KeyspaceTable findOrCreate(String name) {
+    KeyspaceTable found = byName.get(name);
     if (found != null) {
       return found;
     }
-    making.lock();
+    lock.lock();
     try {
-      found = known.get(name);
-      return found == null ? make(name, route) : found;
+      found = byName.get(name);
+      return found == null ? createLocked(name, route) : found;
     } finally {
-      making.unlock();
+      lock.unlock();
     }
   }
 
   /**
-   * Makes a keyspace, durably.
+   * Creates a keyspace durably.
    *
-   * @throws KvException NOT_APPLIED: CONDITION_FAILED if there is one of this name, or as {@link
-   *     #findOrMake}
+   * @throws KvException CONDITION_FAILED if it exists, or as {@link #findOrCreate} does
    */
   void create(String name, RouteRule rule) {
-    making.lock();
+    lock.lock();
     try {
-      if (known.containsKey(name)) {
+      if (byName.containsKey(name)) {
         throw KvException.notApplied(
-            ErrorCode.CONDITION_FAILED, "keyspace: " + name + " (expected: none of this name)");
+            ErrorCode.CONDITION_FAILED, "keyspace " + name + " already exists");
       }
-      make(name, rule);
+      createLocked(name, rule);
     } finally {
-      making.unlock();
+      lock.unlock();
     }
   }
 
   /**
-   * Drops a keyspace with all its entries, durably. Who writes to it meanwhile is told NOT_FOUND.
+   * Durably drops a keyspace with all its entries. Concurrent writes to it fail with NOT_FOUND.
    *
-   * @throws KvException NOT_FOUND; PARTIAL if it is gone but has left its entries behind
+   * @throws KvException NOT_FOUND; with the outcome PARTIAL if its table could not be deleted
    */
   void drop(String name) {
-    making.lock();
+    lock.lock();
     try {
-      KeyspaceTable dropped = known.get(name);
+      KeyspaceTable dropped = byName.get(name);
       if (dropped == null) {
-        throw KvException.notApplied(
-            ErrorCode.NOT_FOUND, "keyspace: " + name + " (expected: one that there is)");
+        throw KvException.notApplied(ErrorCode.NOT_FOUND, "keyspace " + name + " does not exist");
       }
       try (WriteBatch batch = engine.newBatch()) {
         batch.delete(meta, PREFIX.concat(Bytes.utf8(name)));
         engine.write(batch, Durability.SYNC);
       }
       lifetimes.dropped(dropped.route());
-      known.remove(name);
+      byName.remove(name);
       byNumber.remove(dropped.route().number());
       dropped.drop();
       removeEntries(dropped);
     } finally {
-      making.unlock();
+      lock.unlock();
     }
   }
 
@@ -214,42 +214,42 @@ final class KeyspaceDirectory {
       throw new KvException(
           e.code(),
           Outcome.PARTIAL,
-          "keyspace %s is dropped, but its space comes back only when the store is opened again: %s"
+          "keyspace %s was dropped, but its space will not be reclaimed until the store is reopened: %s"
               .formatted(dropped.route().name(), e.getMessage()),
           e);
     }
   }
 
-  /** A crash before the batch leaves an empty table, which goes when the store is opened. */
-  private KeyspaceTable make(String name, RouteRule rule) {
-    // The application did not choose to create the keyspace of locks.
-    if (known.size() >= limit && !name.equals(Leases.KEYSPACE)) {
+  /** Creates a keyspace. A crash can leave an empty table, which the next open removes. */
+  private KeyspaceTable createLocked(String name, RouteRule rule) {
+    // The internal keyspace of locks is exempt from the limit.
+    if (byName.size() >= limit && !name.equals(Leases.KEYSPACE)) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "cannot make keyspace %s: there are %s (expected: < %s); drop one, or allow more"
-              .formatted(name, known.size(), limit));
+          "cannot create keyspace %s: the store has %s keyspaces and the limit is %s; drop one or raise the limit"
+              .formatted(name, byName.size(), limit));
     }
     try {
-      KeyspaceTable made = write(name, rule);
-      add(made);
-      return made;
+      KeyspaceTable created = write(name, rule);
+      add(created);
+      return created;
     } catch (KvException e) {
       throw KvException.notApplied(
-          e.code(), "cannot make keyspace " + name + ": " + e.getMessage(), e);
+          e.code(), "cannot create keyspace " + name + ": " + e.getMessage(), e);
     }
   }
 
   private KeyspaceTable write(String name, RouteRule rule) {
     int number = lastNumber + 1;
     int keyLimit = EngineLimits.GUARANTEED_KEY_BYTES;
-    KeyspaceTable made =
+    KeyspaceTable created =
         table(new KeyspaceRoute(name, number, NO_POOL, rule, keyLimit, valueLimitBytes));
-    save(engine, meta, List.of(made.route()), number);
+    save(engine, meta, List.of(created.route()), number);
     lastNumber = number;
-    return made;
+    return created;
   }
 
-  /** Writes down keyspaces and the last number given, durably and in one step. */
+  /** Durably and atomically saves keyspaces and the last number assigned. */
   static void save(StorageEngine engine, Table meta, Collection<KeyspaceRoute> routes, int last) {
     try (WriteBatch batch = engine.newBatch()) {
       for (KeyspaceRoute route : routes) {

@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The reading verbs on one keyspace of an embedded store. They take no lock. */
+/** The read operations on one keyspace of an embedded store. They take no lock. */
 final class KeyspaceReads {
   private final EmbeddedStore store;
   private final String name;
@@ -28,7 +28,7 @@ final class KeyspaceReads {
     this.name = name;
   }
 
-  /** Returns the keyspace, or null if nothing was ever written to it. */
+  /** Returns the keyspace, or null if it does not exist. */
   private @Nullable KeyspaceTable find() {
     store.checkOpen();
     KeyspaceTable found = table;
@@ -44,7 +44,7 @@ final class KeyspaceReads {
     return reader == null ? null : reader.get(key, store.expiries.now());
   }
 
-  /** As {@link #get}, for a node. */
+  /** Like {@link #get}, but returns a response, which includes the expiry. */
   Response.Found found(Bytes key) {
     KeyspaceReader reader = reader(key);
     return reader == null ? Response.Found.NOTHING : reader.found(key, store.expiries.now());
@@ -55,7 +55,7 @@ final class KeyspaceReads {
     return reader == null ? Response.Lifetime.NOTHING : reader.lifetime(key, store.expiries.now());
   }
 
-  /** Returns what reads a key that there can be; null if nothing was ever written here. */
+  /** Validates a key and returns the keyspace's reader, or null if the keyspace does not exist. */
   private @Nullable KeyspaceReader reader(Bytes key) {
     KeyspaceTable keyspace = find();
     if (keyspace == null) {
@@ -78,33 +78,35 @@ final class KeyspaceReads {
     if (keyspace == null || keys.isEmpty()) {
       return List.of();
     }
-    return keyspace.reader().getAll(keys, Long.MAX_VALUE, store.expiries.now(), inTime(deadline));
+    return keyspace
+        .reader()
+        .getAll(keys, Long.MAX_VALUE, store.expiries.now(), deadlineCheck(deadline));
   }
 
   Page scan(Scan scan, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? new Page(List.of(), null)
-        : keyspace.reader().page(scan, store.expiries.now(), inTime(deadline));
+        : keyspace.reader().page(scan, store.expiries.now(), deadlineCheck(deadline));
   }
 
   long count(KeyRange range, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? 0
-        : keyspace.reader().count(range, store.expiries.now(), inTime(deadline));
+        : keyspace.reader().count(range, store.expiries.now(), deadlineCheck(deadline));
   }
 
-  /** Answers a request that reads entries; of a scan this is the first page. */
-  Response answer(Request request, Deadline deadline) {
+  /** Executes a read request. For a scan, returns the first page. */
+  Response execute(Request request, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
         ? EmptyKeyspace.answer(request)
         : Query.of(keyspace.route(), request)
-            .execute(keyspace.reader(), store.expiries.now(), inTime(deadline));
+            .execute(keyspace.reader(), store.expiries.now(), deadlineCheck(deadline));
   }
 
-  private static Runnable inTime(Deadline deadline) {
+  private static Runnable deadlineCheck(Deadline deadline) {
     return () -> deadline.check(Outcome.NOT_APPLIED);
   }
 }

@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 
-/** A keyspace of an embedded store, until it is dropped. */
+/** A keyspace of an embedded store and the engine table that holds its entries. */
 final class KeyspaceTable {
   private final KeyspaceRoute route;
   private final KeyspaceReader reader;
@@ -16,7 +16,7 @@ final class KeyspaceTable {
     this.reader = new KeyspaceReader(route.name(), route.number(), engine, table);
   }
 
-  /** Returns what is known of it; it is in no pool. */
+  /** Returns the keyspace's name, number, route rule and limits. Its pool name is empty. */
   KeyspaceRoute route() {
     return route;
   }
@@ -29,7 +29,7 @@ final class KeyspaceTable {
     return reader.table();
   }
 
-  /** Has whoever remembers this keyspace look for the one that has its name now. */
+  /** Marks the keyspace as dropped, so that callers that cached it look its name up again. */
   void drop() {
     dropped = true;
   }

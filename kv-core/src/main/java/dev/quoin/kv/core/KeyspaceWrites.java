@@ -26,17 +26,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writing verbs on one keyspace of an embedded store.
+ * The write operations on one keyspace of an embedded store.
  *
- * <p>Every write holds the lock of its keys from before its revision is drawn until the engine has
- * it: the versions of a key then grow in the order in which they are seen, and nothing comes
- * between a condition and its write. What a write does is said by {@link Operation}; puts without a
- * condition, the most frequent ones, go to the engine directly.
+ * <p>A write locks its keys before it obtains its revision, and unlocks them after the engine
+ * write. The versions of a key therefore become visible in increasing order, and a conditional
+ * write is atomic. Writes execute as an {@link Operation}, except that plain puts, the most
+ * frequent kind, go directly to the engine.
  */
 final class KeyspaceWrites {
   /**
-   * Entries of a range that are removed in one step, while all other writes wait. They come in
-   * between two steps.
+   * The number of entries that a range deletion removes in one step. A step blocks all other
+   * writes, which can run between steps.
    */
   static final int REMOVED_PER_STEP = 4096;
 
@@ -45,7 +45,6 @@ final class KeyspaceWrites {
   private final Durability durability;
   private volatile @Nullable KeyspaceTable table;
 
-  /** Makes the verbs of a keyspace, whose writes have this durability on return. */
   KeyspaceWrites(EmbeddedStore store, String name, Durability durability) {
     this.store = store;
     this.name = name;
@@ -60,11 +59,11 @@ final class KeyspaceWrites {
     return durability;
   }
 
-  private KeyspaceTable findOrMake() {
+  private KeyspaceTable findOrCreate() {
     store.checkOpen();
     KeyspaceTable found = table;
     if (found == null || found.isDropped()) {
-      found = store.directory.findOrMake(name);
+      found = store.directory.findOrCreate(name);
       table = found;
     }
     return found;
@@ -75,15 +74,15 @@ final class KeyspaceWrites {
     return store.directory.find(name);
   }
 
-  /** Writes a value whatever is there. */
+  /** Writes a value unconditionally, waiting up to {@code nanos} for the key's lock. */
   Version put(Bytes key, Bytes value, long nanos) {
-    KeyspaceTable keyspace = findOrMake();
+    KeyspaceTable keyspace = findOrCreate();
     KeyspaceLimits.checkEntry(keyspace.route(), key, value);
     ReentrantLock lock = store.locks.lock(keyspace.route().number(), key, nanos);
     try {
-      WriteFeed.Write told = store.feed.begin();
-      if (told != null) {
-        return put(keyspace, key, value, told);
+      WriteFeed.Write feedWrite = store.feed.begin();
+      if (feedWrite != null) {
+        return put(keyspace, key, value, feedWrite);
       }
       long revision = store.revisions.next();
       Bytes head = head(revision, key, value);
@@ -94,17 +93,17 @@ final class KeyspaceWrites {
     }
   }
 
-  /** Does the same under the eyes of those who watch. */
-  private Version put(KeyspaceTable keyspace, Bytes key, Bytes value, WriteFeed.Write told) {
+  /** Writes a value and publishes the change to watches. */
+  private Version put(KeyspaceTable keyspace, Bytes key, Bytes value, WriteFeed.Write feedWrite) {
     boolean written = false;
     try {
       ValueHeader header = store.revisions.stamp();
-      told.put(keyspace, key, value, header);
+      feedWrite.put(keyspace, key, value, header);
       store.engine.put(keyspace.table(), key, header.encode(key, value), value, durability);
       written = true;
       return header.version();
     } finally {
-      told.end(written);
+      feedWrite.end(written);
     }
   }
 
@@ -113,10 +112,10 @@ final class KeyspaceWrites {
         revision, 0, store.revisions.timestamp(), ValueHeader.NEVER, key, value);
   }
 
-  /** Returns whether {@link #put} would refuse this key or value. */
-  boolean isRefused(Bytes key, Bytes value) {
+  /** Returns whether {@link #put} would reject this key or value. */
+  boolean isInvalid(Bytes key, Bytes value) {
     try {
-      KeyspaceLimits.checkEntry(findOrMake().route(), key, value);
+      KeyspaceLimits.checkEntry(findOrCreate().route(), key, value);
       return false;
     } catch (KvException e) {
       return true;
@@ -124,24 +123,24 @@ final class KeyspaceWrites {
   }
 
   /**
-   * Does what {@link #put} does for each entry, in this order, in one write of the engine; none of
-   * them may be one that is refused. If this throws, it is true of each.
+   * Applies plain puts in order, in one engine write. The caller must have checked each with {@link
+   * #isInvalid}. An exception applies to all of them.
    */
   List<Version> putAll(List<Batch.Write> puts, Deadline deadline) {
-    KeyspaceTable keyspace = findOrMake();
+    KeyspaceTable keyspace = findOrCreate();
     BitSet stripes = StripedLocks.stripes(keyspace.route().number(), puts);
     List<Version> versions = new ArrayList<>(puts.size());
-    WriteBatch batch = store.batches.take();
+    WriteBatch batch = store.batches.acquire();
     try {
       store.locks.lock(stripes, deadline);
-      WriteFeed.Write told = store.feed.begin();
+      WriteFeed.Write feedWrite = store.feed.begin();
       boolean written = false;
       try {
         for (Batch.Write write : puts) {
           Batch.Put put = (Batch.Put) write;
           ValueHeader header = store.revisions.stamp();
-          if (told != null) {
-            told.put(keyspace, put.key(), put.value(), header);
+          if (feedWrite != null) {
+            feedWrite.put(keyspace, put.key(), put.value(), header);
           }
           batch.put(
               keyspace.table(), put.key(), header.encode(put.key(), put.value()), put.value());
@@ -150,35 +149,35 @@ final class KeyspaceWrites {
         write(batch);
         written = true;
       } finally {
-        if (told != null) {
-          told.end(written);
+        if (feedWrite != null) {
+          feedWrite.end(written);
         }
         store.locks.unlock(stripes);
       }
     } finally {
-      store.batches.giveBack(batch);
+      store.batches.release(batch);
     }
     return versions;
   }
 
   /**
-   * Carries out a request that writes to this keyspace; of a range it removes the first entries.
+   * Executes a write request. A range deletion removes only the first entries.
    *
-   * @param receipt has the result remembered together with the effect, or null
+   * @param receipt stores the result in the same batch as the effect; null without a session
    */
   Result execute(Request write, @Nullable Receipt receipt, Deadline deadline) {
     if (receipt == null && RequestType.isPlainPut(write)) {
       Request.Put put = (Request.Put) write;
       return new Result.Written(put(put.key(), put.value(), deadline.remainingNanos()));
     }
-    KeyspaceTable keyspace = write.makesKeyspace() ? findOrMake() : find();
+    KeyspaceTable keyspace = write.makesKeyspace() ? findOrCreate() : find();
     Operation operation =
         keyspace == null ? null : Operation.of(keyspace.route(), write, REMOVED_PER_STEP);
     if (keyspace != null && operation != null && receipt == null && operation.changesOneRecord()) {
       return execute(
           operation, new LockedView(store, keyspace, durability, null), null, null, deadline);
     }
-    WriteBatch batch = store.batches.take();
+    WriteBatch batch = store.batches.acquire();
     try {
       if (keyspace == null || operation == null) {
         return commit(EmptyKeyspace.remove(write), false, null, batch, receipt);
@@ -186,18 +185,18 @@ final class KeyspaceWrites {
       LockedView view = new LockedView(store, keyspace, durability, batch);
       return execute(operation, view, batch, receipt, deadline);
     } finally {
-      store.batches.giveBack(batch);
+      store.batches.release(batch);
     }
   }
 
-  /** Removes every entry of a range, step by step, and returns how many there were. */
+  /** Deletes all entries of a range, in steps, and returns their number. */
   long deleteRange(KeyRange range, Deadline deadline) {
     KeyspaceTable keyspace = find();
     if (keyspace == null) {
       return 0;
     }
     long removed = 0;
-    WriteBatch batch = store.batches.take();
+    WriteBatch batch = store.batches.acquire();
     try {
       LockedView view = new LockedView(store, keyspace, durability, batch);
       KeyRange rest = range;
@@ -210,7 +209,7 @@ final class KeyspaceWrites {
         removed += step.count();
         more = step.more();
         if (more) {
-          rest = new KeyRange(KeyRange.after(view.next()), rest.to());
+          rest = new KeyRange(KeyRange.after(view.nextStep()), rest.to());
         }
       }
       return removed;
@@ -221,10 +220,11 @@ final class KeyspaceWrites {
       throw new KvException(
           e.code(),
           Outcome.PARTIAL,
-          "keyspace %s: %s entries were removed, then: %s".formatted(name, removed, e.getMessage()),
+          "keyspace %s: range deletion failed after deleting %s entries: %s"
+              .formatted(name, removed, e.getMessage()),
           e);
     } finally {
-      store.batches.giveBack(batch);
+      store.batches.release(batch);
     }
   }
 
@@ -270,9 +270,10 @@ final class KeyspaceWrites {
   }
 
   /**
-   * Writes an effect, and the record of its result if there is a receipt, in one batch. What adds
-   * no data needs no room, and is done also where there is none for the record. It may have been
-   * done by the time that is known, so its result stands, and the same keys are removed again.
+   * Writes an operation's changes, and its session record if there is a receipt, in one batch. If
+   * the disk is full and the operation adds no data, it succeeds without the record. The failed
+   * write may already have deleted the keys, so the original result is kept and only the deletions
+   * are repeated.
    */
   private Result commit(
       Result result,
@@ -294,7 +295,7 @@ final class KeyspaceWrites {
       }
     }
     if (view != null) {
-      view.removeAgain();
+      view.keepOnlyDeletions();
       write(batch);
     }
     receipt.keep(result);

@@ -23,9 +23,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command sees of one keyspace of an embedded store, while the locks of its keys are held.
- * Its changes go into a batch, which it does not see; the one change of a command that has no more
- * goes to the engine at once, which is faster.
+ * An operation's view of one keyspace of an embedded store, while its keys are locked. Changes go
+ * into a batch and are not visible through this view. An operation with a single change can go
+ * without a batch and write directly to the engine, which is faster.
  */
 final class LockedView implements WriteView {
   private final EmbeddedStore store;
@@ -34,16 +34,16 @@ final class LockedView implements WriteView {
   private final @Nullable WriteBatch batch;
   private final List<Bytes> removed = new ArrayList<>(0);
   private @Nullable Bytes missing;
-  private WriteFeed.@Nullable Write told;
+  private WriteFeed.@Nullable Write feedWrite;
 
-  /** The view that records the changes of this one too, as they are one write. */
-  private @Nullable LockedView first;
+  /** The view that publishes this view's changes, if both belong to one transaction. */
+  private @Nullable LockedView publisher;
 
   /**
-   * Makes the view of one command.
+   * Creates the view for one operation.
    *
-   * @param durability what a change that goes to the engine at once has survived
-   * @param batch where changes go, or null if there is one at most
+   * @param durability the durability of a direct write
+   * @param batch the batch for the changes, or null if there is at most one change
    */
   LockedView(
       EmbeddedStore store,
@@ -56,10 +56,10 @@ final class LockedView implements WriteView {
     this.batch = batch;
   }
 
-  /** Returns the view of another keyspace in the same write. */
-  LockedView beside(KeyspaceTable other) {
+  /** Returns a view of another keyspace that belongs to the same write. */
+  LockedView sibling(KeyspaceTable other) {
     LockedView view = new LockedView(store, other, durability, batch);
-    view.first = first == null ? this : first;
+    view.publisher = publisher == null ? this : publisher;
     return view;
   }
 
@@ -67,41 +67,41 @@ final class LockedView implements WriteView {
     return keyspace.route();
   }
 
-  /** Empties the batch for the next command, and returns the last key that this one removed. */
-  Bytes next() {
+  /** Clears the batch for the next step of a range deletion, and returns the last key deleted. */
+  Bytes nextStep() {
     Bytes last = removed.get(removed.size() - 1);
     removed.clear();
     Objects.requireNonNull(batch).clear();
     return last;
   }
 
-  /** Fills the batch anew with what was removed, and nothing else. */
-  void removeAgain() {
-    WriteBatch anew = Objects.requireNonNull(batch);
-    anew.clear();
-    removed.forEach(key -> anew.delete(keyspace.table(), key));
+  /** Rebuilds the batch so that it contains only this view's deletions. */
+  void keepOnlyDeletions() {
+    WriteBatch target = Objects.requireNonNull(batch);
+    target.clear();
+    removed.forEach(key -> target.delete(keyspace.table(), key));
   }
 
-  /** Has those who watch told of what was changed; before the keys are unlocked. */
+  /** Publishes the changes to watches. Must be called before the keys are unlocked. */
   void end(boolean written) {
-    WriteFeed.Write changes = told;
+    WriteFeed.Write changes = feedWrite;
     if (changes != null) {
-      told = null;
+      feedWrite = null;
       changes.end(written);
     }
   }
 
-  private WriteFeed.@Nullable Write told() {
-    if (first != null) {
-      return first.told();
+  private WriteFeed.@Nullable Write feedWrite() {
+    if (publisher != null) {
+      return publisher.feedWrite();
     }
-    if (told == null) {
-      told = store.feed.begin();
+    if (feedWrite == null) {
+      feedWrite = store.feed.begin();
     }
-    return told;
+    return feedWrite;
   }
 
-  /** Draws a revision, which what only removes on a full disk must do without. */
+  /** Allocates a revision. That can fail on a full disk, so deletions must not call this. */
   @Override
   public ValueHeader stamp() {
     return store.revisions.stamp();
@@ -119,7 +119,7 @@ final class LockedView implements WriteView {
         : StoredEntry.of(header, stored);
   }
 
-  /** A damaged entry is there too, and can be removed: there is no other copy to get it from. */
+  /** Returns true for a damaged entry too, so that it can be deleted; no replica can repair it. */
   @Override
   public boolean has(int number, Bytes key) {
     try {
@@ -144,7 +144,7 @@ final class LockedView implements WriteView {
     return stored;
   }
 
-  /** The engine says what is too large for it. */
+  /** Always true, because the engine rejects a batch that is too large. */
   @Override
   public boolean hasRoom(int count, long keysAndValues) {
     return true;
@@ -153,7 +153,7 @@ final class LockedView implements WriteView {
   @Override
   public void put(int number, Bytes key, Bytes value, ValueHeader header) {
     Bytes head = header.encode(key, value);
-    WriteFeed.Write changes = number == ExpiryIndex.KEYSPACE ? null : told();
+    WriteFeed.Write changes = number == ExpiryIndex.KEYSPACE ? null : feedWrite();
     if (changes != null) {
       changes.put(keyspace, key, value, header);
     }
@@ -165,13 +165,13 @@ final class LockedView implements WriteView {
     }
   }
 
-  /** What was looked for in vain takes no write. */
+  /** Skips the engine write if the last lookup found this key absent. */
   @Override
   public void remove(int number, Bytes key) {
     if (key.equals(missing)) {
       return;
     }
-    WriteFeed.Write changes = told();
+    WriteFeed.Write changes = feedWrite();
     if (changes != null) {
       changes.remove(keyspace, key);
     }

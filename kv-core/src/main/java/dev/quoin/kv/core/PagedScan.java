@@ -7,8 +7,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan that is carried out page by page, each from a point in time of its own. Holds nothing
- * between two pages, so that it need not be closed. For one thread at a time.
+ * A scan that is read page by page, each page from its own snapshot. It holds no resources between
+ * pages, and so need not be closed. Not thread-safe.
  */
 public final class PagedScan {
   private final KeyspaceReads reads;
@@ -23,7 +23,7 @@ public final class PagedScan {
     this.pages = pages;
   }
 
-  /** Returns whether there is another page; there always is a first one. */
+  /** Returns whether there is another page. There is always a first page, which may be empty. */
   public boolean hasNext() {
     return rest != null && pages > 0;
   }
@@ -31,12 +31,12 @@ public final class PagedScan {
   /**
    * Reads the next page. Blocks.
    *
-   * @throws dev.quoin.kv.KvException NOT_APPLIED, as {@link dev.quoin.kv.Keyspace#scan}
+   * @throws dev.quoin.kv.KvException as {@link dev.quoin.kv.Keyspace#scan} does
    */
   public Response.Page next() {
     Scan scan = rest;
     if (scan == null || pages <= 0) {
-      throw new NoSuchElementException("the scan has ended");
+      throw new NoSuchElementException("the scan has no more pages");
     }
     Page page = reads.scan(scan, deadline);
     rest = page.next();

@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the puts that an engine can be given in one write: those to one keyspace that follow each
- * other and have no condition, so that none needs to know what became of another.
+ * Finds puts that can be combined into one engine write: consecutive unconditional puts to one
+ * keyspace, none of which depends on the result of another.
  */
 final class PlainPuts {
-  /** One write of the engine must not grow without bound. */
+  /** The total size of values at which no further put is added. */
   private static final int MAX_BYTES = 1 << 20;
 
   private PlainPuts() {}
 
-  /** Returns those from {@code first} on, up to one that the keyspace would refuse. */
+  /** Returns the run of plain puts that starts at {@code first} and ends before any invalid one. */
   static List<Batch.Write> from(List<Request> parts, int first, KeyspaceWrites keyspace) {
     List<Batch.Write> writes = new ArrayList<>(parts.size() - first);
     int bytes = 0;
@@ -25,7 +25,7 @@ final class PlainPuts {
         break;
       }
       Request.Put put = (Request.Put) parts.get(i);
-      if (!put.keyspace().equals(keyspace.name()) || keyspace.isRefused(put.key(), put.value())) {
+      if (!put.keyspace().equals(keyspace.name()) || keyspace.isInvalid(put.key(), put.value())) {
         break;
       }
       writes.add(new Batch.Put(put.key(), put.value()));

@@ -14,25 +14,26 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.List;
 
 /**
- * What a replica has to know that begins with the entries of an embedded store. Immutable.
+ * The initial state of a replica that starts with the data of an embedded store. Immutable.
  *
- * @param index where its log begins: above the version of every entry
- * @param keyspaces the keyspaces, which are in no pool yet
- * @param lastKeyspace the highest number a keyspace ever had
+ * @param index the log index at which the replica starts; later writes get higher versions than
+ *     every existing entry
+ * @param keyspaces the keyspaces, which are not yet assigned to a pool
+ * @param lastKeyspace the highest keyspace number ever assigned
  */
 public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKeyspace) {
-  /** Keeps a copy. */
+  /** Copies the list. */
   public ReplicaSeed {
     keyspaces = List.copyOf(keyspaces);
   }
 
   /**
-   * Turns a copy of an embedded store, which nobody else uses, into the engine of a replica. The
-   * entries stay as they are. Clients' sessions end: what they send again is refused as in doubt.
-   * All of it is durable on return; after a failure the copy is of no use.
+   * Converts a private copy of an embedded store into the engine of a replica. Entries are
+   * unchanged. Sessions end, so a retried write fails as IN_DOUBT. The conversion is durable on
+   * return; after a failure, the copy is unusable.
    *
-   * @throws dev.quoin.kv.KvException WRONG_ENGINE if it is a replica's, DAMAGED, FORMAT_TOO_NEW,
-   *     IO_ERROR
+   * @throws dev.quoin.kv.KvException WRONG_ENGINE if the copy already belongs to a replica;
+   *     DAMAGED, FORMAT_TOO_NEW or IO_ERROR
    */
   public static ReplicaSeed convert(StorageEngine copy, Platform platform) {
     Table meta = copy.table(MetaRecord.TABLE);

@@ -15,17 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Where the revisions of an embedded store come from: a counter below a ceiling that is durable
- * before it is used, so that no crash lets a revision be given twice. After a reopening the counter
- * goes on at the ceiling. With the ceiling the time is kept, as the floor of the store's clock.
+ * Allocates the revisions of an embedded store. Revisions are counted up to a ceiling that is made
+ * durable in advance, and a reopened store continues at that ceiling, so a crash cannot cause a
+ * revision to be reused. The hybrid time is saved with the ceiling, as a floor for the clock.
  *
- * <p>The ceiling is raised in the background once half of the way to it is gone: its sync takes
- * everything with it that was written before, which may be seconds' worth.
+ * <p>The ceiling is raised in the background when half of the reserved revisions are used, because
+ * its sync also flushes all earlier writes, which can take seconds.
  */
 final class RevisionSource {
   static final Bytes KEY = Bytes.utf8("revision");
 
-  /** How far ahead a ceiling is reserved: one sync for so many writes. */
+  /** The number of revisions that one sync reserves. */
   static final long RESERVED = 1 << 22;
 
   private final StorageEngine engine;
@@ -33,7 +33,7 @@ final class RevisionSource {
   private final AtomicLong last;
   private final HybridLogicalClock time;
   private final Scheduler scheduler;
-  private final ReentrantLock reserving = new ReentrantLock();
+  private final ReentrantLock reserveLock = new ReentrantLock();
   private volatile long ceiling;
 
   RevisionSource(StorageEngine engine, Table meta, Platform platform) {
@@ -52,42 +52,41 @@ final class RevisionSource {
   }
 
   /**
-   * Returns a revision greater than all before.
+   * Returns a revision greater than all earlier ones.
    *
-   * @throws KvException NOT_APPLIED if no further ones can be reserved
+   * @throws KvException with the outcome NOT_APPLIED if the ceiling cannot be raised
    */
   long next() {
     long revision = last.incrementAndGet();
-    long left = ceiling - revision;
-    if (left < 0) {
+    long remaining = ceiling - revision;
+    if (remaining < 0) {
       reserve(revision);
-    } else if (left == RESERVED / 2) {
+    } else if (remaining == RESERVED / 2) {
       scheduler.execute(this::reserveAhead);
     }
     return revision;
   }
 
-  /** Returns the header of the next write, which never expires. */
+  /** Returns the header for the next write, without an expiry. */
   ValueHeader stamp() {
     return new ValueHeader(next(), 0, timestamp(), ValueHeader.NEVER);
   }
 
-  /** Returns one for what is told and not stored, so that it needs no room on the disk. */
+  /** Returns a revision that is only reported to watches, and so needs no durable reservation. */
   long nextUnstored() {
     return last.incrementAndGet();
   }
 
-  /** Returns a revision that none was greater than. */
+  /** Returns an upper bound on all stored revisions. */
   long ceiling() {
     return ceiling;
   }
 
-  /** Returns the clock of the store. */
   HybridLogicalClock time() {
     return time;
   }
 
-  /** Returns a hybrid time greater than all before. */
+  /** Returns a hybrid time greater than all earlier ones. */
   long timestamp() {
     return time.next();
   }
@@ -97,12 +96,15 @@ final class RevisionSource {
       reserve(ceiling + 1);
     } catch (KvException e) {
       System.getLogger(RevisionSource.class.getName())
-          .log(System.Logger.Level.DEBUG, "the writer who needs it will try again", e);
+          .log(
+              System.Logger.Level.DEBUG,
+              "failed to reserve revisions in advance; a write will retry when they run out",
+              e);
     }
   }
 
   private void reserve(long revision) {
-    reserving.lock();
+    reserveLock.lock();
     try {
       if (revision <= ceiling) {
         return;
@@ -114,11 +116,11 @@ final class RevisionSource {
       throw KvException.notApplied(
           e.code(), "cannot reserve revisions for further writes: " + e.getMessage(), e);
     } finally {
-      reserving.unlock();
+      reserveLock.unlock();
     }
   }
 
-  /** Writes down a ceiling and a hybrid time, durably. */
+  /** Durably saves a ceiling and a hybrid time. */
   static void save(StorageEngine engine, Table meta, long ceiling, long time) {
     ByteBuffer fields = ByteBuffer.allocate(2 * Long.BYTES).putLong(ceiling).putLong(time);
     engine.put(meta, KEY, MetaRecord.seal(KEY, fields), Durability.SYNC);

@@ -10,17 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sync that the writes of one request share: each is carried out without one, and its answer
- * holds once all are durable. If they are not for certain, each is IN_DOUBT. For one thread.
+ * One engine sync for all writes of a {@code Request.Many}. The writes execute unsynced, and their
+ * responses are valid only after the sync. If it fails, all are IN_DOUBT. Not thread-safe.
  */
 final class SharedSync {
   private final StorageEngine engine;
   private final List<Member> members = new ArrayList<>();
 
   /**
-   * A write that waits.
+   * A write that awaits the sync.
    *
-   * @param part which part of the request it is
+   * @param part its index in the request
    */
   private record Member(int part, Attempt attempt) {}
 
@@ -32,7 +32,7 @@ final class SharedSync {
     members.add(new Member(part, attempt));
   }
 
-  /** Makes durable what was written, and puts a failure in the place of each answer if it fails. */
+  /** Syncs the writes. If that fails, replaces the response of each write with the failure. */
   void end(List<Response> responses) {
     if (members.isEmpty()) {
       return;
@@ -48,16 +48,16 @@ final class SharedSync {
     }
   }
 
-  /** Whatever the engine says of the sync itself: the writes are in. */
+  /** Returns null on success. Any failure is IN_DOUBT, because the writes are already applied. */
   private @Nullable KvException sync() {
     try {
       engine.sync();
       return null;
     } catch (KvException e) {
       return KvException.inDoubt(
-          e.code(), "written, but perhaps not durable: " + e.getMessage(), e);
+          e.code(), "the write was applied, but may not be durable: " + e.getMessage(), e);
     } catch (RuntimeException e) {
-      return KvException.inDoubt(ErrorCode.INTERNAL, "the sync ended with " + e, e);
+      return KvException.inDoubt(ErrorCode.INTERNAL, "the sync failed with " + e, e);
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An embedded store as backups read it, and as they make it again. Internal to the project. */
+/** Exports an embedded store for a backup, and restores one from a backup. Internal. */
 public final class StoreExport implements Export, AutoCloseable {
   private static final Bytes IDENTITY = Bytes.utf8("identity");
   private static final long GROUP = 0;
@@ -39,17 +39,17 @@ public final class StoreExport implements Export, AutoCloseable {
     this.frozen = frozen;
   }
 
-  /** Returns the store as it changes. From the first seal on it keeps a history, as for a watch. */
+  /** Returns an export of the live store. The first seal turns on the change history. */
   public static StoreExport live(EmbeddedKv kv) {
     return new StoreExport(kv.store(), null);
   }
 
-  /** Returns the store as it is now, until this is closed. Writers pay nothing for it. */
+  /** Returns an export of a snapshot, which must be closed. It adds no cost to writes. */
   public static StoreExport frozen(EmbeddedKv kv) {
     StoreExport live = live(kv);
     EmbeddedStore store = kv.store();
     String identity = live.identity();
-    return live.betweenWrites(
+    return live.withAllLocks(
         () -> {
           Layout layout = live.layout(identity);
           EngineExport.advance(store.revisions.time(), layout.millis());
@@ -57,7 +57,7 @@ public final class StoreExport implements Export, AutoCloseable {
         });
   }
 
-  private <T> T betweenWrites(Supplier<T> work) {
+  private <T> T withAllLocks(Supplier<T> work) {
     store.checkOpen();
     store.locks.lock(store.locks.all(), new Deadline(store.clock, store.options.timeout()));
     try {
@@ -67,7 +67,7 @@ public final class StoreExport implements Export, AutoCloseable {
     }
   }
 
-  /** A store gets its identity with its first backup: that of the timeline it has then. */
+  /** Returns the store's identity. The first backup sets it to the id of the current timeline. */
   private String identity() {
     store.checkOpen();
     Bytes record = store.engine.get(store.engine.table(MetaRecord.TABLE), IDENTITY);
@@ -116,10 +116,10 @@ public final class StoreExport implements Export, AutoCloseable {
     if (frozen != null) {
       return new Mark(0, frozen.layout().millis());
     }
-    return betweenWrites(
+    return withAllLocks(
         () -> {
           EngineExport.advance(store.revisions.time(), millis);
-          return new Mark(store.feed.turnOn(), now());
+          return new Mark(store.feed.enable(), now());
         });
   }
 
@@ -142,7 +142,7 @@ public final class StoreExport implements Export, AutoCloseable {
       }
     }
     if (frozen != null) {
-      // Snapshots need not keep a table that was dropped.
+      // An engine's snapshot is not required to retain a dropped table.
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND, "a keyspace was dropped during the backup; start the backup again");
     }
@@ -165,20 +165,21 @@ public final class StoreExport implements Export, AutoCloseable {
   }
 
   /**
-   * Makes a store in an empty engine, durably. Until that has ended, the engine refuses to be
-   * opened as a store.
+   * Durably restores a store into an empty engine. The engine cannot be opened as a store until the
+   * restore has finished.
    */
   public static void restore(Image image, StorageEngine engine, RandomSource random) {
     Layout layout = image.layout();
     if (layout.isCluster()) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "the backup is of a cluster (expected: of one store); restore its keyspaces one by one");
+          "cannot restore the backup of a cluster into a single store; restore its keyspaces one by"
+              + " one");
     }
     if (!engine.tableNames().isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the engine holds data (expected: an empty one); choose a new directory");
+          "cannot restore into an engine that already holds data; choose a new directory");
     }
     StoreLayout.RESTORING.mark(engine);
     EngineImport rows = new EngineImport(engine, random);

@@ -30,28 +30,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What carries requests out on an embedded store: how a store answers a network. Thread-safe.
+ * Executes {@link Request}s on an embedded store, as a standalone node does. Thread-safe.
  *
- * <p>The store may be used directly at the same time; each sees what the other wrote. A write of a
- * session is carried out once, however often it is sent: see {@link SessionTable}. A keyspace is
- * made by the first write to it, as embedded.
+ * <p>The store may be used directly at the same time, and both see each other's writes. A write
+ * that belongs to a session is executed once, however often it is retried; see {@link
+ * SessionTable}. The first write to a keyspace creates it.
  */
 public final class StoreService implements AutoCloseable {
-  /** The most bytes of keys and values on one page, of a scan that asks for more. */
+  /** The maximum size of the keys and values in a page. Larger page sizes are reduced to this. */
   public static final int MAX_PAGE_BYTES = KeyspaceReader.MAX_PAGE_BYTES;
 
   private final EmbeddedStore store;
   private final SessionTable sessions;
   private final EmbeddedTransactions transactions;
-  private final ConcurrentHashMap<String, Verbs> known = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, KeyspaceAccess> accessByName = new ConcurrentHashMap<>();
 
   /**
-   * The verbs of a keyspace.
+   * The operations on one keyspace.
    *
-   * @param writes with the durability of the store on return
-   * @param unsynced the same, before the device has confirmed it
+   * @param writes writes with the store's durability
+   * @param unsynced writes that the caller syncs afterwards
    */
-  private record Verbs(KeyspaceReads reads, KeyspaceWrites writes, KeyspaceWrites unsynced) {
+  private record KeyspaceAccess(
+      KeyspaceReads reads, KeyspaceWrites writes, KeyspaceWrites unsynced) {
     KeyspaceWrites writes(Durability durability) {
       return durability == writes.durability() ? writes : unsynced;
     }
@@ -64,9 +65,9 @@ public final class StoreService implements AutoCloseable {
   }
 
   /**
-   * Makes the service of a store, which stays the caller's and is closed after it.
+   * Opens a service on a store. The caller still owns the store, and closes it after the service.
    *
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW, IO_ERROR if the sessions cannot be read; CLOSED
+   * @throws KvException DAMAGED, FORMAT_TOO_NEW or IO_ERROR if the sessions cannot be read; CLOSED
    */
   public static StoreService open(EmbeddedKv kv, SessionOptions options, SessionListener listener) {
     EmbeddedStore store = kv.store();
@@ -77,23 +78,23 @@ public final class StoreService implements AutoCloseable {
             store.engine, store.durability, store.options.platform(), options, listener));
   }
 
-  /** Makes no further keyspace from now on while there are so many, for whomever. */
-  public void limitKeyspaces(int most) {
-    store.directory.limit(most);
+  /** Limits the number of keyspaces, also for direct users of the store. Existing ones are kept. */
+  public void limitKeyspaces(int max) {
+    store.directory.limit(max);
   }
 
-  /** Returns how many sessions there are. */
+  /** Returns the number of sessions. */
   public int sessions() {
     return sessions.count();
   }
 
   /**
-   * Carries a request out. Blocks. A condition that does not hold is an answer and no failure. Of a
-   * scan this is the first page: {@link #scan} gives them all.
+   * Executes a request. Blocks. A failed condition is a response, not an exception. For a scan,
+   * returns the first page; {@link #scan} returns all pages.
    *
-   * @param context its deadline is on the clock of the store's platform
-   * @throws KvException as the verbs of {@link dev.quoin.kv.Keyspace}, and as {@link
-   *     SessionTable#once} for writes of a session; UNSUPPORTED for what only a cluster can do
+   * @param context the request's context, with a deadline on the clock of the store's platform
+   * @throws KvException as the methods of {@link dev.quoin.kv.Keyspace} do, and as {@link
+   *     SessionTable#once} does for writes in a session; UNSUPPORTED if the request needs a cluster
    */
   public Response execute(RequestContext context, Request request) {
     store.checkOpen();
@@ -106,7 +107,7 @@ public final class StoreService implements AutoCloseable {
       case CREATE_KEYSPACE -> create((Request.CreateKeyspace) request);
       case DROP_KEYSPACE -> drop((Request.DropKeyspace) request);
       case GET -> reads(request).found(((Request.Get) request).key());
-      case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).answer(request, deadline(context));
+      case GET_ALL, GET_EXPIRY, SCAN, COUNT -> reads(request).execute(request, deadline(context));
       case PUT, UPDATE, DELETE, DELETE_RANGE, BATCH, TRANSACT -> write(context, request);
       case MANY -> many(context, (Request.Many) request);
       case GET_SHARD_MAP, LIST_REPLICAS, CREATE_POOL, CHANGE_NODE, FINISH_UPGRADE ->
@@ -121,8 +122,8 @@ public final class StoreService implements AutoCloseable {
   /**
    * Registers a session.
    *
-   * @param client who asks, so that one client's sessions do not take the room of all others';
-   *     empty if that is not known
+   * @param client identifies the client, so that its sessions cannot displace those of all other
+   *     clients; empty if unknown
    */
   public Response openSession(Request.OpenSession open, String client) {
     store.checkOpen();
@@ -135,35 +136,35 @@ public final class StoreService implements AutoCloseable {
     if (!create.pool().isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "keyspace %s, pool: %s (expected: none, as this node is a store of its own)"
+          "cannot create keyspace %s in pool %s: a standalone node has no pools"
               .formatted(create.name(), create.pool()));
     }
     store.directory.create(create.name(), create.rule());
     return Response.Done.INSTANCE;
   }
 
-  /** The default keyspace stays, as in a cluster. */
+  /** Drops a keyspace. As in a cluster, the default keyspace cannot be dropped. */
   private Response drop(Request.DropKeyspace drop) {
     if (drop.name().equals(Kv.DEFAULT_KEYSPACE)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "keyspace: %s (expected: another one than the first)".formatted(drop.name()));
+          "cannot drop keyspace %s: it is the default keyspace".formatted(drop.name()));
     }
     store.directory.drop(drop.name());
-    known.remove(drop.name());
+    accessByName.remove(drop.name());
     return Response.Done.INSTANCE;
   }
 
-  /** Answers what has changed, as soon as something has or the time to wait for that is up. */
+  /** Long-polls for changes. The future completes when there is a change or the wait is over. */
   public CompletableFuture<Response.Changes> watch(RequestContext context, Request.Watch request) {
     return new EmbeddedWatches(store)
         .ask(request.within(context.remainingNanos(store.clock.nanos())));
   }
 
   /**
-   * Begins a scan.
+   * Starts a scan.
    *
-   * @throws KvException INVALID_ARGUMENT if no keyspace can have the name
+   * @throws KvException INVALID_ARGUMENT if the keyspace name is invalid
    */
   public PagedScan scan(RequestContext context, Request.Scan request) {
     dev.quoin.kv.Scan scan = request.scan();
@@ -171,14 +172,14 @@ public final class StoreService implements AutoCloseable {
       scan = scan.pageBytes(MAX_PAGE_BYTES);
     }
     return new PagedScan(
-        verbs(request.keyspace()).reads(), deadline(context), scan, request.pages());
+        access(request.keyspace()).reads(), deadline(context), scan, request.pages());
   }
 
   private KeyspaceReads reads(Request request) {
-    return verbs(String.valueOf(request.keyspace())).reads();
+    return access(String.valueOf(request.keyspace())).reads();
   }
 
-  /** Returns what the store says of itself. */
+  /** Returns the store's engine, durability, and numbers of keyspaces and sessions, by name. */
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("engine", store.engine.name());
@@ -191,30 +192,30 @@ public final class StoreService implements AutoCloseable {
   private Response write(RequestContext context, Request request) {
     Result result =
         context.session() == RequestContext.NO_SESSION
-            ? carryOut(context, request, null, store.durability)
+            ? applyWrite(context, request, null, store.durability)
             : sessions.once(
-                context, receipt -> carryOut(context, request, receipt, store.durability));
+                context, receipt -> applyWrite(context, request, receipt, store.durability));
     return result.toResponse(request);
   }
 
-  /** Carries a write out, whose answer holds once the sync that it shares has ended. */
+  /** Executes a write unsynced. The response is valid only once {@code sync} has succeeded. */
   private Response write(RequestContext context, Request request, int part, SharedSync sync) {
     Attempt attempt =
         context.session() == RequestContext.NO_SESSION
-            ? Attempt.of(carryOut(context, request, null, Durability.BUFFERED))
+            ? Attempt.of(applyWrite(context, request, null, Durability.BUFFERED))
             : sessions.attempt(
-                context, receipt -> carryOut(context, request, receipt, Durability.BUFFERED));
+                context, receipt -> applyWrite(context, request, receipt, Durability.BUFFERED));
     sync.add(part, attempt);
     return attempt.result().toResponse(request);
   }
 
-  private Result carryOut(
+  private Result applyWrite(
       RequestContext context, Request request, @Nullable Receipt receipt, Durability durability) {
     if (RequestType.of(request) == RequestType.TRANSACT) {
       return transactions.execute(
           (Request.Transact) request, receipt, durability, deadline(context));
     }
-    return verbs(String.valueOf(request.keyspace()))
+    return access(String.valueOf(request.keyspace()))
         .writes(durability)
         .execute(request, receipt, deadline(context));
   }
@@ -223,7 +224,7 @@ public final class StoreService implements AutoCloseable {
     List<Response> responses = new ArrayList<>(many.requests().size());
     SharedSync sync = store.durability == Durability.SYNC ? new SharedSync(store.engine) : null;
     try {
-      carryOut(context, many.requests(), sync, responses);
+      executeParts(context, many.requests(), sync, responses);
     } finally {
       if (sync != null) {
         sync.end(responses);
@@ -232,7 +233,7 @@ public final class StoreService implements AutoCloseable {
     return new Response.Many(responses);
   }
 
-  private void carryOut(
+  private void executeParts(
       RequestContext context,
       List<Request> parts,
       @Nullable SharedSync sync,
@@ -240,40 +241,40 @@ public final class StoreService implements AutoCloseable {
     long sequence = context.sequence();
     AnswerBudget budget = new AnswerBudget();
     while (responses.size() < parts.size()) {
-      if (putTogether(context, parts, sync, responses)) {
+      if (tryBatchPuts(context, parts, sync, responses)) {
         continue;
       }
       Request part = parts.get(responses.size());
-      RequestContext its = context;
+      RequestContext partContext = context;
       if (part.isWrite() && context.session() != RequestContext.NO_SESSION) {
-        its = context.withSession(context.session(), sequence++, context.acknowledged());
+        partContext = context.withSession(context.session(), sequence++, context.acknowledged());
       }
-      responses.add(budget.take(part(its, part, responses.size(), sync)));
+      responses.add(budget.take(part(partContext, part, responses.size(), sync)));
     }
   }
 
-  /** Carries out the next parts as one write of the engine, if there are two or more for that. */
-  private boolean putTogether(
+  /** Executes the next two or more plain puts as one engine write, or returns false. */
+  private boolean tryBatchPuts(
       RequestContext context,
       List<Request> parts,
       @Nullable SharedSync sync,
       List<Response> responses) {
-    // A keyspace that is not known yet is made by a put of its own.
+    // The first put to a keyspace that is not cached yet runs alone, because it may create it.
     Request first = parts.get(responses.size());
-    Verbs verbs =
+    KeyspaceAccess access =
         context.session() == RequestContext.NO_SESSION && RequestType.isPlainPut(first)
-            ? known.get(first.keyspace())
+            ? accessByName.get(first.keyspace())
             : null;
-    if (verbs == null) {
+    if (access == null) {
       return false;
     }
-    List<Batch.Write> puts = PlainPuts.from(parts, responses.size(), verbs.writes());
+    List<Batch.Write> puts = PlainPuts.from(parts, responses.size(), access.writes());
     if (puts.size() < 2) {
       return false;
     }
     try {
       deadline(context).check(Outcome.NOT_APPLIED);
-      KeyspaceWrites writes = sync == null ? verbs.writes() : verbs.unsynced();
+      KeyspaceWrites writes = sync == null ? access.writes() : access.unsynced();
       for (Version version : writes.putAll(puts, deadline(context))) {
         if (sync != null) {
           sync.add(responses.size(), Attempt.of(new Result.Written(version)));
@@ -298,18 +299,18 @@ public final class StoreService implements AutoCloseable {
     }
   }
 
-  /** Names that no keyspace has are not kept, so that they take no memory. */
-  private Verbs verbs(String keyspace) {
-    Verbs found = known.get(keyspace);
+  /** Returns a keyspace's operations. Caches only existing keyspaces, to bound memory use. */
+  private KeyspaceAccess access(String keyspace) {
+    KeyspaceAccess found = accessByName.get(keyspace);
     if (found == null) {
       Arguments.checkKeyspace(keyspace);
       found =
-          new Verbs(
+          new KeyspaceAccess(
               new KeyspaceReads(store, keyspace),
               new KeyspaceWrites(store, keyspace, store.durability),
               new KeyspaceWrites(store, keyspace, Durability.BUFFERED));
       if (store.directory.find(keyspace) != null) {
-        known.put(keyspace, found);
+        accessByName.put(keyspace, found);
       }
     }
     return found;
@@ -319,7 +320,7 @@ public final class StoreService implements AutoCloseable {
     return new Deadline(store.clock, context.deadlineNanos());
   }
 
-  /** Ends the background work of the sessions; the store stays open. May be called twice. */
+  /** Stops the background expiry of sessions. The store stays open. Idempotent. */
   @Override
   public void close() {
     sessions.close();

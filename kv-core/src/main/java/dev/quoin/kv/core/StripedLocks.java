@@ -10,10 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The locks that put the writes of one key in an order. A key's lock is found by its hash; there
- * are so many that writers who wait for a sync at the same time seldom share one. Several are taken
- * in ascending order, so that nobody waits in a circle. Parking in them is friendly to virtual
- * threads.
+ * The locks that serialize the writes of each key. A key's hash selects its stripe, and there are
+ * enough stripes that writers waiting for the same sync seldom share one. Stripes are locked in
+ * ascending order to prevent deadlock. Waiting does not pin a virtual thread.
  */
 final class StripedLocks {
   private static final int STRIPES = 1024;
@@ -29,27 +28,27 @@ final class StripedLocks {
   }
 
   /**
-   * Takes the lock of one key.
+   * Acquires the lock of one key.
    *
-   * @throws KvException DEADLINE_EXCEEDED after {@code nanos}; CANCELLED on an interrupt, whose
-   *     status is kept
+   * @throws KvException DEADLINE_EXCEEDED after {@code nanos}; CANCELLED if the thread is
+   *     interrupted, whose interrupt status is kept
    */
   ReentrantLock lock(int keyspace, Bytes key, long nanos) {
     ReentrantLock lock = locks[stripe(keyspace, key)];
-    take(lock, nanos);
+    acquire(lock, nanos);
     return lock;
   }
 
-  /** As {@link #lock(int, Bytes, long)}, but looks at the clock only if it has to wait. */
+  /** Like {@link #lock(int, Bytes, long)}, but reads the clock only if the lock is contended. */
   ReentrantLock lock(int keyspace, Bytes key, Deadline deadline) {
     ReentrantLock lock = locks[stripe(keyspace, key)];
     if (!lock.tryLock()) {
-      take(lock, deadline.remainingNanos());
+      acquire(lock, deadline.remainingNanos());
     }
     return lock;
   }
 
-  /** Returns which locks the keys of a batch have. */
+  /** Returns the stripes of the keys in a batch. */
   static BitSet stripes(int keyspace, List<Batch.Write> writes) {
     BitSet stripes = new BitSet(STRIPES);
     for (int i = 0; i < writes.size(); i++) {
@@ -58,19 +57,19 @@ final class StripedLocks {
     return stripes;
   }
 
-  /** Returns the locks of all keys there can be. */
+  /** Returns all stripes. */
   BitSet all() {
     return all;
   }
 
-  /** Takes several locks, or none if this throws, as {@link #lock} does. */
+  /** Acquires several stripes. If this throws, none of them is held. */
   void lock(BitSet stripes, Deadline deadline) {
     int stripe = stripes.nextSetBit(0);
     try {
       while (stripe >= 0) {
         ReentrantLock lock = locks[stripe];
         if (!lock.tryLock()) {
-          take(lock, deadline.remainingNanos());
+          acquire(lock, deadline.remainingNanos());
         }
         stripe = stripes.nextSetBit(stripe + 1);
       }
@@ -84,30 +83,31 @@ final class StripedLocks {
     }
   }
 
-  /** Gives several locks back. */
   void unlock(BitSet stripes) {
     for (int stripe = stripes.nextSetBit(0); stripe >= 0; stripe = stripes.nextSetBit(stripe + 1)) {
       locks[stripe].unlock();
     }
   }
 
-  private static void take(ReentrantLock lock, long nanos) {
+  private static void acquire(ReentrantLock lock, long nanos) {
     if (lock.tryLock()) {
       return;
     }
     try {
       if (!lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
         throw KvException.notApplied(
-            ErrorCode.DEADLINE_EXCEEDED, "the call's time was up while others wrote its keys");
+            ErrorCode.DEADLINE_EXCEEDED,
+            "timed out waiting for a key that another write has locked");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw KvException.notApplied(
-          ErrorCode.CANCELLED, "interrupted while others wrote the call's keys", e);
+          ErrorCode.CANCELLED,
+          "interrupted while waiting for a key that another write has locked",
+          e);
     }
   }
 
-  /** Returns which lock a key has. */
   static int stripe(int keyspace, Bytes key) {
     int hash = (key.hashCode() + keyspace) * 0x9E3779B9;
     return hash >>> 22;

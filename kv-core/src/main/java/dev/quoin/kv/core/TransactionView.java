@@ -12,9 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several keyspaces of an embedded store as one view, whose changes go into one batch.
+ * A transaction's view of several keyspaces of an embedded store. All changes go into one batch.
  *
- * @param keyspaces the views of each by its number, at least one
+ * @param keyspaces the view of each keyspace, by number; not empty
  * @param index the view of the expiry index
  */
 record TransactionView(Map<Integer, LockedView> keyspaces, IndexView index) implements WriteView {

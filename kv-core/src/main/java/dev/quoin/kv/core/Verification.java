@@ -7,10 +7,10 @@ import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.ScanRange;
 import java.util.Set;
 
-/** One walk through all there is. */
+/** One run of {@link EmbeddedKv#verify}. */
 final class Verification {
-  /** Entries between two reports of progress. */
-  private static final int STEP = 4096;
+  /** The number of entries between two progress reports. */
+  private static final int PROGRESS_INTERVAL = 4096;
 
   private final EmbeddedStore store;
   private final VerifyListener listener;
@@ -48,7 +48,7 @@ final class Verification {
           damaged++;
           listener.damaged(name, key, e);
         }
-        if (++entries % STEP == 0) {
+        if (++entries % PROGRESS_INTERVAL == 0) {
           listener.progress(name, entries, bytes);
         }
       }

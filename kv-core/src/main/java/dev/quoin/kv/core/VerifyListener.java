@@ -3,20 +3,20 @@ package dev.quoin.kv.core;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 
-/** Is told how a verification goes, on the thread that runs it. */
+/** Receives the progress and findings of {@link EmbeddedKv#verify}, on the calling thread. */
 public interface VerifyListener {
-  /** Listens to nothing. */
+  /** A listener that does nothing. */
   VerifyListener NONE = new VerifyListener() {};
 
   /**
-   * So much was read so far. Called now and then, and at the end of every keyspace.
+   * Reports progress. Called periodically, and at the end of each keyspace.
    *
    * @param keyspace the keyspace being read
-   * @param entries the entries read, over all keyspaces
-   * @param bytes the bytes of their keys and values
+   * @param entries the number of entries read so far, in all keyspaces
+   * @param bytes the total size of their keys and values
    */
   default void progress(String keyspace, long entries, long bytes) {}
 
-  /** An entry is not what was written. */
-  default void damaged(String keyspace, Bytes key, KvException why) {}
+  /** Reports an entry that failed verification. */
+  default void damaged(String keyspace, Bytes key, KvException cause) {}
 }

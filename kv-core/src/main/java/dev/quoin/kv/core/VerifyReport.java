@@ -1,11 +1,11 @@
 package dev.quoin.kv.core;
 
 /**
- * What a verification found.
+ * The result of {@link EmbeddedKv#verify}.
  *
- * @param keyspaces how many keyspaces there are
- * @param entries how many entries were read, damaged ones included
- * @param bytes the bytes of their keys and values
- * @param damaged how many of them are not what was written
+ * @param keyspaces the number of keyspaces
+ * @param entries the number of entries read, including damaged ones
+ * @param bytes the total size of their keys and values
+ * @param damaged the number of damaged entries
  */
 public record VerifyReport(int keyspaces, long entries, long bytes, long damaged) {}

@@ -22,31 +22,31 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells those who watch an embedded store what is written to it. Many write at once, so each write
- * gets its place before anybody can read what it has written, and is told when all before it have
- * ended: whoever writes because of what he has read comes later. Until somebody has watched,
- * writers pay for a look at a field. Thread-safe.
+ * Publishes the writes of an embedded store to its change history, for watches. Concurrent writes
+ * get their position before their changes become readable, and are published in that order, so a
+ * write that depends on a read follows the write that it read. Until the first watch, the only cost
+ * to writers is a volatile read. Thread-safe.
  */
 final class WriteFeed {
-  /** Stands for the store in tokens: positions mean nothing once it was opened again. */
+  /** The group number in watch tokens. Random, because positions are invalid after a reopen. */
   private final long group;
 
   private final ChangeHistory history;
   private final StripedLocks locks;
   private final RevisionSource revisions;
   private final LongSupplier now;
-  private final ReentrantLock beginning = new ReentrantLock();
-  private volatile boolean isOn;
-  private boolean isComplete;
+  private final ReentrantLock enableLock = new ReentrantLock();
+  private volatile boolean isEnabled;
+  private boolean seesAllWrites;
 
-  // Guarded by the deque.
+  // Guarded by inFlight.
   private final Deque<Write> inFlight = new ArrayDeque<>();
   private long last;
 
   /**
-   * Makes one that nobody watches.
+   * Creates a feed that is off until the first watch.
    *
-   * @param now the hybrid time by which entries have expired
+   * @param now supplies the hybrid time that decides which entries have expired
    */
   WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, LongSupplier now) {
     this.group = platform.random().nextLong() >>> 2;
@@ -60,9 +60,9 @@ final class WriteFeed {
     return group;
   }
 
-  /** Returns what takes the changes of a write, whose keys are locked; null if nobody watches. */
+  /** Starts recording a write whose keys are locked. Returns null if the feed is off. */
   @Nullable Write begin() {
-    if (!isOn) {
+    if (!isEnabled) {
       return null;
     }
     synchronized (inFlight) {
@@ -72,26 +72,28 @@ final class WriteFeed {
     }
   }
 
-  /** Answers a query, as {@link ChangeHistory#read}; the first one waits for writes under way. */
+  /**
+   * Calls {@link ChangeHistory#read}. The first call turns the feed on and awaits running writes.
+   */
   CompletableFuture<Response.Changes.Part> read(Query.ReadChanges query, Deadline deadline) {
-    beginning.lock();
+    enableLock.lock();
     try {
-      if (!isComplete) {
-        isOn = true;
-        // Whoever has not seen that has ended then.
+      if (!seesAllWrites) {
+        isEnabled = true;
+        // Wait for the writes that began while the feed was off.
         locks.lock(locks.all(), deadline);
         locks.unlock(locks.all());
-        isComplete = true;
+        seesAllWrites = true;
       }
     } finally {
-      beginning.unlock();
+      enableLock.unlock();
     }
     return history.read(query);
   }
 
-  /** Keeps changes from now on, and returns the last position. The caller holds all locks. */
-  long turnOn() {
-    isOn = true;
+  /** Turns the feed on and returns the last position. The caller must hold all key locks. */
+  long enable() {
+    isEnabled = true;
     synchronized (inFlight) {
       return StoredChange.endOf(last);
     }
@@ -105,16 +107,16 @@ final class WriteFeed {
     history.close();
   }
 
-  /** One write of the engine. */
+  /** The changes of one engine write. */
   final class Write {
     private final long number;
 
-    /** All its changes have this time, so that no restore splits them. */
+    /** The time of all changes in this write, so that a point-in-time restore cannot split them. */
     private final long timestamp;
 
     private final List<StoredChange> changes = new ArrayList<>(1);
     private final List<KeyspaceTable> keyspaces = new ArrayList<>(1);
-    private List<StoredChange> told = List.of();
+    private List<StoredChange> toPublish = List.of();
     private boolean hasEnded;
 
     Write(long number, long timestamp) {
@@ -122,17 +124,17 @@ final class WriteFeed {
       this.timestamp = timestamp;
     }
 
-    /** Takes note of a value, before the engine is given it. */
+    /** Records a put. Must be called before the engine write. */
     void put(KeyspaceTable keyspace, Bytes key, Bytes value, ValueHeader header) {
       add(keyspace, key, value, header, previous(keyspace, key, now.getAsLong()));
     }
 
-    /** Takes note of a removal, before the engine is given it. */
+    /** Records a deletion. Must be called before the engine write. */
     void remove(KeyspaceTable keyspace, Bytes key) {
       add(keyspace, key, null, removal(), previous(keyspace, key, now.getAsLong()));
     }
 
-    /** As {@link #remove}, of an entry whose time is up. */
+    /** Like {@link #remove}, for an entry that has expired. */
     void expire(KeyspaceTable keyspace, Bytes key) {
       Bytes before = previous(keyspace, key, KeyspaceReader.NOTHING_EXPIRES);
       add(keyspace, key, null, removal(), null);
@@ -166,39 +168,39 @@ final class WriteFeed {
       try {
         return keyspace.reader().get(key, asOf);
       } catch (KvException e) {
-        // What is damaged can be written over, and an engine that has failed tells nothing.
+        // Neither a damaged entry nor a failed engine read should fail the write.
         return null;
       }
     }
 
-    /** Returns whether a write that has failed has brought a change about all the same. */
-    private boolean isThere(int place) {
-      Response.Changed changed = changes.get(place).changed();
-      Entry entry = read(keyspaces.get(place), changed.key(), KeyspaceReader.NOTHING_EXPIRES);
+    /** Returns whether a change is in the engine although its write failed. */
+    private boolean wasApplied(int index) {
+      Response.Changed changed = changes.get(index).changed();
+      Entry entry = read(keyspaces.get(index), changed.key(), KeyspaceReader.NOTHING_EXPIRES);
       return entry == null ? changed.value() == null : entry.version().equals(changed.version());
     }
 
     /**
-     * Has the changes told; before the keys are unlocked.
+     * Publishes the changes once all earlier writes have ended. Call before unlocking the keys.
      *
-     * @param hasSucceeded whether they have certainly happened; else it is looked
+     * @param hasSucceeded if false, only the changes that are found in the engine are published
      */
     void end(boolean hasSucceeded) {
-      List<StoredChange> happened =
+      List<StoredChange> applied =
           hasSucceeded
               ? changes
               : IntStream.range(0, changes.size())
-                  .filter(this::isThere)
+                  .filter(this::wasApplied)
                   .mapToObj(changes::get)
                   .toList();
       synchronized (inFlight) {
         hasEnded = true;
-        told = happened;
+        toPublish = applied;
         for (Write first = inFlight.peek();
             first != null && first.hasEnded;
             first = inFlight.peek()) {
           inFlight.remove();
-          history.add(first.told, StoredChange.endOf(first.number));
+          history.add(first.toPublish, StoredChange.endOf(first.number));
         }
       }
     }

@@ -71,7 +71,7 @@ class EmbeddedFailureTest {
       Keyspace keyspace = kv.keyspace("k");
       engine.when = "batch"::equals;
       KvException making = failure(() -> keyspace.put(utf8("a"), utf8("1")));
-      assertThat(making).hasMessage("cannot make keyspace k: no more disk");
+      assertThat(making).hasMessage("cannot create keyspace k: no more disk");
       assertThat(making.outcome()).isEqualTo(Outcome.NOT_APPLIED);
       engine.when = "meta"::equals;
       KvException reserving = failure(() -> keyspace.put(utf8("a"), utf8("1")));
@@ -118,7 +118,7 @@ class EmbeddedFailureTest {
       engine.when = name -> name.equals("batch") && ++batches[0] == 2;
       KvException failed = failure(() -> keyspace.deleteRange(KeyRange.all()));
       assertThat(failed.outcome()).isEqualTo(Outcome.PARTIAL);
-      assertThat(failed).hasMessageContaining("4096 entries were removed, then: no more disk");
+      assertThat(failed).hasMessageContaining("failed after deleting 4096 entries: no more disk");
       assertThat(keyspace.deleteRange(KeyRange.all())).isEqualTo(10);
       fill(keyspace, 1);
       engine.when = "batch"::equals;
@@ -156,7 +156,7 @@ class EmbeddedFailureTest {
         KvException failed = failure(call);
         assertThat(failed.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
         assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(failed).hasMessage("the call's time of PT10S was up");
+        assertThat(failed).hasMessage("the call timed out after PT10S");
       }
       clock.stepNanos = Duration.ofSeconds(6).toNanos();
       KvException partial = failure(() -> keyspace.deleteRange(KeyRange.all()));

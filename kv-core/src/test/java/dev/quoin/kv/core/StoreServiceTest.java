@@ -18,6 +18,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,8 +75,7 @@ class StoreServiceTest {
       assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED);
       assertThat(refused)
           .hasMessage(
-              "%s: this node is a store of its own (expected: a member of a cluster)",
-              request.getClass().getSimpleName());
+              "%s needs a cluster, but this is a standalone node", RequestType.of(request).label());
     }
   }
 

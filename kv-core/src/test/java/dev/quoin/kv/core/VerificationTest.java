@@ -58,7 +58,7 @@ class VerificationTest {
       engine.put(table, utf8("k7"), ofAnother, Durability.BUFFERED);
 
       assertThatThrownBy(() -> users.get(utf8("k3")))
-          .hasMessageContaining("keyspace users, key k3: damaged value: its checksum is ")
+          .hasMessageContaining("keyspace users, key k3: damaged value: the checksum is ")
           .extracting(e -> ((KvException) e).code())
           .isEqualTo(ErrorCode.DAMAGED);
       assertThatThrownBy(() -> users.scan(Scan.all())).hasMessageContaining("key k3");

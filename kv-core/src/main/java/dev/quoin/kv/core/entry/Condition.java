@@ -5,18 +5,16 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for an entry if a write of it is to happen. Immutable. */
+/** The condition of a write on the entry's current version. Immutable. */
 public sealed interface Condition {
-  /** The condition that always holds. */
   Condition ALWAYS = new Always();
 
-  /** The condition that the key has no value. */
   Condition ABSENT = new Absent();
 
-  /** Returns whether the write is to happen, given the entry's version, or null if it is absent. */
+  /** Returns whether the condition holds; {@code current} is null if the entry is absent. */
   boolean holds(@Nullable Version current);
 
-  /** Returns the condition that put options ask for. */
+  /** Returns the condition of a put. */
   static Condition of(PutOptions options) {
     Version version = options.expectedVersion();
     if (version != null) {
@@ -25,13 +23,13 @@ public sealed interface Condition {
     return options.mustBeAbsent() ? ABSENT : ALWAYS;
   }
 
-  /** Returns the condition that delete options ask for. */
+  /** Returns the condition of a delete. */
   static Condition of(DeleteOptions options) {
     Version version = options.expectedVersion();
     return version == null ? ALWAYS : new VersionIs(version);
   }
 
-  /** Holds for every entry. */
+  /** Always holds. */
   record Always() implements Condition {
     @Override
     public boolean holds(@Nullable Version current) {
@@ -39,7 +37,7 @@ public sealed interface Condition {
     }
   }
 
-  /** Holds where there is no entry. */
+  /** Holds if the entry is absent. */
   record Absent() implements Condition {
     @Override
     public boolean holds(@Nullable Version current) {
@@ -47,11 +45,7 @@ public sealed interface Condition {
     }
   }
 
-  /**
-   * Holds for one state of an entry.
-   *
-   * @param version the version it must have
-   */
+  /** Holds if the entry has the given version. */
   record VersionIs(Version version) implements Condition {
     @Override
     public boolean holds(@Nullable Version current) {

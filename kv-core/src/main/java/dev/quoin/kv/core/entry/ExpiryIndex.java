@@ -7,44 +7,40 @@ import dev.quoin.kv.spi.storage.EngineLimits;
 import java.nio.ByteBuffer;
 
 /**
- * Where entries are found again that have expired: a keyspace of number {@link #KEYSPACE}, in which
- * a record is written together with each entry that will expire.
+ * The index by which expired entries are found. It is the keyspace with the number {@link
+ * #KEYSPACE}, and gets a record in the same write as each entry that has an expiry. The key is:
  *
  * <pre>
- *  0          8             12
- *  +----------+-------------+----------------------------------------------------------+
- *  | not      | number of   | key of the entry; a longer one than 468 bytes is cut to  |
- *  | before   | its keyspace| 460, its 64-bit hash follows, and it is the value        |
- *  +----------+-------------+----------------------------------------------------------+
+ * 0          8             12
+ * +----------+-------------+----------------------------------------------------------+
+ * | not      | keyspace    | entry key. A key over 468 bytes is cut to 460 bytes plus |
+ * | before   | number      | its 64-bit hash, and is stored in full as the value      |
+ * +----------+-------------+----------------------------------------------------------+
  * </pre>
  *
- * <p>Big-endian. "Not before" is the expiry, rounded up to a power of two of milliseconds that is
- * at most a 32nd of the time the entry has: so an entry that is written again and again leaves some
- * sixty records, and not one for each write. No record is due before it is written. A record whose
- * time has come says only where to look: the entry may have gone, or been written anew with its own
- * record. A record for this keyspace itself stands for a lease: see {@code LeaseIndex}.
+ * <p>Numbers are big-endian. "Not before" is the expiry, rounded up to a multiple of a power of two
+ * milliseconds that is at most 1/32 of the time to live. An entry that is rewritten constantly thus
+ * leaves about sixty records, not one per write. No record is due before it is written.
+ *
+ * <p>A due record is only a hint: the entry may have been deleted or rewritten since. A record that
+ * names the index's own keyspace refers to a lease; see {@code LeaseIndex}.
  */
 public final class ExpiryIndex {
-  /** The number of the keyspace, which no other one has. */
+  /** The keyspace number that is reserved for the index. */
   public static final int KEYSPACE = 0;
 
   private static final int AT_KEY = Long.BYTES + Integer.BYTES;
   private static final int MAX_KEY_BYTES = EngineLimits.GUARANTEED_KEY_BYTES - AT_KEY;
-  private static final int PARTS = 32;
+  private static final int ROUNDING_DIVISOR = 32;
 
   private ExpiryIndex() {}
 
-  /**
-   * A record.
-   *
-   * @param keyspace the number of the entry's keyspace
-   * @param key the key of the entry
-   */
+  /** The entry that an index record points to. */
   public record Place(int keyspace, Bytes key) {}
 
-  /** Returns the key of the record of an entry that is written in the millisecond {@code now}. */
+  /** Returns the index key for an entry written at {@code now}, in milliseconds since 1970. */
   public static Bytes key(int keyspace, Bytes key, long expiresAtMillis, long now) {
-    long step = Long.highestOneBit(Math.max(1, (expiresAtMillis - now) / PARTS));
+    long step = Long.highestOneBit(Math.max(1, (expiresAtMillis - now) / ROUNDING_DIVISOR));
     long notBefore = Math.max(now, (expiresAtMillis + step - 1) & -step);
     boolean isCut = isCut(key);
     Bytes part = isCut ? key.slice(0, MAX_KEY_BYTES - Long.BYTES) : key;
@@ -56,7 +52,7 @@ public final class ExpiryIndex {
     return Bytes.copyOf(record.flip());
   }
 
-  /** Returns the value of the record of an entry. */
+  /** Returns the value of the index record: the entry's key if it was cut, or else empty. */
   public static Bytes value(Bytes key) {
     return isCut(key) ? key : Bytes.EMPTY;
   }
@@ -66,10 +62,9 @@ public final class ExpiryIndex {
   }
 
   /**
-   * Returns the range of the records whose time has come in the millisecond {@code now}.
+   * Returns the range of records that are due at {@code now}, in milliseconds since 1970.
    *
-   * @param from the time of the first one, if that is known: what was removed before it need not be
-   *     gone through again; or 0
+   * @param from a time before which all records were removed, so the scan can skip them; or 0
    */
   public static KeyRange due(long from, long now) {
     return KeyRange.of(bound(from), bound(Math.max(from, now + 1)));
@@ -79,13 +74,13 @@ public final class ExpiryIndex {
     return Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(millis).flip());
   }
 
-  /** Returns which entry a record is of. */
+  /** Returns the entry that a record points to. */
   public static Place place(Bytes record, Bytes value) {
     int keyspace = record.asByteBuffer().getInt(Long.BYTES);
     return new Place(keyspace, value.isEmpty() ? record.slice(AT_KEY, record.length()) : value);
   }
 
-  /** Returns the millisecond from which on a record is due. */
+  /** Returns when a record is due, in milliseconds since 1970. */
   public static long notBefore(Bytes record) {
     return record.asByteBuffer().getLong(0);
   }

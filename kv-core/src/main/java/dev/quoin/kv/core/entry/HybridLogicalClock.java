@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class HybridLogicalClock {
   private static final int COUNTER_BITS = 16;
-  private static final long MAX_STANDSTILL = at(1_000);
+  private static final long MAX_WALL_LAG = at(1_000);
 
   /** The largest step forward that does not count as a jump. */
   private static final long MAX_STEP = at(250);
@@ -28,18 +28,14 @@ public final class HybridLogicalClock {
   private final Clock clock;
   private final AtomicLong last;
 
-  /** Hybrid time minus monotonic time at the last {@link #holdBackJumps}. */
+  /** Hybrid time minus monotonic time at the last call of {@link #holdBackJumps}. */
   private volatile long offset = NOT_HOLDING;
 
-  // While the wall clock is behind, hybrid time runs on from this point. Guarded by this.
+  // While the wall clock is far behind, hybrid time advances from this point. Guarded by this.
   private long anchor;
   private long anchorNanos;
 
-  /**
-   * Makes a clock.
-   *
-   * @param floor a hybrid time that every answer will be greater than
-   */
+  /** Creates a clock that never returns a hybrid time below {@code floor}. */
   public HybridLogicalClock(Clock clock, long floor) {
     this.clock = clock;
     this.last = new AtomicLong(floor);
@@ -57,25 +53,25 @@ public final class HybridLogicalClock {
     }
   }
 
-  /** Returns the time of now, which is never less than one that was returned or observed before. */
+  /** Returns the current hybrid time, never less than one that was returned or observed before. */
   public long now() {
     if (!clock.isSettled()) {
-      // A wrong time could not be taken back.
+      // The wall clock may still be corrected, and hybrid time could not go back.
       return last.get();
     }
     long wall = physical();
-    // Written once a millisecond at most, however many ask.
+    // Writes at most once per millisecond, to avoid contention between readers.
     return wall > last.get() ? last.accumulateAndGet(wall, Math::max) : last.get();
   }
 
   private long physical() {
     long wall = at(clock.wallMillis());
-    long known = offset;
-    if (known != NOT_HOLDING) {
-      long steady = monotonic() + known;
+    long heldOffset = offset;
+    if (heldOffset != NOT_HOLDING) {
+      long steady = monotonic() + heldOffset;
       wall = isJump(steady, wall) ? steady : wall;
     }
-    return last.get() - wall > MAX_STANDSTILL ? runOn() : wall;
+    return last.get() - wall > MAX_WALL_LAG ? timeWhileBehind() : wall;
   }
 
   private long monotonic() {
@@ -98,12 +94,12 @@ public final class HybridLogicalClock {
     return isJump(now, wall) ? wall : 0;
   }
 
-  /** Returns whether going from one hybrid time to another at once is a jump forward. */
+  /** Returns whether an immediate step from one hybrid time to another counts as a forward jump. */
   public static boolean isJump(long from, long to) {
     return to - from > MAX_STEP;
   }
 
-  private synchronized long runOn() {
+  private synchronized long timeWhileBehind() {
     long nanos = clock.nanos();
     long present = last.get();
     long time = anchor + at(TimeUnit.NANOSECONDS.toMillis((nanos - anchorNanos) / 8 * 7));
@@ -115,7 +111,7 @@ public final class HybridLogicalClock {
     return time;
   }
 
-  /** Takes note of a time read elsewhere: later answers are greater. */
+  /** Advances this clock to at least a time that was seen elsewhere. */
   public void observe(long hybridTime) {
     last.accumulateAndGet(hybridTime, Math::max);
   }
@@ -125,12 +121,12 @@ public final class HybridLogicalClock {
     return last.get();
   }
 
-  /** Returns the first hybrid time of a millisecond since 1970. */
+  /** Converts milliseconds since 1970 to the first hybrid time of that millisecond. */
   public static long at(long millis) {
     return millis << COUNTER_BITS;
   }
 
-  /** Returns the millisecond since 1970 of a hybrid time. */
+  /** Converts a hybrid time to milliseconds since 1970. */
   public static long millis(long hybridTime) {
     return hybridTime >> COUNTER_BITS;
   }

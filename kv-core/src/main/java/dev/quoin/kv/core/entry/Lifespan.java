@@ -4,28 +4,27 @@ import dev.quoin.kv.Expiry;
 import java.time.Duration;
 
 /**
- * How a command says when an entry expires, in one number: {@link ValueHeader#NEVER}; the
- * millisecond since 1970 if it is positive; so many milliseconds after the write if it is negative;
- * or {@link #KEPT}. Whoever orders the write makes a moment of it, so that all replicas have the
- * same.
+ * Encodes the expiry of a write as one number: {@link ValueHeader#NEVER}, {@link #KEPT}, an
+ * absolute time in milliseconds since 1970 if positive, or a time to live in milliseconds if
+ * negative. A time to live is resolved against the write's timestamp, so all replicas agree.
  */
 public final class Lifespan {
-  /** The entry keeps the expiry it has. */
+  /** Keeps the entry's current expiry. */
   public static final long KEPT = Long.MIN_VALUE;
 
-  private static final Duration LONGEST = Duration.ofDays(365_000);
+  private static final Duration MAX_DURATION = Duration.ofDays(365_000);
 
   private Lifespan() {}
 
-  /** Returns the number for an expiry. */
+  /** Encodes an expiry. */
   public static long of(Expiry expiry) {
     if (expiry instanceof Expiry.After after) {
-      Duration time = after.time().compareTo(LONGEST) < 0 ? after.time() : LONGEST;
+      Duration time = after.time().compareTo(MAX_DURATION) < 0 ? after.time() : MAX_DURATION;
       return -time.plusNanos(999_999).toMillis();
     } else if (expiry instanceof Expiry.At at) {
-      long most = LONGEST.toMillis();
-      return at.moment().getEpochSecond() > most / 1_000
-          ? most
+      long maxMillis = MAX_DURATION.toMillis();
+      return at.moment().getEpochSecond() > maxMillis / 1_000
+          ? maxMillis
           : at.moment().getEpochSecond() <= 0 ? 1 : Math.max(1, at.moment().toEpochMilli());
     }
     return expiry instanceof Expiry.Kept ? KEPT : ValueHeader.NEVER;
@@ -36,7 +35,7 @@ public final class Lifespan {
     return lifespan != ValueHeader.NEVER && lifespan != KEPT;
   }
 
-  /** Returns the moment that a number stands for, of a write in the millisecond {@code now}. */
+  /** Returns the absolute expiry for a write at {@code now}, given the entry's current expiry. */
   static long resolve(long lifespan, long now, long current) {
     return lifespan == KEPT ? current : lifespan < 0 ? now - lifespan : lifespan;
   }

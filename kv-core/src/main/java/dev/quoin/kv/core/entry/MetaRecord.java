@@ -8,30 +8,30 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The form of the small records that kv-core keeps for itself: one byte of format, the fields, and
- * a CRC32C over key and record, big-endian.
+ * The frame of the store's internal records: a format byte, the fields, and a big-endian CRC32C of
+ * the key and the record.
  */
 public final class MetaRecord {
-  /** The table in which the records lie. */
+  /** The name of the table that holds the store's metadata. */
   public static final String TABLE = "meta";
 
   private static final int FORMAT = 1;
 
-  /** A record of the first format, in a store that earlier builds must not open. */
-  private static final int NEWER = 2;
+  /** The same layout as {@link #FORMAT}, but rejected by releases without expiry support. */
+  private static final int FORMAT_WITH_EXPIRY = 2;
 
   private static final int FRAME_BYTES = 5;
 
   private MetaRecord() {}
 
-  /** Returns a record of the bytes before the position of {@code fields}. */
+  /** Returns a record that contains the bytes before the position of {@code fields}. */
   public static Bytes seal(Bytes key, ByteBuffer fields) {
     return seal(key, fields, FORMAT);
   }
 
-  /** As {@link #seal}, for a record by which builds before expiry refuse the store. */
-  static Bytes sealNewer(Bytes key, ByteBuffer fields) {
-    return seal(key, fields, NEWER);
+  /** Like {@link #seal}, but the record makes releases without expiry support reject the store. */
+  static Bytes sealWithExpiry(Bytes key, ByteBuffer fields) {
+    return seal(key, fields, FORMAT_WITH_EXPIRY);
   }
 
   private static Bytes seal(Bytes key, ByteBuffer fields, int format) {
@@ -43,22 +43,22 @@ public final class MetaRecord {
   }
 
   /**
-   * Returns the fields of a record, to be read from its position.
+   * Verifies a record and returns its fields.
    *
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW
+   * @throws KvException DAMAGED or FORMAT_TOO_NEW
    */
   public static ByteBuffer open(Bytes key, Bytes record) {
     int end = record.length() - Integer.BYTES;
     byte[] content = record.toByteArray();
     if (end < 1 || ByteBuffer.wrap(content).getInt(end) != checksum(key, content, end)) {
       throw KvException.notApplied(
-          ErrorCode.DAMAGED, "record " + key + " of the store itself: its checksum does not hold");
+          ErrorCode.DAMAGED, "checksum mismatch in the store's internal record " + key);
     }
-    if (content[0] != FORMAT && content[0] != NEWER) {
+    if (content[0] != FORMAT && content[0] != FORMAT_WITH_EXPIRY) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
-          "record %s of the store itself has format %s (expected: <= %s); open it with a newer version"
-              .formatted(key, content[0], NEWER));
+          "the store's internal record %s has format %s (expected: <= %s); open the store with a newer release"
+              .formatted(key, content[0], FORMAT_WITH_EXPIRY));
     }
     return ByteBuffer.wrap(content, 1, end - 1).slice();
   }

@@ -11,20 +11,20 @@ import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
 /**
- * Who an engine's tables belong to: an embedded store or a replica. Kept in the table {@code meta},
- * so that neither writes into the other's data.
+ * The kind of store that an engine holds. It is recorded in the table {@code meta}, so that one
+ * kind never writes into the data of another.
  */
 public enum StoreLayout {
-  /** The tables of an embedded store. */
+  /** An embedded store. */
   EMBEDDED(1),
-  /** The tables of a replica of a shard. */
+  /** A replica of a Raft group. */
   REPLICA(2),
-  /** The tables of a replica whose writes are merged, in whatever order they come. */
+  /** A replica in an eventual pool, which merges writes in any order. */
   MERGED(3),
-  /** The tables of an embedded store whose restore has not ended. */
+  /** An embedded store whose restore has not finished. */
   RESTORING(4);
 
-  /** The name of the table in which either keeps the sessions of its clients, each in its way. */
+  /** The name of the session table. Embedded stores and replicas use different formats in it. */
   public static final String SESSIONS = "session";
 
   private static final Bytes KEY = Bytes.utf8("layout");
@@ -36,23 +36,17 @@ public enum StoreLayout {
     this.number = number;
   }
 
-  /** Returns the name of the table in which a replica has the entries of a keyspace. */
+  /** Returns the name of the table that holds a keyspace's entries. */
   public static String table(int keyspace) {
     return "d" + keyspace;
   }
 
-  /**
-   * Returns whether a replica has the entries of a keyspace in a table of this name, so that a
-   * {@link ValueHeader} stands in front of each value.
-   */
+  /** Returns whether a table holds a keyspace, whose values start with a {@link ValueHeader}. */
   public static boolean isKeyspace(String table) {
     return KEYSPACE.matcher(table).matches();
   }
 
-  /**
-   * Returns the durability of a replica's writes: the node's log has them, so the engine needs
-   * none.
-   */
+  /** Returns the weakest durability of an engine, for writes that the node's log already holds. */
   public static Durability unlogged(StorageEngine engine) {
     return engine.capabilities().contains(Capability.EXTERNAL_LOG)
         ? Durability.NONE
@@ -60,20 +54,20 @@ public enum StoreLayout {
   }
 
   /**
-   * Has earlier builds refuse an engine of this layout from now on, durably: they would show
-   * entries that have expired.
+   * Durably marks an engine so that releases without expiry support reject it. They would return
+   * expired entries.
    */
-  public void keepForExpiry(StorageEngine engine) {
+  public void requireExpirySupport(StorageEngine engine) {
     Table meta = engine.table(MetaRecord.TABLE);
     ByteBuffer fields = ByteBuffer.allocate(1).put((byte) number);
-    engine.put(meta, KEY, MetaRecord.sealNewer(KEY, fields), Durability.SYNC);
+    engine.put(meta, KEY, MetaRecord.sealWithExpiry(KEY, fields), Durability.SYNC);
   }
 
   /**
-   * Makes an engine that holds nothing belong to {@code wanted}, durably.
+   * Checks that an engine has the layout {@code wanted}, or durably records it if it has none.
    *
-   * @param durability what the engine's writes take, by which the record is written before the sync
-   * @throws KvException WRONG_ENGINE if it belongs to somebody else, DAMAGED, FORMAT_TOO_NEW
+   * @param durability the durability with which to write the record, which is then synced
+   * @throws KvException WRONG_ENGINE if the engine has another layout; DAMAGED or FORMAT_TOO_NEW
    */
   public static void claim(
       StorageEngine engine, Table meta, StoreLayout wanted, Durability durability) {
@@ -90,18 +84,17 @@ public enum StoreLayout {
     if (found == RESTORING.number) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "the restore of this store was cut off (expected: a finished one); remove its directory and restore again");
+          "the restore of this store did not finish; remove its directory and restore again");
     }
     if (found != wanted.number) {
       throw KvException.notApplied(
           ErrorCode.WRONG_ENGINE,
-          "the engine holds layout %s (expected: %s, %s): an embedded store and a replica cannot"
-                  .formatted(found, wanted.number, wanted)
-              + " share their data; choose another directory");
+          "the engine holds another kind of store (layout %s, not %s, %s); embedded stores and replicas cannot share data, so choose another directory"
+              .formatted(found, wanted.number, wanted));
     }
   }
 
-  /** Gives an engine this layout, durably, whatever it had. */
+  /** Durably sets the layout of an engine, replacing any other. */
   public void mark(StorageEngine engine) {
     ByteBuffer fields = ByteBuffer.allocate(1).put((byte) number);
     engine.put(engine.table(MetaRecord.TABLE), KEY, MetaRecord.seal(KEY, fields), Durability.SYNC);

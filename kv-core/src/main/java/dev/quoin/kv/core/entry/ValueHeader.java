@@ -13,31 +13,31 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands in front of every value in an engine: which write it is of, when that was, and a
- * checksum, so that damage is found whatever the engine. Big-endian:
+ * The header in front of every value in an engine. It holds the version, timestamp and expiry of
+ * the write, and a checksum that detects damage on any engine. Big-endian:
  *
  * <pre>
- *  0        1        2              10            14             22            (30)       26 (34)
- *  +--------+--------+--------------+-------------+--------------+------------+----------+-------
- *  | format | flags  | index        | ordinal     | timestamp    | expiry     | crc32c   | value
- *  | 1      | 1: has | of the       | within that | hybrid       | only with  | of what  |
- *  |        | expiry | write's log  | entry       | logical      | flag 1,    | precedes,|
- *  |        |        | entry        |             | clock        | ms of 1970 | key,value|
- *  +--------+--------+--------------+-------------+--------------+------------+----------+-------
+ * 0        1        2              10            14             22            (30)       26 (34)
+ * +--------+--------+--------------+-------------+--------------+------------+----------+-------
+ * | format | flags  | index        | ordinal     | timestamp    | expiry     | crc32c   | value
+ * | 1      | 1: has | of the       | within that | hybrid       | only with  | of head, |
+ * |        | expiry | write's log  | entry       | logical      | flag 1; ms | key and  |
+ * |        |        | entry        |             | clock        | since 1970 | value    |
+ * +--------+--------+--------------+-------------+--------------+------------+----------+-------
  * </pre>
  *
- * Encoded as the {@code head} of a two-part write and taken off by slicing, so that neither way
- * copies the value.
+ * The header is written as the {@code head} of a two-part write and removed by slicing, so the
+ * value is never copied.
  *
- * @param index the position in the log of the write, or the revision in an embedded store
- * @param ordinal the place of the write within that position
- * @param timestamp when the write was, by a {@link HybridLogicalClock}
- * @param expiresAtMillis the millisecond since 1970 from which on the entry is absent; {@link
- *     #NEVER}; or the negated id of the lease that owns the entry. Such an entry counts as expired
- *     everywhere except where the lease is looked up, so a restored backup does not have it
+ * @param index the log index of the write, or its revision in an embedded store
+ * @param ordinal the position of the write within its log entry
+ * @param timestamp the time of the write, from a {@link HybridLogicalClock}
+ * @param expiresAtMillis when the entry expires, in milliseconds since 1970; {@link #NEVER}; or the
+ *     negated id of the lease that owns the entry. Such an entry counts as expired everywhere
+ *     except where the lease is looked up, so a restored backup does not contain it
  */
 public record ValueHeader(long index, int ordinal, long timestamp, long expiresAtMillis) {
-  /** The expiry of an entry that stays. */
+  /** The expiry of an entry that never expires. */
   public static final long NEVER = 0;
 
   /** The length of the longest header, in bytes. */
@@ -55,7 +55,7 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /** Returns the header for a write of {@code value} under {@code key}. */
+  /** Encodes the header for a write of {@code value} under {@code key}. */
   public static Bytes encode(
       long index, int ordinal, long timestamp, long expiresAtMillis, Bytes key, Bytes value) {
     boolean expires = expiresAtMillis != NEVER;
@@ -83,20 +83,19 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return UnsafeBytes.wrap(head);
   }
 
-  /** Returns the header of these fields for a write of {@code value} under {@code key}. */
+  /** Encodes this header for a write of {@code value} under {@code key}. */
   public Bytes encode(Bytes key, Bytes value) {
     return encode(index, ordinal, timestamp, expiresAtMillis, key, value);
   }
 
   /**
-   * Checks what an engine returned for a key and takes it apart into an entry, whose value is a
-   * view of {@code stored}.
+   * Verifies a stored value and returns its entry, whose value is a view of {@code stored}.
    *
-   * @param place the keyspace, for the message
-   * @throws KvException DAMAGED if it is not what was written, FORMAT_TOO_NEW
+   * @param keyspace the name of the keyspace, for error messages
+   * @throws KvException DAMAGED or FORMAT_TOO_NEW
    */
-  public static Entry read(String place, Bytes key, Bytes stored) {
-    int bodyAt = check(place, key, stored);
+  public static Entry read(String keyspace, Bytes key, Bytes stored) {
+    int bodyAt = check(keyspace, key, stored);
     byte[] array = UnsafeBytes.array(stored);
     int start = UnsafeBytes.offset(stored);
     Version version =
@@ -105,35 +104,31 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return new Entry(key, stored.slice(bodyAt, stored.length()), version);
   }
 
-  /**
-   * As {@link #read}, but null if the entry has expired.
-   *
-   * @param hybridTime the time by which that is judged
-   */
+  /** Like {@link #read}, but returns null if the entry has expired at {@code hybridTime}. */
   public static @Nullable Entry readUnexpired(
-      String place, Bytes key, Bytes stored, long hybridTime) {
-    Entry entry = read(place, key, stored);
+      String keyspace, Bytes key, Bytes stored, long hybridTime) {
+    Entry entry = read(keyspace, key, stored);
     long expiresAtMillis = expiry(UnsafeBytes.array(stored), UnsafeBytes.offset(stored));
     return isExpired(expiresAtMillis, hybridTime) ? null : entry;
   }
 
-  /** Returns when an entry expires that {@link #read} has checked, or {@link #NEVER}. */
+  /** Returns the expiry field of a stored value that {@link #read} has verified. */
   public static long expiresAtMillis(Bytes stored) {
     return expiry(UnsafeBytes.array(stored), UnsafeBytes.offset(stored));
   }
 
   /**
-   * Checks what an engine returned for a key and returns its header.
+   * Verifies a stored value and returns its header.
    *
-   * @param place the keyspace, for the message
-   * @throws KvException DAMAGED if it is not what was written, FORMAT_TOO_NEW
+   * @param keyspace the name of the keyspace, for error messages
+   * @throws KvException DAMAGED or FORMAT_TOO_NEW
    */
-  public static ValueHeader decode(String place, Bytes key, Bytes stored) {
-    check(place, key, stored);
+  public static ValueHeader decode(String keyspace, Bytes key, Bytes stored) {
+    check(keyspace, key, stored);
     return trusted(stored);
   }
 
-  /** Returns the header of a stored value that is known to be whole. */
+  /** Returns the header of a stored value without verifying its checksum. */
   public static ValueHeader trusted(Bytes stored) {
     byte[] array = UnsafeBytes.array(stored);
     int start = UnsafeBytes.offset(stored);
@@ -149,8 +144,8 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
   }
 
   /**
-   * Returns the checksum in a stored value that {@link #decode} has found to be whole. Replicas of
-   * a group that have it in common for a key have the same write of it.
+   * Returns the checksum of a stored value that {@link #decode} has verified. Replicas with the
+   * same checksum for a key hold the same write.
    */
   public static int checksum(Bytes stored) {
     byte[] array = UnsafeBytes.array(stored);
@@ -159,23 +154,23 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return (int) INT.get(array, start + at);
   }
 
-  /** Returns the same header of an entry that expires then, or {@link #NEVER}. */
+  /** Returns this header with the given expiry, which may be {@link #NEVER}. */
   public ValueHeader expiringAt(long millis) {
     return millis == expiresAtMillis ? this : new ValueHeader(index, ordinal, timestamp, millis);
   }
 
-  /** Returns the length of this header in front of a value. */
+  /** Returns the encoded length of this header. */
   public int bytes() {
     return expiresAtMillis == NEVER ? MAX_BYTES - Long.BYTES : MAX_BYTES;
   }
 
-  /** Returns the header of an entry that this write gives a lifespan: see {@link Lifespan}. */
+  /** Returns this header with a {@link Lifespan} applied, given the entry's current expiry. */
   public ValueHeader living(long lifespan, long current) {
     long now = HybridLogicalClock.millis(timestamp);
     return expiringAt(Lifespan.resolve(lifespan, now, current));
   }
 
-  /** Returns the same header for an entry that a lease owns. */
+  /** Returns this header for an entry that the given lease owns. */
   public ValueHeader ownedBy(long lease) {
     return expiringAt(-lease);
   }
@@ -190,7 +185,7 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return new Version(index, ordinal);
   }
 
-  /** Returns whether the entry is absent at this hybrid time. */
+  /** Returns whether the entry has expired at the given hybrid time. */
   public boolean isExpiredAt(long hybridTime) {
     return isExpired(expiresAtMillis, hybridTime);
   }
@@ -199,30 +194,31 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return expiresAtMillis != NEVER && HybridLogicalClock.millis(hybridTime) >= expiresAtMillis;
   }
 
-  /** Returns where the value begins, if all is well. */
-  private static int check(String place, Bytes key, Bytes stored) {
+  /** Verifies a stored value and returns the offset at which the user's value begins. */
+  private static int check(String keyspace, Bytes key, Bytes stored) {
     byte[] array = UnsafeBytes.array(stored);
     int start = UnsafeBytes.offset(stored);
     int length = stored.length();
     if (length < AT_EXPIRY + CRC_BYTES) {
-      throw damaged(place, key, "it is " + length + " bytes long");
+      throw damaged(keyspace, key, "too short for a header (" + length + " bytes)");
     }
     int flags = array[start + 1];
     int crcAt = (flags & FLAG_EXPIRY) != 0 ? AT_EXPIRY + Long.BYTES : AT_EXPIRY;
     int bodyAt = crcAt + CRC_BYTES;
     if (length < bodyAt) {
-      throw damaged(place, key, "it is " + length + " bytes long");
+      throw damaged(keyspace, key, "too short for a header (" + length + " bytes)");
     }
     int expected = (int) INT.get(array, start + crcAt);
     int found = checksum(array, start, crcAt, key, array, start + bodyAt, length - bodyAt);
     if (found != expected) {
-      throw damaged(place, key, "its checksum is %08x (expected: %08x)".formatted(found, expected));
+      throw damaged(
+          keyspace, key, "the checksum is %08x (expected: %08x)".formatted(found, expected));
     }
     if (array[start] != FORMAT || (flags & ~FLAG_EXPIRY) != 0) {
       throw KvException.notApplied(
           ErrorCode.FORMAT_TOO_NEW,
           "keyspace %s, key %s: the value has format %s with flags %s (expected: format %s)"
-              .formatted(place, key, array[start], flags, FORMAT));
+              .formatted(keyspace, key, array[start], flags, FORMAT));
     }
     return bodyAt;
   }
@@ -236,8 +232,8 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return (int) crc.getValue();
   }
 
-  private static KvException damaged(String place, Bytes key, String why) {
+  private static KvException damaged(String keyspace, Bytes key, String reason) {
     return KvException.notApplied(
-        ErrorCode.DAMAGED, "keyspace " + place + ", key " + key + ": damaged value: " + why);
+        ErrorCode.DAMAGED, "keyspace " + keyspace + ", key " + key + ": damaged value: " + reason);
   }
 }

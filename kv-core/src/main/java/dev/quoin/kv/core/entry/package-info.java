@@ -1,10 +1,9 @@
 /**
- * How an entry lies in an engine: the header in front of every value, the clock whose time it
- * carries, the conditions that are judged by it, and the small checksummed records of the table
- * {@code meta}.
+ * The storage format of entries: the header in front of every value, the clock that timestamps
+ * writes, write conditions, the expiry index, and the checksummed records of the table {@code
+ * meta}.
  *
- * <p>Start at {@link dev.quoin.kv.core.entry.ValueHeader}. May use {@code kv-spi} and {@code
- * kv-api} only.
+ * <p>Start at {@link dev.quoin.kv.core.entry.ValueHeader}. Depends only on kv-spi and kv-api.
  */
 @NullMarked
 package dev.quoin.kv.core.entry;

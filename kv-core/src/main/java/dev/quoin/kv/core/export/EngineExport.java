@@ -15,19 +15,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the exports of stores and of replicas have in common. */
+/** The export logic that embedded stores and replicas share. */
 public final class EngineExport {
-  /** The page of a keyspace without entries. */
+  /** The page of an empty keyspace. */
   public static final Export.Entries NOTHING = new Export.Entries(List.of(), null, 0);
 
   private static final long MAX_SKEW_MILLIS = 60_000;
 
-  /** The expiry by which eventual pools mark a removal. */
+  /** The expiry that marks a tombstone in an eventual pool. */
   private static final long TOMBSTONE = 1;
 
   private EngineExport() {}
 
-  /** Reads a page, as {@link Export#scan}. A damaged entry fails it: no backup may hide one. */
+  /** Implements {@link Export#scan}. Fails on a damaged entry, so that a backup never omits one. */
   public static Export.Entries scan(
       StorageReader reader, Table table, @Nullable Bytes from, long sinceMillis) {
     List<Export.Scanned> entries = new ArrayList<>();
@@ -50,23 +50,24 @@ public final class EngineExport {
     return new Export.Entries(entries, null, bytes);
   }
 
-  /** Makes a store's only clock stamp nothing at or before a millisecond from now on. */
+  /** Advances a store's clock so that all later writes are stamped after {@code millis}. */
   public static void advance(HybridLogicalClock stamps, long millis) {
     stamps.observe(timeAfter(stamps, millis, 0));
   }
 
   /**
-   * Returns the first hybrid time after a millisecond, to which a clock may be advanced.
+   * Returns the first hybrid time after {@code millis}, to which the clock may be advanced.
    *
    * @param reachedMillis a time that other clocks of the same store are known to have reached
-   * @throws KvException CONDITION_FAILED if that is far ahead, so that entries would expire early
+   * @throws KvException CONDITION_FAILED if {@code millis} is so far ahead that entries would
+   *     expire early
    */
   public static long timeAfter(HybridLogicalClock stamps, long millis, long reachedMillis) {
     long now = Math.max(reachedMillis, HybridLogicalClock.millis(stamps.now()));
     if (millis < 0 || millis - now > MAX_SKEW_MILLIS) {
       throw KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
-          "clocks disagree: one shows %s, another %s (expected: less than a minute apart); synchronize the clocks of the nodes"
+          "clocks are more than a minute apart (%s and %s); synchronize the clocks of the nodes"
               .formatted(Instant.ofEpochMilli(millis), Instant.ofEpochMilli(now)));
     }
     return HybridLogicalClock.at(millis + 1);

@@ -14,14 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes rows into an engine that nobody else uses; its owner syncs it. For one thread. */
+/** Writes rows into an engine that is not otherwise in use. The caller syncs. Not thread-safe. */
 public final class EngineImport {
   private static final long BATCH_BYTES = 1 << 20;
 
   /**
-   * How many versions are skipped at least. Clients may hold versions that the old store gave after
-   * the moment that is restored, and a condition on one of those must fail. As many again at most
-   * are skipped at random, so that two restores of one backup differ too.
+   * The minimum gap between restored and new versions. Clients may hold versions that the old store
+   * issued after the restore point, and conditions on those must fail. A random amount of up to the
+   * same size is added, so that two restores of one backup also differ.
    */
   private static final long SKIPPED_VERSIONS = 1L << 32;
 
@@ -32,13 +32,13 @@ public final class EngineImport {
   private long pendingBytes;
   private long lastIndex;
 
-  /** Makes one that has written nothing. */
+  /** Creates an import into an engine. */
   public EngineImport(StorageEngine engine, RandomSource random) {
     this.skipped = SKIPPED_VERSIONS + Math.floorMod(random.nextLong(), SKIPPED_VERSIONS);
     this.engine = engine;
   }
 
-  /** Writes a row, at the latest by the next {@link #flush}. */
+  /** Buffers a row, which is written no later than the next {@link #flush}. */
   public void add(Row row) {
     pending.add(row);
     pendingBytes += row.bytes();
@@ -47,7 +47,7 @@ public final class EngineImport {
     }
   }
 
-  /** Writes all rows that were added. */
+  /** Writes all buffered rows. */
   public void flush() {
     if (pending.isEmpty()) {
       return;
@@ -83,12 +83,12 @@ public final class EngineImport {
     return tables.computeIfAbsent(keyspace, number -> engine.table(StoreLayout.table(number)));
   }
 
-  /** Returns the highest index in the versions that were written. */
+  /** Returns the highest version index that was written. */
   public long lastIndex() {
     return lastIndex;
   }
 
-  /** Returns the index above which new writes are to get their versions. */
+  /** Returns the index above which the versions of new writes must start. */
   public long nextIndex() {
     return lastIndex + skipped;
   }

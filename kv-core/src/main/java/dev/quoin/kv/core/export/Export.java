@@ -5,74 +5,73 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backup reads from. Nothing is kept between two calls, so any replica can answer the next
- * one. Thread-safe; every method blocks, and fails with a {@link dev.quoin.kv.KvException}.
+ * The source of a backup. It keeps no state between calls, so any replica can serve the next one.
+ * Thread-safe; every method blocks, and fails with a {@link dev.quoin.kv.KvException}.
  *
- * <p>A scan is not of one moment. It becomes one when the changes made during it are replayed over
- * it, up to a time at which all groups were {@linkplain #seal sealed}. Times are milliseconds since
- * 1970, as the store has stamped its writes.
+ * <p>A scan is not a snapshot. It becomes one when the changes made during the scan are replayed
+ * over it, up to a time at which all groups were {@linkplain #seal sealed}. Times are the store's
+ * write timestamps, in milliseconds since 1970.
  */
 public interface Export {
-  /** After how many bytes an answer is full. */
+  /** The size at which a page is full. */
   int PAGE_BYTES = 256 << 10;
 
   /**
-   * How far a group is.
+   * A point in a group's change history.
    *
-   * @param position a position in its history of changes
-   * @param millis no change up to that position is later
+   * @param millis an upper bound on the times of all changes up to {@code position}
    */
   record Mark(long position, long millis) {}
 
   /**
-   * An entry that a scan has found.
+   * An entry found by a scan.
    *
-   * @param checksum that of its header, which covers version, key and value
-   * @param stored header and value; null if the entry is older than was asked for
+   * @param checksum the checksum in its header, which covers the version, key and value
+   * @param stored the header and value, or null if the entry is older than {@code sinceMillis}
    */
   record Scanned(Bytes key, int checksum, @Nullable Bytes stored) {}
 
   /**
    * A page of a scan.
    *
-   * @param next where the next page begins, or null if this is the last
-   * @param bytes how much was read for it
+   * @param next the key at which the next page starts, or null if this page is the last
+   * @param bytes the number of bytes read for this page
    */
   record Entries(List<Scanned> entries, @Nullable Bytes next, long bytes) {}
 
   /**
    * A page of changes, in the order in which they were applied.
    *
-   * @param position where the next page begins
+   * @param position the position from which to request the next page
    */
   record Changes(List<Row> rows, long position, boolean more) {}
 
-  /** Returns the pools and keyspaces, with every change that was acknowledged before this call. */
+  /** Returns the pools and keyspaces, reflecting every change acknowledged before this call. */
   Layout layout();
 
   /**
-   * Makes sure that all changes of a group after the returned position are later than a time. Not
-   * for eventual pools.
+   * Ensures that all changes of a group after the returned position are later than {@code millis}.
+   * Not supported for eventual pools.
    *
-   * @param millis 0 to learn only how far the group is
+   * @param millis the time to seal, or 0 to read only the current position
    */
   Mark seal(long group, long millis);
 
   /**
-   * Reads the next entries of a keyspace in one group.
+   * Reads the next page of a keyspace's entries in one group.
    *
-   * @param from the first key, or null
-   * @param sinceMillis values that were written before are left out
+   * @param from the first key, or null to start at the beginning
+   * @param sinceMillis values written before this time are omitted
    * @param reached a position that the replica must have applied
    */
   Entries scan(long group, int keyspace, @Nullable Bytes from, long sinceMillis, long reached);
 
   /**
-   * Reads the changes after a position, without waiting for any. Not for eventual pools.
+   * Reads the changes after a position, without waiting. Not supported for eventual pools.
    *
-   * @param position 0 for the beginning of the group
+   * @param position the position, or 0 for the start of the group's history
    * @param reached a position that the replica must have applied
-   * @throws dev.quoin.kv.KvException HISTORY_GONE if they are not kept any more
+   * @throws dev.quoin.kv.KvException HISTORY_GONE if the changes are no longer retained
    */
   Changes changes(long group, long position, long reached);
 }

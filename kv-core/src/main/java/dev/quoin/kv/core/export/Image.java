@@ -2,11 +2,11 @@ package dev.quoin.kv.core.export;
 
 import java.util.function.Consumer;
 
-/** The content of a store or a cluster at one moment, from which a new one can be made. */
+/** The content of a store or cluster at one point in time, from which it can be restored. */
 public interface Image {
-  /** Returns the pools and keyspaces as of that moment. */
+  /** Returns the pools and keyspaces at that time. */
   Layout layout();
 
-  /** Hands over rows that, applied in this order to nothing, give the entries. Blocks. */
+  /** Emits the rows that, applied in order to an empty store, produce the entries. Blocks. */
   void replay(Consumer<Row> sink);
 }

@@ -11,17 +11,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that describes a store or a cluster beside its entries. Immutable.
+ * The metadata of a store or cluster: everything but its entries. Immutable.
  *
- * @param store identifies the data; what is restored from it has the same
- * @param timeline identifies one history of changes: a restore begins another one, and so does each
- *     opening of a store that is no cluster
+ * @param store the identity of the data, which a restore preserves
+ * @param timeline identifies one change history. A restore starts a new timeline, and so does every
+ *     opening of an embedded store or standalone node
  * @param engine the name of the engine
- * @param nodes the names of the nodes; none unless it is a cluster
+ * @param nodes the names of the nodes; empty unless this is a cluster
  * @param pools the pools, oldest first
- * @param keyspaces the keyspaces, with those that were dropped lately
- * @param lastKeyspace the highest number a keyspace ever had
- * @param millis when this was true
+ * @param keyspaces the keyspaces, including recently dropped ones
+ * @param lastKeyspace the highest keyspace number ever assigned
+ * @param millis the time that this layout describes, in milliseconds since 1970
  */
 public record Layout(
     String store,
@@ -34,15 +34,15 @@ public record Layout(
     long millis) {
   private static final int MAX_NAME_BYTES = 255;
 
-  /** A pool, with its groups in the order of its shards. */
+  /** A pool and its groups, in shard order. */
   public record Pool(String name, PoolMode mode, List<Long> groups) {}
 
-  /** A keyspace, and from when until when it existed. */
+  /** A keyspace and the times at which it was created and dropped. */
   public record Lifetime(KeyspaceRoute route, long createdMillis, long droppedMillis) {
-    /** When a keyspace was dropped that still exists. */
+    /** The drop time of a keyspace that still exists. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Returns whether the keyspace existed at the end of a millisecond. */
+    /** Returns whether the keyspace existed at the end of the given millisecond. */
     public boolean covers(long millis) {
       return createdMillis <= millis && millis < droppedMillis;
     }
@@ -61,7 +61,7 @@ public record Layout(
         .orElseThrow();
   }
 
-  /** Returns the groups that have a history of changes: all but those of eventual pools. */
+  /** Returns the groups that have a change history: all except those of eventual pools. */
   public List<Long> orderedGroups() {
     return pools.stream()
         .filter(pool -> pool.mode() == PoolMode.RAFT)
@@ -80,18 +80,18 @@ public record Layout(
     return routes;
   }
 
-  /** Returns the same as of another time. */
+  /** Returns a copy with the given time. */
   public Layout at(long other) {
     return new Layout(store, timeline, engine, nodes, pools, keyspaces, lastKeyspace, other);
   }
 
-  /** Returns the same with other keyspaces. */
+  /** Returns a copy with the given keyspaces. */
   public Layout withKeyspaces(Collection<Lifetime> others) {
     return new Layout(
         store, timeline, engine, nodes, pools, List.copyOf(others), lastKeyspace, millis);
   }
 
-  /** Appends the binary form. */
+  /** Encodes this layout. */
   public void write(BinaryWriter out) {
     out.text(store).text(timeline).text(engine).list(nodes, out::text);
     out.list(
@@ -112,7 +112,7 @@ public record Layout(
     out.number(lastKeyspace).number(millis);
   }
 
-  /** Reads the binary form. */
+  /** Decodes a layout. */
   public static Layout read(BinaryReader in) {
     return new Layout(
         name(in),

@@ -7,9 +7,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Export} in another process, and the other end of it: its calls as bytes, between a
- * client and a node and between nodes. A call is a byte of format, a byte for the method, and the
- * arguments in their order; an answer is the fields of its record.
+ * The client and server ends of an {@link Export} in another process, used between a client and a
+ * node and between nodes. A call is a format byte, a method byte, and the arguments in order. A
+ * response is the fields of the returned record.
  */
 public final class RemoteExport implements Export {
   private static final int FORMAT = 1;
@@ -18,11 +18,11 @@ public final class RemoteExport implements Export {
   private static final int SCAN = 3;
   private static final int CHANGES = 4;
 
-  private final UnaryOperator<Bytes> wire;
+  private final UnaryOperator<Bytes> transport;
 
-  /** Makes one whose calls {@code wire} carries to {@link #answer}. */
-  public RemoteExport(UnaryOperator<Bytes> wire) {
-    this.wire = wire;
+  /** Creates a client that sends its calls through {@code transport} to {@link #answer}. */
+  public RemoteExport(UnaryOperator<Bytes> transport) {
+    this.transport = transport;
   }
 
   @Override
@@ -55,7 +55,7 @@ public final class RemoteExport implements Export {
   }
 
   private BinaryReader send(BinaryWriter call) {
-    return new BinaryReader(wire.apply(call.finish()), "answer to an export");
+    return new BinaryReader(transport.apply(call.finish()), "export response");
   }
 
   private static Scanned scanned(BinaryReader in) {
@@ -66,7 +66,7 @@ public final class RemoteExport implements Export {
     return in.optional("bytes", in.remaining());
   }
 
-  /** Carries out a call that has come over a wire, and returns its answer. Blocks. */
+  /** Executes an encoded call and returns the encoded response. Blocks. */
   public static Bytes answer(Export export, Bytes call) {
     BinaryReader in = new BinaryReader(call, "export");
     in.format(FORMAT);

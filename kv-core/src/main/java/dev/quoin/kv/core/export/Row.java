@@ -6,28 +6,27 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write or a removal of one key, as backups hold it.
+ * A write or deletion of one key, as stored in a backup.
  *
  * @param group the group of the key
  * @param keyspace the number of its keyspace
- * @param millis when it happened, or 0 for what a scan has found
- * @param stored a value behind its {@link dev.quoin.kv.core.entry.ValueHeader}, or null for a
- *     removal
+ * @param millis the time of the change, or 0 for a row from a scan
+ * @param stored the {@link dev.quoin.kv.core.entry.ValueHeader} and value, or null for a deletion
  */
 public record Row(long group, int keyspace, Bytes key, long millis, @Nullable Bytes stored) {
   private static final int FIXED_BYTES = 16;
 
-  /** Returns about how long the binary form is. */
+  /** Returns the approximate encoded size. */
   public int bytes() {
     return FIXED_BYTES + key.length() + (stored == null ? 0 : stored.length());
   }
 
-  /** Appends the binary form. */
+  /** Encodes this row. */
   public void write(BinaryWriter out) {
     out.number(group).number(keyspace).bytes(key).number(millis).optional(stored);
   }
 
-  /** Reads the binary form; its byte strings are views of the input. */
+  /** Decodes a row, whose byte strings are views of the input. */
   public static Row read(BinaryReader in) {
     return new Row(
         in.number(),

@@ -1,6 +1,6 @@
 /**
- * How the entries and changes of a store or a cluster are read for a backup, and written into
- * engines again. Depends on kv-spi and {@code core.entry}. Start at {@link
+ * Reads the entries and changes of a store or cluster for a backup, and writes them back into
+ * engines. Depends on kv-spi and {@code core.entry}. Start at {@link
  * dev.quoin.kv.core.export.Export}.
  */
 @NullMarked

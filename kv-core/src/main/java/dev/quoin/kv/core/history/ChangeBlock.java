@@ -10,19 +10,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** The changes of one write, or of several in a row. Immutable. */
+/** The changes of one or more consecutive writes. Immutable. */
 sealed interface ChangeBlock {
   List<StoredChange> changes();
 
-  /** Returns about what this takes in memory. */
+  /** Returns the approximate memory use. */
   long bytes();
 
-  /** Returns one of its changes in a form that a watcher may keep. */
+  /** Returns one of this block's changes in a form that does not keep the block in memory. */
   default Response.Changed detach(Response.Changed changed) {
     return changed;
   }
 
-  /** Changes as objects, which all watchers that keep up share. */
+  /** Changes held as objects, which all up-to-date watches share. */
   record Recent(List<StoredChange> changes, long bytes) implements ChangeBlock {
     static Recent of(List<StoredChange> changes) {
       long bytes = 0;
@@ -34,15 +34,13 @@ sealed interface ChangeBlock {
   }
 
   /**
-   * Changes in one array. A history lives just long enough for the garbage collector to copy it in
-   * every pause, which five objects for each change would make several times as long.
+   * Changes encoded in one array. A history lives just long enough to be copied by every garbage
+   * collection, and five objects per change would make those pauses several times longer.
    */
   final class Packed implements ChangeBlock {
     private final Bytes encoded;
 
-    /**
-     * Watches that lag read the same blocks; a garbage collection frees this without copying it.
-     */
+    /** Shared by lagging watches that read this block. Weak, so the collector never copies it. */
     private volatile WeakReference<List<StoredChange>> unpacked = new WeakReference<>(null);
 
     private Packed(Bytes encoded) {
@@ -68,7 +66,7 @@ sealed interface ChangeBlock {
       return new Packed(out.finish());
     }
 
-    /** Returns the block of a binary form; throws INVALID_ARGUMENT later if it is malformed. */
+    /** Wraps an encoded block. If it is malformed, {@link #changes} throws INVALID_ARGUMENT. */
     static Packed decode(Bytes encoded) {
       return new Packed(encoded);
     }
@@ -89,18 +87,18 @@ sealed interface ChangeBlock {
 
     private List<StoredChange> unpack() {
       List<StoredChange> changes = new ArrayList<>();
-      int most = encoded.length();
+      int maxBytes = encoded.length();
       BinaryReader in = new BinaryReader(encoded, "history");
       while (in.remaining() > 0) {
         int keyspace = (int) in.number();
         Response.Changed changed =
             new Response.Changed(
                 in.number(),
-                in.bytes("key", most),
-                in.optional("value", most),
+                in.bytes("key", maxBytes),
+                in.optional("value", maxBytes),
                 in.version(),
                 in.number(),
-                in.optional("previous", most),
+                in.optional("previous", maxBytes),
                 in.flag("expiry"));
         changes.add(new StoredChange(keyspace, changed, in.number()));
       }
@@ -112,7 +110,7 @@ sealed interface ChangeBlock {
       return encoded.length();
     }
 
-    /** A view would keep the whole block alive. */
+    /** Copies the bytes, because a view would keep the whole block in memory. */
     @Override
     public Response.Changed detach(Response.Changed changed) {
       Bytes value = changed.value();

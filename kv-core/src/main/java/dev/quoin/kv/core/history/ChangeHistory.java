@@ -25,31 +25,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The last changes of one group, or of a whole store that has none, in memory. Whoever watches
- * reads from where he was, and is told when there is more; nothing is kept for him.
+ * The recent changes of one group or embedded store, in memory. A watch reads from its last
+ * position and waits for further changes; the history retains nothing on its behalf.
  *
- * <p>{@link #add} and {@link #restart} are for one thread at a time; the rest for any.
+ * <p>Calls of {@link #add} and {@link #restart} must be serialized. Other methods are thread-safe.
  */
 public final class ChangeHistory {
-  /** For how long those who wait are left to wait for more than one change. */
-  private static final Duration TOGETHER = Duration.ofMillis(10);
+  /** The minimum interval between notifications, so that one response carries several changes. */
+  private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(10);
 
-  /** How often is looked for those whose time is up. */
-  private static final Duration LOOK = Duration.ofMillis(250);
+  /** The interval between checks for queries whose wait is over. */
+  private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /** For how long previous values are kept after somebody has asked for them. */
-  private static final Duration PREVIOUS = Duration.ofMinutes(1);
+  /** How long previous values are recorded after a query has asked for them. */
+  private static final Duration PREVIOUS_VALUES_PERIOD = Duration.ofMinutes(1);
 
-  /** What is looked at for one answer; whoever finds nothing in that asks on from there. */
-  private static final int MAX_LOOKED_AT = 100_000;
+  /** The maximum number of changes examined for one response. The next query continues. */
+  private static final int MAX_EXAMINED = 100_000;
 
-  /** From how many bytes on recent writes are packed into one block. */
+  /** The size at which recent writes are packed into one block. */
   private static final int BLOCK_BYTES = 32 << 10;
 
-  /** More than this is not copied into a block: it is a few large values, or a huge batch. */
+  /** Recent writes above this size are not packed: they are a few large values or a huge batch. */
   private static final int MAX_PACKED_BYTES = 1 << 20;
 
-  /** From how many waiting queries on it pays to sort the keys that have changed. */
+  /** The number of waiting queries at which it pays to index the changed keys. */
   private static final int MANY_WAITING = 16;
 
   private static final int MAX_AWAITED_KEYS = 1_024;
@@ -59,14 +59,14 @@ public final class ChangeHistory {
   private final HistoryBudget budget;
   private final Scheduler scheduler;
   private final Clock clock;
-  private final AtomicBoolean isToTell = new AtomicBoolean();
-  private final AtomicBoolean isToLook = new AtomicBoolean();
+  private final AtomicBoolean isNotifyScheduled = new AtomicBoolean();
+  private final AtomicBoolean isTimeoutCheckScheduled = new AtomicBoolean();
 
   // Guarded by this.
   private final TreeMap<Long, ChangeBlock> written = new TreeMap<>();
   private List<PendingChanges> waiting = new ArrayList<>();
 
-  /** Keys that a query waits for alone, as for a lock. Their changes are reported without delay. */
+  /** The keys of waiting single-key queries, such as for a lock. Their changes are not delayed. */
   private final Set<Bytes> awaitedKeys = new HashSet<>();
 
   private long waitingFrom = Long.MAX_VALUE;
@@ -78,22 +78,22 @@ public final class ChangeHistory {
   private long end;
   private boolean closed;
 
-  private volatile boolean somebodyWaits;
-  private volatile long toldNanos;
+  private volatile boolean hasWaiters;
+  private volatile long notifiedNanos;
   private volatile long previousUntilNanos;
   private volatile boolean keepsPrevious;
 
-  /** Makes one that knows of no change up to a position. */
+  /** Creates an empty history that starts after {@code position}. */
   public ChangeHistory(HistoryBudget budget, Platform platform, long position) {
     this.budget = budget;
     this.scheduler = platform.scheduler();
     this.clock = platform.clock();
     this.begin = position;
     this.end = position;
-    budget.join(this);
+    budget.register(this);
   }
 
-  /** Returns whether changes are to have the value there was before. */
+  /** Returns whether writers should record previous values. */
   public boolean keepsPrevious() {
     if (keepsPrevious && clock.nanos() - previousUntilNanos > 0) {
       keepsPrevious = false;
@@ -102,9 +102,9 @@ public final class ChangeHistory {
   }
 
   /**
-   * Takes changes that can be read from now on.
+   * Appends changes and notifies waiting queries.
    *
-   * @param position up to where there are no others, above all before
+   * @param position the new end of the history, greater than the previous one
    */
   public void add(List<StoredChange> changes, long position) {
     boolean isAwaited = false;
@@ -114,20 +114,20 @@ public final class ChangeHistory {
         isAwaited |= awaitedKeys.remove(changes.get(i).changed().key());
       }
       if (!changes.isEmpty()) {
-        // Watchers that are about to be told would each unpack the block.
-        if (recentBytes >= (isToTell.get() ? MAX_PACKED_BYTES / 2 : BLOCK_BYTES)) {
+        // Pack later if a notification is pending, because those watches would unpack the block.
+        if (recentBytes >= (isNotifyScheduled.get() ? MAX_PACKED_BYTES / 2 : BLOCK_BYTES)) {
           pack();
         }
         ChangeBlock block = ChangeBlock.Recent.of(changes);
-        keep(position, block);
+        retain(position, block);
         recentBytes += block.bytes();
       }
     }
-    budget.makeRoom();
+    budget.evictToLimit();
     if (isAwaited) {
-      scheduler.execute(this::tellAll);
-    } else if (somebodyWaits && !changes.isEmpty()) {
-      tellSoon();
+      scheduler.execute(this::notifyWaiters);
+    } else if (hasWaiters && !changes.isEmpty()) {
+      scheduleNotify();
     }
   }
 
@@ -136,45 +136,43 @@ public final class ChangeHistory {
     packed = written.lastKey();
     if (recentBytes <= MAX_PACKED_BYTES) {
       ChangeBlock block = ChangeBlock.Packed.of(recent.values());
-      recent.values().forEach(this::forget);
+      recent.values().forEach(this::release);
       recent.clear();
-      keep(packed, block);
+      retain(packed, block);
     }
     recentBytes = 0;
   }
 
-  private void keep(long position, ChangeBlock block) {
+  private void retain(long position, ChangeBlock block) {
     written.put(position, block);
     bytes += block.bytes();
     budget.add(block.bytes());
   }
 
-  /** Returns about what this takes in memory. */
+  /** Returns the approximate memory use. */
   synchronized long bytes() {
     return bytes;
   }
 
-  /**
-   * Drops the oldest writes to free so many bytes, never the last; returns whether it dropped any.
-   */
-  synchronized boolean forgetOldest(long wanted) {
+  /** Frees about {@code wanted} bytes, keeping the newest block. Returns whether any was freed. */
+  synchronized boolean evictOldest(long wanted) {
     long before = bytes;
     while (written.size() > 1 && before - bytes <= wanted) {
       begin = written.firstKey();
-      forget(written.pollFirstEntry().getValue());
+      release(written.pollFirstEntry().getValue());
     }
     return bytes < before;
   }
 
-  private void forget(ChangeBlock oldest) {
+  private void release(ChangeBlock oldest) {
     bytes -= oldest.bytes();
     budget.add(-oldest.bytes());
   }
 
-  /** Forgets everything, as what has happened up to a position is not known. */
+  /** Discards all changes and restarts after {@code position}, such as after a gap in the log. */
   public void restart(long position) {
     synchronized (this) {
-      written.values().forEach(this::forget);
+      written.values().forEach(this::release);
       written.clear();
       restarts++;
       packed = 0;
@@ -182,17 +180,17 @@ public final class ChangeHistory {
       begin = position;
       end = position;
     }
-    if (somebodyWaits) {
-      tellSoon();
+    if (hasWaiters) {
+      scheduleNotify();
     }
   }
 
-  /** Returns how often {@link #restart} was called. */
+  /** Returns the number of calls of {@link #restart}. */
   public synchronized long restarts() {
     return restarts;
   }
 
-  /** Returns the position after which all changes are kept. */
+  /** Returns the position after which all changes are retained. */
   public synchronized long begin() {
     return begin;
   }
@@ -203,8 +201,8 @@ public final class ChangeHistory {
   }
 
   /**
-   * Returns the last changes up to a position: about {@link #PAGE_BYTES} of them, or none if no
-   * earlier ones are kept.
+   * Returns about {@link #PAGE_BYTES} of the changes that end at a position. The page is empty if
+   * no earlier changes are retained.
    *
    * @throws KvException UNAVAILABLE if this history has not reached the position
    */
@@ -213,7 +211,7 @@ public final class ChangeHistory {
     long from;
     synchronized (this) {
       if (closed || position > end) {
-        throw over();
+        throw unavailable();
       }
       from = Math.min(begin, position);
       Long last = written.ceilingKey(position);
@@ -237,7 +235,7 @@ public final class ChangeHistory {
         from, position, ChangeBlock.Packed.of(List.of(ChangeBlock.Recent.of(changes))).encoded());
   }
 
-  /** Adds the changes just before {@link #begin}; returns false if they do not join on or fit. */
+  /** Prepends a page. Returns false unless it ends at {@link #begin} and fits in the budget. */
   public synchronized boolean prepend(HistoryPage page) {
     if (closed
         || page.isEmpty()
@@ -245,54 +243,54 @@ public final class ChangeHistory {
         || !budget.hasRoom(page.changes().length())) {
       return false;
     }
-    keep(begin, ChangeBlock.Packed.decode(page.changes()));
+    retain(begin, ChangeBlock.Packed.decode(page.changes()));
     packed = Math.max(packed, begin);
     begin = page.from();
     return true;
   }
 
-  /** Ends the waiting, and forgets everything. */
+  /** Fails all waiting queries and discards all changes. */
   public void close() {
     List<PendingChanges> left;
     synchronized (this) {
       closed = true;
       left = waiting;
       waiting = new ArrayList<>();
-      somebodyWaits = false;
+      hasWaiters = false;
     }
     restart(Long.MAX_VALUE);
-    budget.leave(this);
-    left.forEach(each -> each.completeExceptionally(over()));
+    budget.unregister(this);
+    left.forEach(each -> each.completeExceptionally(unavailable()));
   }
 
-  private static KvException over() {
+  private static KvException unavailable() {
     return KvException.notApplied(
-        ErrorCode.UNAVAILABLE, "the history of changes ends here; ask another replica");
+        ErrorCode.UNAVAILABLE,
+        "this replica's change history is closed or behind; try another replica");
   }
 
   /**
-   * Answers a query as soon as there is something to tell, or once its time is up.
-   *
-   * @return what has changed; fails with HISTORY_GONE, UNAVAILABLE. Cancelling it ends the waiting
+   * Returns a future that completes when the query has a change to report or its wait is over. The
+   * future can fail with HISTORY_GONE or UNAVAILABLE. Cancelling it ends the wait.
    */
   public CompletableFuture<Part> read(Query.ReadChanges query) {
     if (query.previous()) {
-      previousUntilNanos = clock.nanos() + PREVIOUS.toNanos();
+      previousUntilNanos = clock.nanos() + PREVIOUS_VALUES_PERIOD.toNanos();
       keepsPrevious = true;
     }
     long until = clock.nanos() + Duration.ofMillis(query.waitMillis()).toNanos();
-    PendingChanges answer = new PendingChanges(query, until);
+    PendingChanges response = new PendingChanges(query, until);
     if (query.from() == Query.ReadChanges.NOW) {
       synchronized (this) {
-        answer.complete(new Part(query.group(), end, List.of()));
+        response.complete(new Part(query.group(), end, List.of()));
       }
-    } else if (!tell(answer)) {
-      look();
+    } else if (!completeOrEnqueue(response)) {
+      scheduleTimeoutCheck();
     }
-    return answer;
+    return response;
   }
 
-  /** Returns the next changes of all keyspaces, as {@link Export#changes}. */
+  /** Returns the next changes of all keyspaces, for {@link Export#changes}. */
   public Export.Changes export(long group, long position) {
     long from = Math.max(position, StoredChange.endOf(0));
     List<StoredChange> found = new ArrayList<>();
@@ -300,7 +298,7 @@ public final class ChangeHistory {
     boolean more;
     synchronized (this) {
       if (closed) {
-        throw over();
+        throw unavailable();
       } else if (from < begin) {
         throw gone(from, begin);
       }
@@ -311,7 +309,7 @@ public final class ChangeHistory {
         found.stream().map(change -> change.toRow(group)).toList(), reached, more);
   }
 
-  /** Adds a page of the changes after a position; returns whether there are more. */
+  /** Adds a page of the changes after {@code from} to a list. Returns whether more remain. */
   private boolean collect(long from, List<StoredChange> found) {
     long size = 0;
     for (ChangeBlock each : written.tailMap(from, false).values()) {
@@ -328,58 +326,58 @@ public final class ChangeHistory {
     return false;
   }
 
-  /** Answers, or has it wait; returns whether it was answered. */
-  private boolean tell(PendingChanges asked) {
-    while (!asked.isDone()) {
-      long from = asked.position;
-      Collection<ChangeBlock> news;
+  /** Completes a query and returns true, or adds it to the waiting list and returns false. */
+  private boolean completeOrEnqueue(PendingChanges pending) {
+    while (!pending.isDone()) {
+      long from = pending.position;
+      Collection<ChangeBlock> newBlocks;
       long last;
       synchronized (this) {
         if (closed || from > end) {
-          // Somebody has seen more than is here yet.
-          return closed ? asked.completeExceptionally(over()) : leave(asked);
+          // If from > end, the client has seen a position that this replica has yet to reach.
+          return closed ? pending.completeExceptionally(unavailable()) : enqueue(pending);
         } else if (from < begin) {
-          return asked.completeExceptionally(gone(from, begin));
+          return pending.completeExceptionally(gone(from, begin));
         } else if (from == end) {
-          return leave(asked);
+          return enqueue(pending);
         }
         last = end;
-        news = List.copyOf(written.tailMap(from, false).values());
+        newBlocks = List.copyOf(written.tailMap(from, false).values());
       }
-      Part found = find(asked.query, from, last, news);
+      Part found = find(pending.query, from, last, newBlocks);
       if (!found.changes().isEmpty() || found.position() < last) {
-        return asked.complete(found);
+        return pending.complete(found);
       }
-      asked.position = last;
+      pending.position = last;
     }
     return true;
   }
 
-  /** Has somebody wait; for who holds the lock. */
-  private boolean leave(PendingChanges asked) {
-    if (asked.untilNanos - clock.nanos() <= 0) {
-      asked.stopWaiting();
+  /** Enqueues a query, or completes it and returns true if its wait is over. Guarded by this. */
+  private boolean enqueue(PendingChanges pending) {
+    if (pending.untilNanos - clock.nanos() <= 0) {
+      pending.stopWaiting();
       return true;
     }
-    waiting.add(asked);
-    KeyRange range = asked.query.range();
+    waiting.add(pending);
+    KeyRange range = pending.query.range();
     if (range.from() != null && range.equals(KeyRange.single(range.from()))) {
       if (awaitedKeys.size() == MAX_AWAITED_KEYS) {
         awaitedKeys.clear();
       }
       awaitedKeys.add(range.from());
     }
-    waitingFrom = Math.min(waitingFrom, asked.position);
-    somebodyWaits = true;
+    waitingFrom = Math.min(waitingFrom, pending.position);
+    hasWaiters = true;
     return false;
   }
 
   private static Part find(
-      Query.ReadChanges query, long from, long last, Collection<ChangeBlock> news) {
+      Query.ReadChanges query, long from, long last, Collection<ChangeBlock> newBlocks) {
     List<Changed> found = new ArrayList<>();
     long size = 0;
-    int looked = 0;
-    for (ChangeBlock each : news) {
+    int examined = 0;
+    for (ChangeBlock each : newBlocks) {
       for (StoredChange change : each.changes()) {
         long position = change.changed().position();
         if (position <= from) {
@@ -392,7 +390,7 @@ public final class ChangeHistory {
                   query.previous() ? change.changed() : change.changed().withoutPrevious()));
           size += change.bytes();
         }
-        if (size >= query.bytes() || ++looked == MAX_LOOKED_AT) {
+        if (size >= query.bytes() || ++examined == MAX_EXAMINED) {
           return new Part(query.group(), position, found);
         }
       }
@@ -403,83 +401,84 @@ public final class ChangeHistory {
   private static KvException gone(long from, long begin) {
     return KvException.notApplied(
         ErrorCode.HISTORY_GONE,
-        "changes after position %s are not kept any more (expected: a position from %s on); read the entries anew, and watch from then on"
+        "the changes after position %s are no longer retained (the history starts after %s); scan the range again and start a new watch"
             .formatted(from, begin));
   }
 
-  private void tellSoon() {
-    if (isToTell.compareAndSet(false, true)) {
-      long left = toldNanos + TOGETHER.toNanos() - clock.nanos();
+  private void scheduleNotify() {
+    if (isNotifyScheduled.compareAndSet(false, true)) {
+      long left = notifiedNanos + NOTIFY_INTERVAL.toNanos() - clock.nanos();
       scheduler.schedule(
-          this::tellAll, Duration.ofNanos(Math.min(TOGETHER.toNanos(), Math.max(0, left))));
+          this::notifyWaiters,
+          Duration.ofNanos(Math.min(NOTIFY_INTERVAL.toNanos(), Math.max(0, left))));
     }
   }
 
-  private void tellAll() {
-    toldNanos = clock.nanos();
-    isToTell.set(false);
-    List<PendingChanges> asked;
+  private void notifyWaiters() {
+    notifiedNanos = clock.nanos();
+    isNotifyScheduled.set(false);
+    List<PendingChanges> pending;
     long from;
     long last;
-    List<ChangeBlock> news;
+    List<ChangeBlock> newBlocks;
     synchronized (this) {
-      asked = waiting;
+      pending = waiting;
       waiting = new ArrayList<>();
-      somebodyWaits = false;
+      hasWaiters = false;
       from = Math.max(begin, waitingFrom);
       last = end;
       waitingFrom = Long.MAX_VALUE;
-      news =
-          asked.size() < MANY_WAITING
+      newBlocks =
+          pending.size() < MANY_WAITING
               ? List.of()
               : List.copyOf(written.tailMap(from, false).values());
     }
-    ChangedKeys keys = news.isEmpty() ? null : new ChangedKeys(news);
-    List<PendingChanges> unconcerned = new ArrayList<>(asked.size());
-    for (PendingChanges each : asked) {
+    ChangedKeys keys = newBlocks.isEmpty() ? null : new ChangedKeys(newBlocks);
+    List<PendingChanges> unaffected = new ArrayList<>(pending.size());
+    for (PendingChanges each : pending) {
       if (each.isDone()) {
         continue;
       }
       if (keys != null
           && from <= each.position
           && each.position <= last
-          && each.untilNanos - toldNanos > 0
+          && each.untilNanos - notifiedNanos > 0
           && !keys.anyIn(each.query.keyspace(), each.query.range())) {
         each.position = last;
-        unconcerned.add(each);
+        unaffected.add(each);
       } else {
-        tell(each);
+        completeOrEnqueue(each);
       }
     }
-    if (!unconcerned.isEmpty()) {
-      keepWaiting(unconcerned, last);
+    if (!unaffected.isEmpty()) {
+      keepWaiting(unaffected, last);
     }
-    if (somebodyWaits) {
-      look();
+    if (hasWaiters) {
+      scheduleTimeoutCheck();
     }
   }
 
-  private void keepWaiting(List<PendingChanges> asked, long position) {
+  private void keepWaiting(List<PendingChanges> pending, long position) {
     boolean hasMoved;
     synchronized (this) {
-      waiting.addAll(asked);
+      waiting.addAll(pending);
       waitingFrom = Math.min(waitingFrom, position);
-      somebodyWaits = true;
+      hasWaiters = true;
       hasMoved = closed || end != position;
     }
     if (hasMoved) {
-      tellSoon();
+      scheduleNotify();
     }
   }
 
-  private void look() {
-    if (isToLook.compareAndSet(false, true)) {
+  private void scheduleTimeoutCheck() {
+    if (isTimeoutCheckScheduled.compareAndSet(false, true)) {
       scheduler.schedule(
           () -> {
-            isToLook.set(false);
-            tellAll();
+            isTimeoutCheckScheduled.set(false);
+            notifyWaiters();
           },
-          LOOK);
+          TIMEOUT_CHECK_INTERVAL);
     }
   }
 }

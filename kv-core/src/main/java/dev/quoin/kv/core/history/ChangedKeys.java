@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** The keys of some changes in order, so that many watches need not each look at all of them. */
+/** A sorted index of changed keys, so that each waiting watch need not examine every change. */
 final class ChangedKeys {
   private final Map<Integer, NavigableSet<Bytes>> byKeyspace = new HashMap<>();
 

@@ -6,35 +6,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds what all histories of a node take in memory. Whichever takes most lets go of its oldest
- * changes, so that groups that are written rarely keep theirs. Thread-safe.
+ * Limits the total memory of a node's change histories. The largest history evicts its oldest
+ * changes first, so groups that are rarely written keep theirs. Thread-safe.
  */
 public final class HistoryBudget {
   private static final long MAX_BYTES = 256L << 20;
   private static final int SHARE_OF_HEAP = 16;
 
-  /** Room is made in steps, as finding the longest history takes the lock of each. */
+  /** An eviction frees 1/STEPS of the limit, since finding the largest history is costly. */
   private static final int STEPS = 1_024;
 
   private final long limitBytes;
   private final AtomicLong bytes = new AtomicLong();
   private final Set<ChangeHistory> histories = ConcurrentHashMap.newKeySet();
 
-  /** Makes a budget of which nothing is used yet. */
+  /** Creates a budget with the given limit. */
   public HistoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
-  /** Returns the usual one: a sixteenth of the heap, and 256 MiB at most. */
+  /** Returns a budget of the default size: 1/16 of the heap, and at most 256 MiB. */
   public static HistoryBudget usual() {
     return new HistoryBudget(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
   }
 
-  void join(ChangeHistory history) {
+  void register(ChangeHistory history) {
     histories.add(history);
   }
 
-  void leave(ChangeHistory history) {
+  void unregister(ChangeHistory history) {
     histories.remove(history);
   }
 
@@ -46,14 +46,14 @@ public final class HistoryBudget {
     bytes.addAndGet(more);
   }
 
-  /** Has the longest histories forget until there is room; not for who holds one's lock. */
-  void makeRoom() {
-    boolean isShorter = true;
-    while (isShorter && bytes.get() > limitBytes) {
-      isShorter =
+  /** Evicts from the largest histories until within the limit. Never call with a history locked. */
+  void evictToLimit() {
+    boolean evicted = true;
+    while (evicted && bytes.get() > limitBytes) {
+      evicted =
           histories.stream()
               .max(Comparator.comparingLong(ChangeHistory::bytes))
-              .map(longest -> longest.forgetOldest(limitBytes / STEPS))
+              .map(largest -> largest.evictOldest(limitBytes / STEPS))
               .orElse(false);
     }
   }

@@ -5,28 +5,28 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
 /**
- * All changes of a group between two positions, as replicas pass them on and save them.
+ * All changes of a group between two positions, in the form that replicas transfer and save.
  *
- * @param from the changes come after this position
- * @param until and up to this one
- * @param changes their binary form
+ * @param from the start position, exclusive
+ * @param until the end position, inclusive
+ * @param changes the encoded changes
  */
 public record HistoryPage(long from, long until, Bytes changes) {
   private static final int FORMAT = 1;
 
-  /** Returns whether it covers no positions. */
+  /** Returns whether this page covers no positions. */
   public boolean isEmpty() {
     return from >= until;
   }
 
-  /** Returns the binary form. */
+  /** Encodes this page. */
   public Bytes encode() {
     return new BinaryWriter().octet(FORMAT).number(from).number(until).bytes(changes).finish();
   }
 
-  /** Returns the page of a binary form; throws INVALID_ARGUMENT or FORMAT_TOO_NEW. */
+  /** Decodes a page. Throws INVALID_ARGUMENT or FORMAT_TOO_NEW if the input is not valid. */
   public static HistoryPage decode(Bytes input) {
-    BinaryReader in = new BinaryReader(input, "page of a history");
+    BinaryReader in = new BinaryReader(input, "history page");
     in.format(FORMAT);
     HistoryPage page =
         new HistoryPage(in.number(), in.number(), in.bytes("changes", in.remaining()));

@@ -5,12 +5,12 @@ import dev.quoin.kv.spi.message.Response.Changes.Part;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The answer to a query that waits for changes, and how far it has looked in vain. */
+/** The future response to a query that is waiting for changes. */
 public final class PendingChanges extends CompletableFuture<Part> {
   final Query.ReadChanges query;
   final long untilNanos;
 
-  /** Up to here there is nothing for it. */
+  /** The position up to which no change matches the query. */
   volatile long position;
 
   PendingChanges(Query.ReadChanges query, long untilNanos) {
@@ -19,7 +19,7 @@ public final class PendingChanges extends CompletableFuture<Part> {
     this.position = query.from();
   }
 
-  /** Answers now with the position reached, so that the next query need not look there again. */
+  /** Completes with no changes and the position reached, from which the next query continues. */
   public void stopWaiting() {
     complete(new Part(query.group(), position, List.of()));
   }

@@ -9,41 +9,41 @@ import dev.quoin.kv.spi.message.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change as a store keeps it.
+ * A change in a {@link ChangeHistory}.
  *
- * <p>Its position is the number of the write that it belongs to, which only grows, and its place in
- * that, so that a watch can go on between two changes of one write.
+ * <p>Its position combines the increasing number of its write with its offset in that write, so a
+ * watch can resume between two changes of one write.
  *
  * @param keyspace the number of the keyspace
- * @param changed what is told
+ * @param changed the change as it is reported to watches
  * @param expiresAtMillis when the entry expires, or {@link ValueHeader#NEVER}
  */
 public record StoredChange(int keyspace, Response.Changed changed, long expiresAtMillis) {
-  /** Bits of the place within a write: no batch has as many changes. */
-  private static final int PLACE_BITS = 20;
+  /** The number of bits for the offset, which is enough for the largest batch. */
+  private static final int OFFSET_BITS = 20;
 
-  private static final long LAST_PLACE = (1L << PLACE_BITS) - 1;
+  private static final long LAST_OFFSET = (1L << OFFSET_BITS) - 1;
 
-  /** What one takes beside its key and values. */
+  /** The approximate memory overhead of a change, excluding its key and values. */
   private static final int FIXED_BYTES = 160;
 
   /**
-   * Makes a change.
+   * Creates a change.
    *
-   * @param write the number of the write, above 0
-   * @param place which change of it, from 0
-   * @param value what was written, or null for a removal
+   * @param write the number of the write; positive
+   * @param offset the index of the change within the write
+   * @param value the new value, or null for a deletion
    * @param header the version and time of the write
    */
   public static StoredChange of(
       long write,
-      int place,
+      int offset,
       int keyspace,
       Bytes key,
       @Nullable Bytes value,
       ValueHeader header,
       @Nullable Bytes previous) {
-    long position = write << PLACE_BITS | Math.min(place, LAST_PLACE - 1);
+    long position = write << OFFSET_BITS | Math.min(offset, LAST_OFFSET - 1);
     long millis = HybridLogicalClock.millis(header.timestamp());
     return new StoredChange(
         keyspace,
@@ -51,7 +51,7 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
         header.expiresAtMillis());
   }
 
-  /** Returns the same removal, of an entry whose time was up. */
+  /** Returns this deletion marked as an expiry. */
   public StoredChange expired(@Nullable Bytes previous) {
     return new StoredChange(
         keyspace,
@@ -68,12 +68,12 @@ public record StoredChange(int keyspace, Response.Changed changed, long expiresA
 
   /** Returns the position after all changes of a write. */
   public static long endOf(long write) {
-    return write << PLACE_BITS | LAST_PLACE;
+    return write << OFFSET_BITS | LAST_OFFSET;
   }
 
   /** Returns the number of the write that a position belongs to. */
   public static long writeOf(long position) {
-    return position >>> PLACE_BITS;
+    return position >>> OFFSET_BITS;
   }
 
   Row toRow(long group) {

@@ -1,8 +1,8 @@
 /**
- * What has changed lately, kept in memory for those who watch.
+ * The recent changes of a store or group, kept in memory for watches and backups.
  *
- * <p>Start at {@link dev.quoin.kv.core.history.ChangeHistory}. May use {@code core.operation},
- * {@code spi.message} and {@code spi.runtime}.
+ * <p>Start at {@link dev.quoin.kv.core.history.ChangeHistory}. Depends on kv-spi, {@code
+ * core.entry}, {@code core.export} and {@code core.operation}.
  */
 @NullMarked
 package dev.quoin.kv.core.history;

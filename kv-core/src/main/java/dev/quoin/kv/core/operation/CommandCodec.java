@@ -10,22 +10,21 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary form of a submission: a byte of format, session (and with one sequence and
- * acknowledged), a byte of kind, and the fields of the command in the order of its record, as
- * {@link BinaryWriter} puts them. Kinds are never used again for something else. One command has
- * one form.
+ * Encodes a {@link Submission} with {@link BinaryWriter}: a format byte, the session (followed by
+ * the sequence and acknowledged numbers if there is one), a type byte, and the command's fields in
+ * record order. Type numbers are never reused, and each command has exactly one encoding.
  *
- * <p>Decoding checks every bound, so that what it returns can be applied; byte strings are views of
+ * <p>Decoding checks every bound, so its result is safe to apply. Decoded byte strings are views of
  * the input.
  */
 public final class CommandCodec {
-  /** The longest key in a command. */
+  /** The maximum size of a key in a command. */
   public static final int MAX_KEY_BYTES = 480;
 
-  /** The longest value in a command. */
+  /** The maximum size of a value in a command. */
   public static final int MAX_VALUE_BYTES = 16 << 20;
 
-  /** The most entries one step of a range's removal may name. */
+  /** The maximum limit of a {@link DeleteRangeOperation}. */
   public static final int MAX_DELETE_LIMIT = 1 << 16;
 
   private static final int FORMAT = 1;
@@ -51,7 +50,7 @@ public final class CommandCodec {
 
   private CommandCodec() {}
 
-  /** Returns the binary form of a submission. */
+  /** Encodes a submission. */
   public static Bytes encode(Submission submission) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(submission.session());
     if (submission.session() != Submission.NO_SESSION) {
@@ -62,9 +61,9 @@ public final class CommandCodec {
   }
 
   /**
-   * Returns the submission of a binary form.
+   * Decodes a submission.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT, with the offset, if it is malformed; FORMAT_TOO_NEW
    */
   public static Submission decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "command");
@@ -76,7 +75,12 @@ public final class CommandCodec {
       sequence = in.number();
       acknowledged = in.number();
       if (acknowledged < 0 || acknowledged >= sequence) {
-        throw in.malformed("sequence " + sequence + ", acknowledged " + acknowledged);
+        throw in.malformed(
+            "sequence "
+                + sequence
+                + ", acknowledged "
+                + acknowledged
+                + " (expected: 0 <= acknowledged < sequence)");
       }
     }
     Command command = command(in);
@@ -105,7 +109,7 @@ public final class CommandCodec {
   private static Command register(BinaryReader in) {
     long session = in.number();
     if (session == Submission.NO_SESSION) {
-      throw in.malformed("session: 0 (expected: another number)");
+      throw in.malformed("session: 0 (expected: nonzero)");
     }
     return new Command.RegisterSession(session);
   }
@@ -130,7 +134,7 @@ public final class CommandCodec {
     return key;
   }
 
-  /** Writes a range. What a bound has beyond the longest key parts no keys. */
+  /** Writes a range. Cutting bounds to the maximum key size plus one selects the same keys. */
   static BinaryWriter range(BinaryWriter out, KeyRange range) {
     return out.optional(cut(range.from())).optional(cut(range.to()));
   }

@@ -23,27 +23,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What reads find in a keyspace, embedded and on replicas. Each sees one point in time, and no
- * entry that had expired by then. Thread-safe; takes no lock.
+ * Reads the entries of one keyspace, in an embedded store or on a replica. Each read sees one
+ * snapshot, without the entries that have expired at the hybrid time {@code now}. Thread-safe and
+ * lock-free.
  *
- * <p>What may take long is given {@code inTime}, which throws once the call's time is up, and is
- * asked now and then.
+ * <p>Long reads periodically run {@code checkDeadline}, which throws once the call has timed out.
  *
- * @param name the keyspace, for messages
+ * @param name the name of the keyspace, for error messages
  * @param number the number of the keyspace
  */
 public record KeyspaceReader(String name, int number, StorageEngine engine, Table table) {
-  /** The time at which nothing has expired, for a store in which nothing does. */
+  /** The value of {@code now} for a store that has no expiring entries. */
   public static final long NOTHING_EXPIRES = 0;
 
-  /** The most bytes of keys and stored values that are read together for a network. */
-  public static final long MAX_ANSWER_BYTES = 16L << 20;
+  /** The maximum size of the keys and stored values that are read for one response. */
+  public static final long MAX_RESPONSE_BYTES = 16L << 20;
 
-  /** The most bytes of keys and values on one page for a network. */
+  /** The maximum size of the keys and values in a page that is sent to a client. */
   public static final int MAX_PAGE_BYTES = 2 << 20;
 
-  /** Entries between two looks at the time. */
-  private static final int STEP = 256;
+  /** The number of entries between two deadline checks. */
+  private static final int DEADLINE_CHECK_INTERVAL = 256;
 
   /** Returns an entry, or null if it is absent or has expired at the hybrid time {@code now}. */
   public @Nullable Entry get(Bytes key, long now) {
@@ -51,7 +51,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     return stored == null ? null : unexpired(key, stored, now);
   }
 
-  /** As {@link #get}, with the time at which the entry expires. */
+  /** Like {@link #get}, but also returns the entry's expiry. */
   public Response.Found found(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
     Entry entry = stored == null ? null : unexpired(key, stored, now);
@@ -60,7 +60,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
         : new Response.Found(entry, endMillis(ValueHeader.expiresAtMillis(stored)));
   }
 
-  /** Returns when an entry expires, as {@link #get} finds it. */
+  /** Returns the expiry of an entry. */
   public Response.Lifetime lifetime(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
     ValueHeader header = stored == null ? null : ValueHeader.decode(name, key, stored);
@@ -70,28 +70,30 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   }
 
   /**
-   * Returns those entries that there are, in the order of the keys.
+   * Returns the entries that exist, in the order of {@code keys}.
    *
-   * @throws KvException TOO_LARGE if there are several with more than {@code most} bytes together
+   * @throws KvException TOO_LARGE if there are several and their total size exceeds {@code
+   *     maxBytes}
    */
-  public List<Entry> getAll(Collection<Bytes> keys, long most, long now, Runnable inTime) {
+  public List<Entry> getAll(
+      Collection<Bytes> keys, long maxBytes, long now, Runnable checkDeadline) {
     List<Entry> found = new ArrayList<>();
     long bytes = 0;
-    int looked = 0;
+    int examined = 0;
     try (Snapshot snapshot = engine.snapshot()) {
       for (Bytes key : keys) {
-        check(++looked, inTime);
+        check(++examined, checkDeadline);
         Bytes stored = snapshot.get(table, key);
         Entry entry = stored == null ? null : unexpired(key, stored, now);
         if (stored == null || entry == null) {
           continue;
         }
         bytes += key.length() + stored.length();
-        if (bytes > most && !found.isEmpty()) {
+        if (bytes > maxBytes && !found.isEmpty()) {
           throw KvException.notApplied(
               ErrorCode.TOO_LARGE,
-              "the entries together have more than %s bytes; ask for fewer at a time"
-                  .formatted(most));
+              "the requested entries exceed %s bytes in total; request fewer keys at a time"
+                  .formatted(maxBytes));
         }
         found.add(entry);
       }
@@ -100,19 +102,19 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
   }
 
   /**
-   * Returns the first page of a scan. Values are read even where only keys are asked for: an
-   * entry's version stands before them.
+   * Returns the first page of a scan. Even a keys-only scan reads the stored values, because their
+   * headers hold the versions.
    */
-  public Page page(Scan scan, long now, Runnable inTime) {
+  public Page page(Scan scan, long now, Runnable checkDeadline) {
     List<Entry> entries = new ArrayList<>();
     if (scan.limit() == 0 || scan.range().isEmpty()) {
       return new Page(entries, null);
     }
     long bytes = 0;
-    int looked = 0;
+    int examined = 0;
     try (Cursor cursor = engine.scan(table, new ScanRange(scan.range(), scan.isReverse(), false))) {
       while (entries.size() < scan.limit() && cursor.next()) {
-        check(++looked, inTime);
+        check(++examined, checkDeadline);
         Entry entry = unexpired(cursor.key(), cursor.value(), now);
         if (entry == null) {
           continue;
@@ -131,49 +133,49 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     return new Page(entries, null);
   }
 
-  /** Returns whether there is an entry that has expired at the hybrid time {@code now}. */
+  /** Returns whether a key has an expired entry that is not yet deleted. */
   public boolean hasExpired(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
     return stored != null && isExpired(ValueHeader.decode(name, key, stored), now);
   }
 
-  /** Returns the first key of a range, of an entry that has expired or not; null if it is empty. */
+  /** Returns the first key in a range, including expired entries, or null if there is none. */
   public @Nullable Bytes first(KeyRange range) {
     try (Cursor cursor = engine.scan(table, ScanRange.forward(range).withoutValues())) {
       return cursor.next() ? cursor.key() : null;
     }
   }
 
-  /** Counts the entries of a range; where nothing expires no value is looked at. */
-  public long count(KeyRange range, long now, Runnable inTime) {
+  /** Counts the entries of a range. Reads no values if {@code now} is {@link #NOTHING_EXPIRES}. */
+  public long count(KeyRange range, long now, Runnable checkDeadline) {
     if (range.isEmpty()) {
       return 0;
     }
     boolean expires = now != NOTHING_EXPIRES;
     ScanRange keys = ScanRange.forward(range);
     long count = 0;
-    int looked = 0;
+    int examined = 0;
     try (Cursor cursor = engine.scan(table, expires ? keys : keys.withoutValues())) {
       while (cursor.next()) {
-        check(++looked, inTime);
-        boolean isThere = !expires || unexpired(cursor.key(), cursor.value(), now) != null;
-        count += isThere ? 1 : 0;
+        check(++examined, checkDeadline);
+        boolean exists = !expires || unexpired(cursor.key(), cursor.value(), now) != null;
+        count += exists ? 1 : 0;
       }
     }
     return count;
   }
 
-  /** Returns whether an entry of this keyspace has expired, by itself or with its lease. */
+  /** Returns whether an entry of this keyspace, or the lease that owns it, has expired. */
   public boolean isExpired(ValueHeader header, long now) {
-    return isOver(header.expiresAtMillis(), now);
+    return hasEnded(header.expiresAtMillis(), now);
   }
 
   private @Nullable Entry unexpired(Bytes key, Bytes stored, long now) {
     Entry entry = ValueHeader.read(name, key, stored);
-    return isOver(ValueHeader.expiresAtMillis(stored), now) ? null : entry;
+    return hasEnded(ValueHeader.expiresAtMillis(stored), now) ? null : entry;
   }
 
-  private boolean isOver(long expiry, long now) {
+  private boolean hasEnded(long expiry, long now) {
     return expiry != ValueHeader.NEVER && HybridLogicalClock.millis(now) >= endMillis(expiry);
   }
 
@@ -191,9 +193,9 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
             : StoredEntry.of(ValueHeader.decode(index.name(), key, stored), stored));
   }
 
-  private static void check(int looked, Runnable inTime) {
-    if (looked % STEP == 0) {
-      inTime.run();
+  private static void check(int examined, Runnable checkDeadline) {
+    if (examined % DEADLINE_CHECK_INTERVAL == 0) {
+      checkDeadline.run();
     }
   }
 }

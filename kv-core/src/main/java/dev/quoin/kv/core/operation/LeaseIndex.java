@@ -13,14 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of a store or shard. They are kept in the table of {@link ExpiryIndex}, behind all its
- * records, and their changes are not reported to watches.
+ * The leases of a store or shard. They are stored in the table of {@link ExpiryIndex}, after all
+ * its records, and their changes are not reported to watches.
  *
  * <pre>
- *  key                                 value
- *  FE | keyspace                       the last fencing token
- *  FF | keyspace | lease               end in ms | number | where pruning continues
- *  FF | keyspace | lease | entry key   a member; long keys are cut as in ExpiryIndex
+ * key                                 value
+ * FE | keyspace                       the last fencing token
+ * FF | keyspace | lease               end in ms | number | where pruning continues
+ * FF | keyspace | lease | entry key   a member; long keys are cut as in ExpiryIndex
  * </pre>
  *
  * <p>The header of an entry names its lease, and readers look the lease up. Members exist only so
@@ -64,7 +64,7 @@ public final class LeaseIndex {
         ByteBuffer.allocate(LEASE_KEY_BYTES).put(LEASE).putInt(keyspace).putLong(lease).flip());
   }
 
-  /** Returns the key in the index that a command must lock, besides its own. */
+  /** Returns the index key that an operation must lock in addition to its entry's key. */
   public static Bytes lockedBy(LeaseOperation command) {
     return command.edit().action() == Edit.Lease.Action.TOKEN
         ? Bytes.copyOf(
@@ -72,12 +72,12 @@ public final class LeaseIndex {
         : key(command.keyspace(), command.edit().id());
   }
 
-  /** Returns the millisecond at which a lease ends, given its record; long ago if there is none. */
+  /** Returns when a lease ends, in milliseconds since 1970; 1 if it has no record. */
   public static long endMillis(@Nullable StoredEntry record) {
     return record == null ? 1 : State.of(record.value()).endMillis();
   }
 
-  /** Never depends on the lease for success: a prepared transaction must be able to commit. */
+  /** Executes an operation. An ended lease is no error: a prepared transaction has to commit. */
   static Result execute(LeaseOperation command, WriteView view) {
     StoredEntry entry =
         command.edit().action() == Edit.Lease.Action.ATTACH
@@ -103,7 +103,7 @@ public final class LeaseIndex {
     Bytes lease = lockedBy(command);
     State state = state(lease, view);
     if (state == null) {
-      // Shards share no keys, so the hash tells their records apart.
+      // Shards share no keys, so the key's hash gives each shard's record a different number.
       state = new State(0, KeyHash.of(command.key()) >>> 1 | 1, Bytes.EMPTY);
     } else if (state.endMillis() <= now(view)) {
       view.remove(command.keyspace(), command.key());
@@ -136,7 +136,7 @@ public final class LeaseIndex {
     return state.number();
   }
 
-  /** Drops members whose entry has another owner by now; returns where to continue. */
+  /** Removes members whose entry the lease no longer owns. Returns where to continue. */
   private static Bytes prune(LeaseOperation command, Bytes lease, Bytes from, WriteView view) {
     List<Bytes> members = members(lease, from, PRUNED_PER_RENEWAL, view);
     for (Bytes member : members) {
@@ -175,12 +175,12 @@ public final class LeaseIndex {
   }
 
   /**
-   * Takes one step of cleaning up after a lease whose record in the expiry index has fallen due.
-   * Members become records that are due at once. The lease's own record goes last, after its
+   * Performs one cleanup step for a lease whose record in the expiry index is due. Its members
+   * become index records that are due at once. The lease's own record is removed last, after its
    * entries, so that attaching to the same id cannot revive them.
    *
-   * @param view only its index is used
-   * @return whether more is due now
+   * @param view a view of which only the expiry index is used
+   * @return whether another step is needed
    */
   static boolean reap(Bytes lease, WriteView view) {
     State state = state(lease, view);
@@ -204,17 +204,17 @@ public final class LeaseIndex {
     return true;
   }
 
-  /** Returns the most bytes that one {@link #reap} changes. */
+  /** Returns the maximum number of bytes that one call of {@link #reap} changes. */
   public static long maxReapBytes() {
     return REAPED_PER_STEP * 4L * EngineLimits.GUARANTEED_KEY_BYTES;
   }
 
   /**
-   * Extends the leases that are alive at one hybrid time by a jump to another, so that each keeps
-   * the time that it has left.
+   * Extends the leases that are alive at the hybrid time {@code from} by a clock jump to {@code
+   * to}, so that each keeps its remaining time.
    *
-   * @param view only its index is used
-   * @param limit the most leases to extend
+   * @param view a view of which only the expiry index is used
+   * @param limit the maximum number of leases to extend
    */
   public static void extend(long from, long to, int limit, WriteView view) {
     long before = HybridLogicalClock.millis(from);

@@ -39,7 +39,8 @@ public interface Operation extends Command {
 
     private final int number;
 
-    @SuppressWarnings("ImmutableEnumChecker") // References to static methods.
+    @SuppressWarnings(
+        "ImmutableEnumChecker") // Decoders are references to static methods, and so are immutable.
     private final Function<BinaryReader, Operation> decoder;
 
     Type(int number, Function<BinaryReader, Operation> decoder) {

@@ -7,7 +7,7 @@ import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
-/** What must hold for a transaction. Immutable. Keyspaces go by their number. */
+/** A check of a transaction, with its keyspace identified by number. Immutable. */
 public sealed interface Precondition {
   /** Returns the number of the keyspace. */
   int keyspace();
@@ -29,28 +29,23 @@ public sealed interface Precondition {
   }
 
   /**
-   * Of one entry.
+   * A condition on one entry.
    *
-   * @param keyspace the number of the keyspace
-   * @param key the key
-   * @param condition the condition
-   * @param isNegated whether it must not hold
+   * @param isNegated whether the check passes if the condition does not hold
    */
   record OfEntry(int keyspace, Bytes key, Condition condition, boolean isNegated)
       implements Precondition {}
 
   /**
-   * Of the entries of a range.
+   * A condition on the entries of a range.
    *
-   * @param keyspace the number of the keyspace
-   * @param range the range
-   * @param count how many there must be; {@link #MEASURED} to be told how many there are
-   * @param digest the sum of their {@link dev.quoin.kv.spi.message.Check#digest digests}
-   * @param isNegated whether it must not hold
+   * @param count the expected number of entries, or {@link #MEASURED}
+   * @param digest the expected sum of their {@link dev.quoin.kv.spi.message.Check#digest digests}
+   * @param isNegated whether the check passes if the count or digest differs
    */
   record OfRange(int keyspace, KeyRange range, long count, long digest, boolean isNegated)
       implements Precondition {
-    /** Holds always; what there is stands in the results, before those of the steps. */
+    /** Makes the check pass, and adds the actual count and digest before the steps' results. */
     public static final long MEASURED = -1;
   }
 }

@@ -122,7 +122,7 @@ public sealed interface Query {
       return new Response.Entries(
           reader == null
               ? List.of()
-              : reader.getAll(keys, KeyspaceReader.MAX_ANSWER_BYTES, now, checkDeadline));
+              : reader.getAll(keys, KeyspaceReader.MAX_RESPONSE_BYTES, now, checkDeadline));
     }
   }
 

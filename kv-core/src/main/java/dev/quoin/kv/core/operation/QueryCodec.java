@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of a query: a byte of format, a byte of kind, the keyspace, and the fields of the
- * record in their order, as {@link BinaryWriter} puts them. Kinds are never used again for
- * something else. Read options of a scan are left out.
+ * Encodes a {@link Query} with {@link BinaryWriter}: a format byte, a type byte, the keyspace, and
+ * the other fields in record order. Type numbers are never reused. The read options of a scan are
+ * omitted.
  */
 public final class QueryCodec {
   private static final int FORMAT = 1;
@@ -26,7 +26,7 @@ public final class QueryCodec {
 
   private QueryCodec() {}
 
-  /** Returns the binary form of a query. */
+  /** Encodes a query. */
   public static Bytes encode(Query query) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     query.encode(out);
@@ -34,9 +34,9 @@ public final class QueryCodec {
   }
 
   /**
-   * Returns the query of a binary form; byte strings are views of it.
+   * Decodes a query, whose byte strings are views of the input.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT, with the offset, if it is malformed; FORMAT_TOO_NEW
    */
   public static Query decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "query");
@@ -51,7 +51,7 @@ public final class QueryCodec {
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
           case READ_CHANGES -> changes(keyspace, in);
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 6)");
+          default -> throw in.malformed("query type: " + kind + " (expected: 1 to 6)");
         };
     in.end();
     return query;
@@ -62,7 +62,7 @@ public final class QueryCodec {
   }
 
   private static List<Bytes> keys(BinaryReader in) {
-    // A key takes a byte at least: no list is made for more than can be there.
+    // Each key takes at least one byte, which bounds the list that is allocated.
     int count = in.number("keys", 0, in.remaining());
     List<Bytes> keys = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

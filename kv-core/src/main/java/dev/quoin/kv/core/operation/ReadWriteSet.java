@@ -8,32 +8,30 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a command reads and writes, by which commands that concern a transaction are told from
- * others. Immutable.
+ * The keys and ranges that a command reads and writes, used to detect conflicts with prepared
+ * transactions. Immutable once built.
  */
 public final class ReadWriteSet {
-  /** One key of a keyspace. */
-  private record Place(int keyspace, Bytes key) {}
+  private record Key(int keyspace, Bytes key) {}
 
-  /** Several keys of a keyspace. */
-  private record Span(int keyspace, KeyRange range) {
-    boolean has(Place place) {
+  private record Range(int keyspace, KeyRange range) {
+    boolean has(Key place) {
       return keyspace == place.keyspace() && range.contains(place.key());
     }
   }
 
-  private final Set<Place> reads = new HashSet<>();
-  private final Set<Place> writes = new HashSet<>();
-  private final List<Span> readSpans = new ArrayList<>();
-  private final List<Span> writtenSpans = new ArrayList<>();
+  private final Set<Key> reads = new HashSet<>();
+  private final Set<Key> writes = new HashSet<>();
+  private final List<Range> readRanges = new ArrayList<>();
+  private final List<Range> writtenRanges = new ArrayList<>();
 
   private ReadWriteSet() {}
 
-  /** Returns that of a command for entries; sessions and the like have none. */
+  /** Returns the set of a command. It is empty for commands that access no entries. */
   public static ReadWriteSet of(Command command) {
-    ReadWriteSet made = new ReadWriteSet();
-    command.addKeysTo(made);
-    return made;
+    ReadWriteSet set = new ReadWriteSet();
+    command.addKeysTo(set);
+    return set;
   }
 
   void add(List<Precondition> checks, List<Operation> steps) {
@@ -41,22 +39,22 @@ public final class ReadWriteSet {
       if (check instanceof Precondition.OfEntry entry) {
         read(entry.keyspace(), entry.key());
       } else if (check instanceof Precondition.OfRange range) {
-        readSpans.add(new Span(range.keyspace(), range.range()));
+        readRanges.add(new Range(range.keyspace(), range.range()));
       }
     }
     steps.forEach(step -> step.addKeysTo(this));
   }
 
   void read(int keyspace, Bytes key) {
-    reads.add(new Place(keyspace, key));
+    reads.add(new Key(keyspace, key));
   }
 
   void write(int keyspace, Bytes key) {
-    writes.add(new Place(keyspace, key));
+    writes.add(new Key(keyspace, key));
   }
 
   void write(int keyspace, KeyRange range) {
-    writtenSpans.add(new Span(keyspace, range));
+    writtenRanges.add(new Range(keyspace, range));
   }
 
   /**
@@ -68,40 +66,40 @@ public final class ReadWriteSet {
     List<Bytes> keys = query.keys();
     if (keys != null) {
       return keys.stream()
-          .map(key -> new Place(query.keyspace(), key))
+          .map(key -> new Key(query.keyspace(), key))
           .anyMatch(place -> writes.contains(place) || (includesReads && reads.contains(place)));
     }
-    Span span = new Span(query.keyspace(), query.range());
+    Range span = new Range(query.keyspace(), query.range());
     return writes.stream().anyMatch(span::has)
         || (includesReads && reads.stream().anyMatch(span::has));
   }
 
   /** Returns whether this set reads or writes a key. */
   public boolean contains(int keyspace, Bytes key) {
-    Place place = new Place(keyspace, key);
+    Key place = new Key(keyspace, key);
     return reads.contains(place)
         || writes.contains(place)
-        || readSpans.stream().anyMatch(span -> span.has(place));
+        || readRanges.stream().anyMatch(span -> span.has(place));
   }
 
-  /** Returns whether one of the two writes what the other one reads or writes. */
+  /** Returns whether either set writes a key that the other reads or writes. */
   public boolean meets(ReadWriteSet other) {
     return writes(other) || other.writes(this);
   }
 
   private boolean writes(ReadWriteSet other) {
-    for (Place place : writes) {
+    for (Key place : writes) {
       if (other.reads.contains(place)
           || other.writes.contains(place)
-          || (!other.readSpans.isEmpty()
-              && other.readSpans.stream().anyMatch(span -> span.has(place)))) {
+          || (!other.readRanges.isEmpty()
+              && other.readRanges.stream().anyMatch(span -> span.has(place)))) {
         return true;
       }
     }
-    for (Span span : writtenSpans) {
+    for (Range span : writtenRanges) {
       if (other.reads.stream().anyMatch(span::has)
           || other.writes.stream().anyMatch(span::has)
-          || other.readSpans.stream().anyMatch(read -> read.keyspace() == span.keyspace())) {
+          || other.readRanges.stream().anyMatch(read -> read.keyspace() == span.keyspace())) {
         return true;
       }
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a command. Immutable. */
+/** The result of a {@link Command}. Immutable. */
 public sealed interface Result {
   /**
    * Returns the response to the request that produced this result.
@@ -29,9 +29,9 @@ public sealed interface Result {
   }
 
   /**
-   * It wrote.
+   * A put or batch succeeded.
    *
-   * @param version the version of every entry it wrote
+   * @param version the version of every entry that it wrote
    */
   record Written(Version version) implements Result {
     @Override
@@ -41,10 +41,10 @@ public sealed interface Result {
   }
 
   /**
-   * It changed an entry from what it was, or left it as it is.
+   * An edit was executed.
    *
-   * @param version the version the entry has now, or null if it was left as it is
-   * @param number the sum or the length, where the command has one
+   * @param version the entry's new version, or null if the entry was not changed
+   * @param number the numeric result of the edit, such as a sum or length, or 0
    */
   record Updated(@Nullable Version version, long number) implements Result {
     @Override
@@ -54,10 +54,9 @@ public sealed interface Result {
   }
 
   /**
-   * It removed.
+   * Entries or sessions were deleted.
    *
-   * @param count how many entries, or sessions, there were
-   * @param more whether there were more than the limit
+   * @param more whether more remain because the command reached its limit
    */
   record Deleted(long count, boolean more) implements Result {
     @Override
@@ -69,9 +68,9 @@ public sealed interface Result {
   }
 
   /**
-   * Its condition did not hold, so it did nothing.
+   * The command's condition did not hold, so it had no effect.
    *
-   * @param found the version of the entry, or null if there is none
+   * @param found the entry's current version, or null if it is absent
    */
   record ConditionFailed(@Nullable Version found) implements Result {
     @Override
@@ -81,28 +80,29 @@ public sealed interface Result {
   }
 
   /**
-   * It was refused.
+   * The command was rejected.
    *
-   * @param code why
-   * @param outcome whether it may have happened, by an earlier attempt
-   * @param message for people
+   * @param outcome whether an earlier attempt may have taken effect
    */
   record Refused(ErrorCode code, Outcome outcome, String message) implements Result {
-    /** Returns the refusal of a write whose session is not known: only its client may know more. */
+    /**
+     * Returns the rejection of a write whose session is unknown. Only the client knows whether
+     * there was an earlier attempt.
+     */
     public static Refused expired(long session) {
       return new Refused(
           ErrorCode.SESSION_EXPIRED,
           Outcome.IN_DOUBT,
-          "session %s has expired: what became of earlier attempts of this write is not known"
+          "session %s has expired, so the outcome of earlier attempts of this write is unknown"
               .formatted(Long.toUnsignedString(session)));
     }
 
-    /** Returns the refusal of a write whose result its client has acknowledged. */
+    /** Returns the rejection of a write whose result the client has already acknowledged. */
     public static Refused forgotten(long sequence, long acknowledged) {
       return new Refused(
           ErrorCode.INVALID_ARGUMENT,
           Outcome.IN_DOUBT,
-          "sequence %s: its result was acknowledged and forgotten (expected: > %s)"
+          "the result of sequence %s was discarded, because the client has acknowledged up to %s"
               .formatted(sequence, acknowledged));
     }
 
@@ -118,17 +118,13 @@ public sealed interface Result {
       throw toException();
     }
 
-    /** Returns the exception that tells of this. */
+    /** Converts this result to an exception. */
     public KvException toException() {
       return new KvException(code, outcome, message);
     }
   }
 
-  /**
-   * It has read.
-   *
-   * @param entry the entry, or null if there is none
-   */
+  /** A step of a transaction read an entry, which is null if it is absent. */
   record Found(@Nullable Entry entry) implements Result {
     @Override
     public Response toResponse(Request request) {
@@ -136,25 +132,20 @@ public sealed interface Result {
     }
   }
 
-  /**
-   * What the entries of a range are like.
-   *
-   * @param count how many there are
-   * @param digest the sum of their digests
-   */
+  /** The number of entries in a range, and the sum of their digests. */
   record Measured(long count, long digest) implements Result {}
 
   /**
-   * A transaction, or a part of one, was carried out or prepared.
+   * A transaction, or one group's part of it, was executed or prepared.
    *
-   * @param failedCheck which check does not hold, from 0, or {@link #ALL_HOLD}
-   * @param results what was measured, and one for each step
+   * @param failedCheck the index of the check that failed, or {@link #ALL_HOLD}
+   * @param results the results of measuring checks, followed by one result for each step
    */
   record Transacted(int failedCheck, List<Result> results) implements Result {
-    /** All checks hold. */
+    /** The value of {@code failedCheck} if no check failed. */
     public static final int ALL_HOLD = -1;
 
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Transacted {
       results = List.copyOf(results);
     }
@@ -166,7 +157,7 @@ public sealed interface Result {
           : Response.Done.INSTANCE;
     }
 
-    /** Returns the answer to the transaction that was carried out with this result. */
+    /** Returns the response to the transaction that produced this result. */
     public Response.Transacted toAnswer(Request.Transact request) {
       List<Request> parts = failedCheck == ALL_HOLD ? request.then() : request.otherwise();
       List<Response> responses = new ArrayList<>(results.size());
@@ -178,28 +169,28 @@ public sealed interface Result {
   }
 
   /**
-   * A transaction over several groups was decided: it has happened.
+   * A transaction over several groups was committed.
    *
-   * @param id the transaction, of several attempts the one that was decided
-   * @param time the hybrid time at which it was
-   * @param done what it came to
+   * @param id the id of the attempt that committed
+   * @param time the hybrid time of the commit
+   * @param done the result of the transaction
    */
   record Decided(TransactionId id, long time, Transacted done) implements Result {}
 
   /**
-   * A part of a transaction is prepared.
+   * One group's part of a transaction was prepared.
    *
-   * @param time the hybrid time at which it was
-   * @param done what it will come to
+   * @param time the hybrid time of the prepare
+   * @param done the result that the part will have if the transaction commits
    */
   record Prepared(long time, Transacted done) implements Result {}
 
-  /** The transaction was given up before; it did nothing, and never will. */
+  /** The transaction was aborted. It had no effect, and can no longer commit. */
   record GivenUp() implements Result {}
 
-  /** Another transaction holds what the command concerns; it did nothing, and is to be repeated. */
+  /** A prepared transaction has locked the command's keys. It had no effect; retry it. */
   record Locked() implements Result {}
 
-  /** A session was registered. */
+  /** The command succeeded and has no further result. */
   record Done() implements Result {}
 }

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The binary form of a result: a byte of format, a byte of kind, and the fields of its record. */
+/** Encodes a {@link Result}: a format byte, a type byte, and the fields of its record. */
 public final class ResultCodec {
   private static final int FORMAT = 1;
   private static final int WRITTEN = 1;
@@ -32,7 +32,7 @@ public final class ResultCodec {
 
   private ResultCodec() {}
 
-  /** Returns the binary form of a result; a message beyond 4 KiB is cut. */
+  /** Encodes a result. Messages are truncated to 4 KiB. */
   public static Bytes encode(Result result) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     if (result instanceof Result.Written written) {
@@ -59,7 +59,7 @@ public final class ResultCodec {
     return out.finish();
   }
 
-  /** What becomes of parts of transactions, and what has nothing to say. */
+  /** Encodes the results of transactions and their steps, and the results without fields. */
   private static void encodePart(Result result, BinaryWriter out) {
     if (result instanceof Result.Found found) {
       Entry entry = found.entry();
@@ -90,9 +90,9 @@ public final class ResultCodec {
   }
 
   /**
-   * Returns the result of a binary form.
+   * Decodes a result.
    *
-   * @throws KvException INVALID_ARGUMENT with the place if it is not one, FORMAT_TOO_NEW
+   * @throws KvException INVALID_ARGUMENT, with the offset, if it is malformed; FORMAT_TOO_NEW
    */
   public static Result decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "result");
@@ -117,7 +117,7 @@ public final class ResultCodec {
           case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
           case PREPARED -> new Result.Prepared(in.number(), transacted(in));
           case GIVEN_UP -> new Result.GivenUp();
-          default -> throw in.malformed("kind: " + kind + " (expected: 1 to 13)");
+          default -> throw in.malformed("result type: " + kind + " (expected: 1 to 13)");
         };
     in.end();
     return result;
@@ -172,6 +172,6 @@ public final class ResultCodec {
         return code;
       }
     }
-    throw in.malformed("code: " + number + " (expected: a number of ErrorCode)");
+    throw in.malformed("unknown error code " + number);
   }
 }

@@ -8,34 +8,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the steps of a transaction see: the view below with their own changes, which get there
- * together, or not at all. They have one stamp. For one thread.
+ * Buffers the changes of a transaction's steps on top of another view, so that they are applied
+ * together or not at all. All changes share one stamp. Not thread-safe.
  */
 final class StagedView implements WriteView {
-  private record Place(int keyspace, Bytes key) {}
+  private record Key(int keyspace, Bytes key) {}
 
-  private final WriteView below;
-  private final Map<Place, @Nullable StoredEntry> changes = new LinkedHashMap<>();
+  private final WriteView delegate;
+  private final Map<Key, @Nullable StoredEntry> changes = new LinkedHashMap<>();
   private @Nullable ValueHeader stamp;
   private long bytes;
 
-  StagedView(WriteView below) {
-    this.below = below;
+  StagedView(WriteView delegate) {
+    this.delegate = delegate;
   }
 
-  /** Returns whether the steps have written this entry. */
+  /** Returns whether a step has written or deleted this entry. */
   boolean hasWritten(int keyspace, Bytes key) {
-    return changes.containsKey(new Place(keyspace, key));
+    return changes.containsKey(new Key(keyspace, key));
   }
 
-  /** Brings all changes to the view below. */
+  /** Applies all changes to the underlying view. */
   void writeThrough() {
     changes.forEach(
         (place, entry) -> {
           if (entry == null) {
-            below.remove(place.keyspace(), place.key());
+            delegate.remove(place.keyspace(), place.key());
           } else {
-            below.put(place.keyspace(), place.key(), entry.value(), entry.header());
+            delegate.put(place.keyspace(), place.key(), entry.value(), entry.header());
           }
         });
   }
@@ -44,7 +44,7 @@ final class StagedView implements WriteView {
   public ValueHeader stamp() {
     ValueHeader known = stamp;
     if (known == null) {
-      known = below.stamp();
+      known = delegate.stamp();
       stamp = known;
     }
     return known;
@@ -52,10 +52,10 @@ final class StagedView implements WriteView {
 
   @Override
   public @Nullable StoredEntry find(int keyspace, Bytes key) {
-    Place place = new Place(keyspace, key);
+    Key place = new Key(keyspace, key);
     StoredEntry changed = changes.get(place);
     if (changed == null) {
-      return changes.containsKey(place) ? null : below.find(keyspace, key);
+      return changes.containsKey(place) ? null : delegate.find(keyspace, key);
     }
     ValueHeader header = changed.header();
     return header.lease() == 0 && header.isExpiredAt(stamp().timestamp()) ? null : changed;
@@ -63,34 +63,34 @@ final class StagedView implements WriteView {
 
   @Override
   public boolean has(int keyspace, Bytes key) {
-    return hasWritten(keyspace, key) ? find(keyspace, key) != null : below.has(keyspace, key);
+    return hasWritten(keyspace, key) ? find(keyspace, key) != null : delegate.has(keyspace, key);
   }
 
   @Override
   public boolean hasRoom(int count, long keysAndValues) {
-    return below.hasRoom(changes.size() + count, bytes + keysAndValues);
+    return delegate.hasRoom(changes.size() + count, bytes + keysAndValues);
   }
 
   @Override
   public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
-    changes.put(new Place(keyspace, key), new StoredEntry(header, value));
+    changes.put(new Key(keyspace, key), new StoredEntry(header, value));
     bytes += (long) key.length() + value.length();
   }
 
   @Override
   public void remove(int keyspace, Bytes key) {
-    changes.put(new Place(keyspace, key), null);
+    changes.put(new Key(keyspace, key), null);
     bytes += key.length();
   }
 
-  /** Only checks look at ranges, before there are changes. */
+  /** Ignores staged changes, because only checks read ranges and they run before the steps. */
   @Override
   public Result.Measured measure(int keyspace, KeyRange range) {
-    return below.measure(keyspace, range);
+    return delegate.measure(keyspace, range);
   }
 
   @Override
   public Keys keys(int keyspace, KeyRange range) {
-    return below.keys(keyspace, range);
+    return delegate.keys(keyspace, range);
   }
 }

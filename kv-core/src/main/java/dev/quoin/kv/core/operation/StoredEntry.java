@@ -5,14 +5,9 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.ValueHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An entry as a command meets it.
- *
- * @param header which write it is of, and when it expires
- * @param value its value
- */
+/** The decoded header and value of an entry. */
 public record StoredEntry(ValueHeader header, Bytes value) {
-  /** Takes apart what {@link ValueHeader#decode} has found to be whole. */
+  /** Splits a stored value that {@link ValueHeader#decode} has verified. */
   public static StoredEntry of(ValueHeader header, Bytes stored) {
     return new StoredEntry(header, stored.slice(header.bytes(), stored.length()));
   }

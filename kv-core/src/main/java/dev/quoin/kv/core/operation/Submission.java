@@ -1,18 +1,18 @@
 package dev.quoin.kv.core.operation;
 
 /**
- * A command with what makes it happen exactly once however often its client sends it.
+ * A command with the session data that makes it execute exactly once despite retries.
  *
- * @param session the session it belongs to, or {@link #NO_SESSION}
- * @param sequence the number of the command within its session, from 1
- * @param acknowledged the number up to which the client has seen all results: they are forgotten
- * @param command the command
+ * @param session the client's session, or {@link #NO_SESSION}
+ * @param sequence the number of the command within the session, from 1
+ * @param acknowledged the number up to which the client has received all results, which can
+ *     therefore be discarded
  */
 public record Submission(long session, long sequence, long acknowledged, Command command) {
-  /** Stands for no session: the command is executed each time it arrives. */
+  /** The session number of a command that is executed each time it arrives. */
   public static final long NO_SESSION = 0;
 
-  /** Refuses numbers that make no sense with an IllegalArgumentException. */
+  /** Throws an IllegalArgumentException if the session's sequence numbers are invalid. */
   public Submission {
     if (session != NO_SESSION && (sequence < 1 || acknowledged < 0 || acknowledged >= sequence)) {
       throw new IllegalArgumentException(
@@ -21,7 +21,7 @@ public record Submission(long session, long sequence, long acknowledged, Command
     }
   }
 
-  /** Returns a command that belongs to no session. */
+  /** Returns a submission without a session. */
   public static Submission of(Command command) {
     return new Submission(NO_SESSION, 0, 0, command);
   }

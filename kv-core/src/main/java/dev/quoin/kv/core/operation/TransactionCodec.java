@@ -5,7 +5,7 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.List;
 
-/** The fields of commands of transactions; a part of {@link CommandCodec}. */
+/** The part of {@link CommandCodec} that encodes the fields of transaction commands. */
 final class TransactionCodec {
 
   private static final int OF_ENTRY = 0;
@@ -46,7 +46,7 @@ final class TransactionCodec {
     return new TransactionId(notAfter, in.number());
   }
 
-  /** Each stands as a byte string of its own. */
+  /** Writes each step as a length-prefixed byte string. */
   static void steps(List<Operation> steps, BinaryWriter out) {
     out.number(steps.size());
     for (Operation step : steps) {
@@ -66,9 +66,9 @@ final class TransactionCodec {
 
   private static Operation step(BinaryReader in) {
     Bytes part = in.bytes("step", CommandCodec.MAX_VALUE_BYTES + 2 * CommandCodec.MAX_KEY_BYTES);
-    BinaryReader its = new BinaryReader(part, "step of a transaction");
-    Operation step = Operation.Type.decode(its.octet(), its);
-    its.end();
+    BinaryReader stepIn = new BinaryReader(part, "transaction step");
+    Operation step = Operation.Type.decode(stepIn.octet(), stepIn);
+    stepIn.end();
     if (!(step instanceof Operation.OnKey)) {
       throw in.malformed(step.type() + " cannot be a step of a transaction");
     }
@@ -104,7 +104,7 @@ final class TransactionCodec {
       case OF_RANGE ->
           new Precondition.OfRange(
               keyspace, CommandCodec.range(in), in.number(), in.number(), in.flag("negated"));
-      default -> throw in.malformed("check: " + kind + " (expected: 0 or 1)");
+      default -> throw in.malformed("check type: " + kind + " (expected: 0 or 1)");
     };
   }
 }

@@ -1,11 +1,11 @@
 package dev.quoin.kv.core.operation;
 
 /**
- * Which transaction over several groups something is part of.
+ * Identifies a transaction over several groups.
  *
- * @param notAfter the hybrid time after which it is not decided any more: whoever has not heard of
- *     a decision by then may give it up
- * @param number drawn at random
+ * @param notAfter the hybrid time after which it can no longer commit; a group that knows no
+ *     decision by then may have it aborted
+ * @param number a random number
  */
 public record TransactionId(long notAfter, long number) implements Comparable<TransactionId> {
   @Override

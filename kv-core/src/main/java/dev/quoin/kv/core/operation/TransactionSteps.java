@@ -5,26 +5,26 @@ import dev.quoin.kv.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Carries transactions out, or the parts of them that concern one group. */
+/** Executes the checks and steps of a transaction, or of one group's part of it. */
 public final class TransactionSteps {
-  /** The most bytes of values that a transaction reads. */
+  /** The maximum total size of the values that the steps may read. */
   private static final long MAX_READ_BYTES = 256 << 10;
 
   private TransactionSteps() {}
 
   /**
-   * Carries out steps if all checks hold.
+   * Executes the steps if all checks hold.
    *
-   * @param isDone whether the view gets to see their changes
+   * @param apply whether to apply the changes to the view; false for a dry run
    */
   public static Result runIf(
-      List<Precondition> checks, List<Operation> steps, WriteView view, boolean isDone) {
+      List<Precondition> checks, List<Operation> steps, WriteView view, boolean apply) {
     List<Result> measured = new ArrayList<>();
     int failed = firstFailed(checks, view, measured);
     if (failed >= 0) {
       return new Result.Transacted(failed, List.of());
     }
-    Result result = run(failed, steps, view, isDone);
+    Result result = run(failed, steps, view, apply);
     if (measured.isEmpty() || !(result instanceof Result.Transacted transacted)) {
       return result;
     }
@@ -32,8 +32,8 @@ public final class TransactionSteps {
     return new Result.Transacted(failed, measured);
   }
 
-  /** All steps are done, or none: the first one that is refused is the result. */
-  public static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean isDone) {
+  /** Executes the steps atomically. If one is rejected, returns its result and applies nothing. */
+  public static Result run(int failedCheck, List<Operation> steps, WriteView view, boolean apply) {
     StagedView staged = new StagedView(view);
     List<Result> results = new ArrayList<>(steps.size());
     long read = 0;
@@ -53,15 +53,13 @@ public final class TransactionSteps {
           Outcome.NOT_APPLIED,
           "the transaction reads %s bytes (expected: <= %s)".formatted(read, MAX_READ_BYTES));
     }
-    if (isDone) {
+    if (apply) {
       staged.writeThrough();
     }
     return new Result.Transacted(failedCheck, results);
   }
 
-  /**
-   * Returns the place of the first check that does not hold, or {@link Result.Transacted#ALL_HOLD}.
-   */
+  /** Returns the index of the first check that fails, or {@link Result.Transacted#ALL_HOLD}. */
   static int firstFailed(List<Precondition> checks, WriteView view, List<Result> measured) {
     for (int i = 0; i < checks.size(); i++) {
       if (!holds(checks.get(i), view, measured)) {

@@ -10,25 +10,25 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command sees of a store and changes in it, while nobody else writes what it concerns. For
- * one thread. Keyspaces go by their number.
+ * The view through which an operation reads and changes a store, while no other write can touch its
+ * keys. Keyspaces are identified by number. Not thread-safe.
  */
 public interface WriteView {
   /** The maximum number of bytes that the commands of one log entry may change. */
   long MAX_LOG_ENTRY_BYTES = 24L << 20;
 
-  /** Returns the header of what the command writes; it never expires. */
+  /** Returns the header for the command's writes, without an expiry. */
   ValueHeader stamp();
 
   /** Returns an entry, or null if it is absent or has expired. */
   @Nullable StoredEntry find(int keyspace, Bytes key);
 
-  /** Returns whether there is an entry, which may be damaged where the view can tell. */
+  /** Returns whether an entry exists. A view may count a damaged entry as existing. */
   default boolean has(int keyspace, Bytes key) {
     return find(keyspace, key) != null;
   }
 
-  /** Returns whether so many further changes fit in, with so many bytes of keys and values. */
+  /** Returns whether {@code count} more changes fit, given the total size of keys and values. */
   boolean hasRoom(int count, long keysAndValues);
 
   /** Writes an entry. */
@@ -59,24 +59,24 @@ public interface WriteView {
     return stamp.version();
   }
 
-  /** Removes an entry if it is there. */
+  /** Deletes an entry if it exists. */
   void remove(int keyspace, Bytes key);
 
-  /** Returns the keys of a range, in order, also of entries that have expired. */
+  /** Returns the keys of a range in order, including those of expired entries. */
   Keys keys(int keyspace, KeyRange range);
 
-  /** Returns what the entries of a range are like, without those that have expired. */
+  /** Returns the count and digest of the unexpired entries in a range. */
   Result.Measured measure(int keyspace, KeyRange range);
 
-  /** The keys of a range. For one thread. */
+  /** A cursor over the keys of a range. Not thread-safe. */
   interface Keys extends AutoCloseable {
-    /** Goes to the next key; returns whether there is one. */
+    /** Advances to the next key. Returns false at the end. */
     boolean next();
 
-    /** Returns the key. */
+    /** Returns the current key. */
     Bytes key();
 
-    /** Returns whether its entry has expired. */
+    /** Returns whether the current entry has expired. */
     boolean isExpired();
 
     @Override

@@ -1,8 +1,10 @@
 /**
- * Changes to be replicated, their results, and the binary form of both.
+ * The commands and queries of a store, their results, and their encodings. Each operation is one
+ * class with its validation, encoding and execution, which embedded stores and replicas share.
  *
- * <p>Start at {@link dev.quoin.kv.core.operation.Command}. May use {@code core.entry}, {@code
- * spi.message}, {@code spi.codec} and {@code kv-api} only.
+ * <p>Start at {@link dev.quoin.kv.core.operation.Operation} for writes and at {@link
+ * dev.quoin.kv.core.operation.Query} for reads. Depends only on {@code core.entry}, kv-spi and
+ * kv-api.
  */
 @NullMarked
 package dev.quoin.kv.core.operation;

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that was carried out and may not yet be as durable as was promised. Further attempts of
- * it wait until it is settled, which whoever holds this does exactly once. For one thread.
+ * A write that was executed but may not be durable yet. Its owner must call either {@link #confirm}
+ * or {@link #fail}, exactly once; retries of the write wait until then. Not thread-safe.
  */
 public final class Attempt {
   private final Result result;
@@ -18,22 +18,22 @@ public final class Attempt {
     this.end = end;
   }
 
-  /** Returns the attempt of a write without a session, which nobody waits for. */
+  /** Returns an attempt that no retry waits for, such as that of a write without a session. */
   public static Attempt of(Result result) {
     return new Attempt(result, failure -> {});
   }
 
-  /** Returns what became of the write, if it is confirmed. */
+  /** Returns the result, which is valid only once the attempt is confirmed. */
   public Result result() {
     return result;
   }
 
-  /** Says that the write is as durable as was promised: its result answers further attempts. */
+  /** Marks the write as durable, so that retries receive its result. */
   public void confirm() {
     end.accept(null);
   }
 
-  /** Says that nothing is certain: further attempts meet the same failure. */
+  /** Marks the write as failed, so that retries receive the same failure. */
   public void fail(KvException failure) {
     end.accept(failure);
   }

@@ -7,43 +7,43 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Chooses the sessions that end when there are too many. */
+/** Chooses the sessions to evict when a store has too many. */
 final class IdleSessions {
-  /** One in so many ends, so that not every new session has to look at all of them. */
-  private static final int PART = 16;
+  /** Evicts 1/16 of the limit at once, so that not every new session has to sort all sessions. */
+  private static final int EVICTION_DIVISOR = 16;
 
-  /** What a session was when it was looked at: it may be used meanwhile. */
-  private record Seen(Session session, boolean ofTheMany, long lastUsedNanos) {}
+  /** A snapshot of a session's sort key, which can change during the sort. */
+  private record Candidate(Session session, boolean isOverShare, long lastUsedNanos) {}
 
   private IdleSessions() {}
 
   /**
-   * Returns those that are to end: first of the clients that have more than their even share, and
-   * of these the ones that were not used for longest.
+   * Returns the sessions to evict: first those of clients with more than an even share, and within
+   * each class the least recently used.
    *
-   * @param limit how many there may be
+   * @param limit the maximum number of sessions
    */
-  static List<Session> toEnd(Collection<Session> all, int limit) {
+  static List<Session> toEvict(Collection<Session> all, int limit) {
     List<Session> sessions = new ArrayList<>(all);
     Map<String, Integer> counts = new HashMap<>();
     sessions.forEach(session -> counts.merge(session.client(), 1, Integer::sum));
     int share = limit / Math.max(1, counts.size());
-    // Readings of this clock are compared by their difference only.
-    Comparator<Seen> order =
-        Comparator.comparing(Seen::ofTheMany)
+    // Nanosecond times may wrap around, so compare their difference.
+    Comparator<Candidate> order =
+        Comparator.comparing(Candidate::isOverShare)
             .reversed()
             .thenComparing(
                 (one, other) -> Long.signum(one.lastUsedNanos() - other.lastUsedNanos()));
     return sessions.stream()
         .map(
             session ->
-                new Seen(
+                new Candidate(
                     session,
                     counts.getOrDefault(session.client(), 0) > share,
                     session.lastUsedNanos()))
         .sorted(order)
-        .limit(Math.max(1, sessions.size() - limit + limit / PART))
-        .map(Seen::session)
+        .limit(Math.max(1, sessions.size() - limit + limit / EVICTION_DIVISOR))
+        .map(Candidate::session)
         .toList();
   }
 }

@@ -5,8 +5,8 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.Map;
 
 /**
- * What is to be written together with the effect of one write, so that after a crash both are there
- * or neither. For the one thread that carries the write out.
+ * Adds the session record of a write to the batch that holds its effect, so that a crash keeps both
+ * or neither. Used only by the thread that executes the write.
  */
 public final class Receipt {
   private final SessionTable table;
@@ -22,19 +22,21 @@ public final class Receipt {
   }
 
   /**
-   * Adds the record of the write to the batch that holds its effect, together with those of earlier
-   * writes for which there was no room; called exactly once.
+   * Adds the record of this write to a batch, along with earlier records that a full disk kept from
+   * being written. Must be called exactly once.
    */
   public void addTo(WriteBatch batch, Result result) {
     added = true;
     earlier = session.unwritten();
-    earlier.forEach((its, became) -> table.record(batch, session, its, became));
+    earlier.forEach(
+        (earlierSequence, earlierResult) ->
+            table.record(batch, session, earlierSequence, earlierResult));
     table.record(batch, session, sequence, result);
   }
 
   /**
-   * Says that the disk had no room for the record, but the effect is there, as removals need none.
-   * Further attempts are answered from memory; the record is written with the next one.
+   * Keeps the result in memory, after a deletion succeeded on a disk too full for its record.
+   * Retries are served from memory, and the session's next write stores the record.
    */
   public void keep(Result result) {
     added = true;
@@ -46,7 +48,7 @@ public final class Receipt {
     return added;
   }
 
-  /** Says that the batch is written. */
+  /** Called after the batch was written. */
   void written() {
     if (!earlier.isEmpty()) {
       session.written(earlier.keySet());

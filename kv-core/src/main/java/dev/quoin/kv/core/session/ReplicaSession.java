@@ -16,15 +16,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One session of a replica: the results that its client has not acknowledged, and the records that
- * keep them. A log entry writes one record however many commands the session has in it, over one
- * whose results were all acknowledged: so there are no more records than entries the client waited
- * for at once, and none is ever removed before the session ends.
+ * One session on a replica: its unacknowledged results, and the records that persist them. A log
+ * entry writes one record per session, however many commands it has, and reuses a record whose
+ * results are all acknowledged. The number of records is thus bounded by the log entries that the
+ * client had in flight at once, and no record is deleted before the session ends.
  *
- * <p>For one thread but for {@link #lastUsed}.
+ * <p>Not thread-safe, except for {@link #lastUsed}.
  */
 final class ReplicaSession {
-  /** What a record's key has: the session's number and the record's place. */
+  /** A record's key is the session number followed by the record's slot. */
   private static final int KEY_BYTES = Long.BYTES + Short.BYTES;
 
   private static final int MAX_RESULT_BYTES = 1 << 20;
@@ -32,10 +32,10 @@ final class ReplicaSession {
   private final long number;
   final SessionWindow<Result> window = new SessionWindow<>(result -> true);
 
-  /** The last sequence that the record at each place tells of, or 0. */
-  private final List<Long> places = new ArrayList<>();
+  /** The highest sequence number in the record of each slot, or 0. */
+  private final List<Long> slots = new ArrayList<>();
 
-  /** What the entry that is being applied has added. */
+  /** The results of the log entry that is being applied. */
   private final TreeMap<Long, Result> added = new TreeMap<>();
 
   private volatile long lastUsed;
@@ -44,25 +44,25 @@ final class ReplicaSession {
     this.number = number;
   }
 
-  /** Returns which session a record is of. */
+  /** Returns the session number in a record's key. */
   static long numberOf(Bytes key) {
     if (key.length() != KEY_BYTES) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "record %s of a session: its key has %s bytes (expected: %s)"
+          "the key of session record %s has %s bytes (expected: %s)"
               .formatted(key, key.length(), KEY_BYTES));
     }
     return key.asByteBuffer().getLong();
   }
 
-  /** Takes in a record, in the order of their keys. */
+  /** Loads a record. Records must be loaded in key order. */
   void restore(Bytes key, Bytes record) {
-    int place = key.asByteBuffer().getShort(Long.BYTES);
-    if (place != places.size()) {
+    int slot = key.asByteBuffer().getShort(Long.BYTES);
+    if (slot != slots.size()) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
           "session %s: record %s is missing"
-              .formatted(Long.toUnsignedString(number), places.size()));
+              .formatted(Long.toUnsignedString(number), slots.size()));
     }
     BinaryReader in = new BinaryReader(Bytes.copyOf(MetaRecord.open(key, record)), "session");
     lastUsed = Math.max(lastUsed, in.number());
@@ -72,7 +72,7 @@ final class ReplicaSession {
       last = in.number();
       window.put(last, ResultCodec.decode(in.bytes("result", MAX_RESULT_BYTES)));
     }
-    places.add(last);
+    slots.add(last);
   }
 
   long lastUsed() {
@@ -88,40 +88,40 @@ final class ReplicaSession {
     added.put(sequence, result);
   }
 
-  /** Writes down what an entry has changed. */
+  /** Writes the record for the current log entry. */
   void save(ReplicaSessions.RecordWriter records) {
     long acknowledged = window.acknowledged();
-    int place = 0;
-    while (place < places.size() && places.get(place) > acknowledged) {
-      place++;
+    int slot = 0;
+    while (slot < slots.size() && slots.get(slot) > acknowledged) {
+      slot++;
     }
     BinaryWriter out = new BinaryWriter().number(lastUsed).number(acknowledged);
     for (Map.Entry<Long, Result> result : added.entrySet()) {
       out.number(result.getKey()).bytes(ResultCodec.encode(result.getValue()));
     }
     Bytes content = out.finish();
-    Bytes key = key(place);
+    Bytes key = key(slot);
     ByteBuffer fields = ByteBuffer.allocate(content.length()).put(content.asByteBuffer());
     records.write(key, MetaRecord.seal(key, fields));
     long last = added.isEmpty() ? 0 : added.lastKey();
-    if (place == places.size()) {
-      places.add(last);
+    if (slot == slots.size()) {
+      slots.add(last);
     } else {
-      places.set(place, last);
+      slots.set(slot, last);
     }
     added.clear();
   }
 
-  /** Removes all records, and returns how many there were. */
+  /** Deletes all records, and returns their number. */
   int remove(ReplicaSessions.RecordWriter records) {
-    for (int place = 0; place < places.size(); place++) {
-      records.write(key(place), null);
+    for (int slot = 0; slot < slots.size(); slot++) {
+      records.write(key(slot), null);
     }
-    return places.size();
+    return slots.size();
   }
 
-  private Bytes key(int place) {
-    ByteBuffer key = ByteBuffer.allocate(KEY_BYTES).putLong(number).putShort((short) place);
+  private Bytes key(int slot) {
+    ByteBuffer key = ByteBuffer.allocate(KEY_BYTES).putLong(number).putShort((short) slot);
     return UnsafeBytes.wrap(key.array());
   }
 }

@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes a retried command happen once. Each session remembers the results that its client has
- * not acknowledged, by sequence, as in Ongaro's dissertation (2014), section 6.3, with a window
- * instead of one result so that a client may have many commands under way.
+ * The sessions of a replica, which make a retried command execute only once. Each session keeps its
+ * unacknowledged results in a {@link SessionWindow}.
  *
- * <p>Held in memory and, by the same batch as what the commands changed, in the table {@code
- * session}. Changed by one thread; {@link #count} and {@link #hasIdleSince} are for any.
+ * <p>Sessions are held in memory, and written to the table {@code session} in the same batch as the
+ * commands' changes. One thread modifies them; {@link #count}, {@link #idleSince} and {@link
+ * #hasIdleSince} are thread-safe.
  */
 public final class ReplicaSessions {
   /** Adds changes of the session table to the batch of the log entry that is being applied. */
@@ -31,14 +31,14 @@ public final class ReplicaSessions {
     void write(Bytes key, @Nullable Bytes record);
   }
 
-  /** After how many records one command ends no further session: an entry has to stay small. */
-  public static final int EXPIRED_RECORDS = 8192;
+  /** The number of deleted records at which {@link #expire} stops, to keep a log entry small. */
+  public static final int MAX_EXPIRED_RECORDS = 8192;
 
   private final ConcurrentSkipListMap<Long, ReplicaSession> sessions =
       new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
 
-  /** Those that the entry which is being applied has used. */
+  /** The sessions that the current log entry has used. */
   private final Set<ReplicaSession> used = new LinkedHashSet<>();
 
   public ReplicaSessions(StorageEngine engine, Table table) {
@@ -55,10 +55,10 @@ public final class ReplicaSessions {
     if (known != null) {
       return known;
     }
-    ReplicaSession made = new ReplicaSession(number);
-    sessions.put(number, made);
+    ReplicaSession created = new ReplicaSession(number);
+    sessions.put(number, created);
     count.incrementAndGet();
-    return made;
+    return created;
   }
 
   private void use(ReplicaSession session, long now) {
@@ -78,7 +78,7 @@ public final class ReplicaSessions {
     return sessions.values().stream().anyMatch(session -> session.lastUsed() < hybridTime);
   }
 
-  /** Returns a time before which so many sessions were last used, and a few more at most. */
+  /** Returns the {@code idleSince} that expires the oldest {@code sessionCount} sessions. */
   public long idleSince(int sessionCount) {
     return sessions.values().stream()
         .map(ReplicaSession::lastUsed)
@@ -89,7 +89,7 @@ public final class ReplicaSessions {
         .orElse(0L);
   }
 
-  /** Ends sessions that were last used before {@code idleSince}, by number, up to a bound. */
+  /** Ends sessions last used before {@code idleSince}, in order of number, up to a size limit. */
   public Result.Deleted expire(long idleSince, RecordWriter writer) {
     long ended = 0;
     int records = 0;
@@ -99,7 +99,7 @@ public final class ReplicaSessions {
       if (session.lastUsed() >= idleSince) {
         continue;
       }
-      if (records >= EXPIRED_RECORDS) {
+      if (records >= MAX_EXPIRED_RECORDS) {
         return new Result.Deleted(ended, true);
       }
       records += session.remove(writer);
@@ -112,10 +112,10 @@ public final class ReplicaSessions {
   }
 
   /**
-   * Takes note of what the client has seen, and returns the answer to a command that is not to be
-   * executed: the one it was given before, or a refusal; null if it is to be executed.
+   * Records the client's acknowledgement. Returns the stored result of a retried command, a
+   * rejection, or null if the command should be executed.
    */
-  public @Nullable Result answered(Submission submission, long now) {
+  public @Nullable Result earlierResult(Submission submission, long now) {
     ReplicaSession session = sessions.get(submission.session());
     if (session == null) {
       return Result.Refused.expired(submission.session());
@@ -132,13 +132,13 @@ public final class ReplicaSessions {
       return new Result.Refused(
           ErrorCode.OVERLOADED,
           Outcome.NOT_APPLIED,
-          "the session has %s results that were not acknowledged (expected: < %s)"
+          "the session has %s unacknowledged results; the limit is %s"
               .formatted(window.size(), SessionWindow.SIZE));
     }
     return earlier;
   }
 
-  /** Remembers what became of a command that {@link #answered} let through. */
+  /** Stores the result of a command for which {@link #earlierResult} returned null. */
   public void remember(Submission submission, Result result) {
     ReplicaSession session = sessions.get(submission.session());
     if (session != null) {
@@ -146,7 +146,7 @@ public final class ReplicaSessions {
     }
   }
 
-  /** Writes down what an entry has changed, when all its commands were executed. */
+  /** Writes the records of all used sessions. Called after the last command of a log entry. */
   public void save(RecordWriter writer) {
     for (ReplicaSession session : used) {
       session.save(writer);

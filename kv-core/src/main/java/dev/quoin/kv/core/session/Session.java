@@ -10,11 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One client's window of writes: those under way, and the results of those whose answer the client
- * is not known to have seen.
+ * One session on a standalone node: its writes in flight, and its unacknowledged results.
  *
- * <p>A write is let in only if every write that had its place before is acknowledged and not under
- * way any more: the record of the one may then be overwritten by that of the other.
+ * <p>A write is admitted only if all earlier writes that map to the same record are finished and
+ * acknowledged, so that it can overwrite that record.
  */
 final class Session {
   private final long number;
@@ -22,7 +21,7 @@ final class Session {
   private final ReentrantLock lock = new ReentrantLock();
   private final SessionWindow<Slot> window = new SessionWindow<>(slot -> !slot.isInFlight());
 
-  /** What became of writes for whose records there was no room. */
+  /** The results whose records could not be written because the disk was full. */
   private final TreeMap<Long, Result> unwritten = new TreeMap<>();
 
   private long lastUsedNanos;
@@ -30,17 +29,16 @@ final class Session {
   private boolean ended;
 
   /**
-   * What a write finds.
+   * The slot of a write.
    *
-   * @param slot its place in the window
-   * @param first whether nobody has carried it out before, and the caller is to do so
+   * @param first whether this is the first attempt, which the caller must execute
    */
   record Begun(Slot slot, boolean first) {}
 
   /**
-   * Makes a session that is not registered yet.
+   * Creates an unregistered session.
    *
-   * @param client whose it is, or empty if that is not known
+   * @param client the client that owns the session, or empty if unknown
    */
   Session(long number, String client) {
     this.number = number;
@@ -74,9 +72,9 @@ final class Session {
   }
 
   /**
-   * Has {@code save} make the session known to the engine unless it is.
+   * Runs {@code save} to persist the session, unless it is already registered.
    *
-   * @return false if the session has ended; a new one is then to be registered
+   * @return false if the session has ended, in which case the caller registers a new one
    */
   boolean register(long nowNanos, Runnable save) {
     lock.lock();
@@ -95,7 +93,7 @@ final class Session {
     }
   }
 
-  /** Ends the session if it could not be registered; returns whether it has ended. */
+  /** Ends the session if it was never registered. Returns whether it has ended. */
   boolean endUnregistered() {
     lock.lock();
     try {
@@ -107,20 +105,20 @@ final class Session {
   }
 
   /**
-   * Takes note of what the client has seen, and finds the slot of a write.
+   * Records the client's acknowledgement, and finds or creates the slot of a write.
    *
-   * @throws KvException if it is not to be carried out and no result is known
+   * @throws KvException if the session has ended, the write was acknowledged, or the window is full
    */
-  Begun begin(long sequence, long seen, long nowNanos) {
+  Begun begin(long sequence, long clientAcknowledged, long nowNanos) {
     lock.lock();
     try {
       if (ended || !registered) {
         throw Result.Refused.expired(number).toException();
       }
       lastUsedNanos = nowNanos;
-      window.acknowledge(seen);
+      window.acknowledge(clientAcknowledged);
       if (!unwritten.isEmpty()) {
-        unwritten.headMap(seen, true).clear();
+        unwritten.headMap(clientAcknowledged, true).clear();
       }
       Result.Refused refusal = window.refusal(sequence);
       if (refusal != null) {
@@ -130,7 +128,7 @@ final class Session {
       if (earlier != null) {
         return new Begun(earlier, false);
       }
-      checkRoom(sequence);
+      checkWindow(sequence);
       Slot slot = new Slot();
       window.put(sequence, slot);
       return new Begun(slot, true);
@@ -139,17 +137,17 @@ final class Session {
     }
   }
 
-  private void checkRoom(long sequence) {
+  private void checkWindow(long sequence) {
     long free = window.settled();
     if (sequence - free > SessionWindow.SIZE) {
       throw KvException.notApplied(
           ErrorCode.OVERLOADED,
-          "sequence %s: the answers of the session are acknowledged up to %s (expected: within %s)"
+          "cannot accept sequence %s: the session has acknowledged only up to %s, and may have at most %s unacknowledged writes"
               .formatted(sequence, free, SessionWindow.SIZE));
     }
   }
 
-  /** Remembers what became of a write until there is room for a record of it. */
+  /** Keeps a result in memory until the disk has room for its record. */
   void keep(long sequence, Result result) {
     lock.lock();
     try {
@@ -159,7 +157,7 @@ final class Session {
     }
   }
 
-  /** Returns of which writes there are no records yet, and what became of them. */
+  /** Returns the results whose records are not yet written, by sequence number. */
   Map<Long, Result> unwritten() {
     lock.lock();
     try {
@@ -169,7 +167,7 @@ final class Session {
     }
   }
 
-  /** Takes note that there are records of some writes now. */
+  /** Marks the records of the given sequence numbers as written. */
   void written(Set<Long> sequences) {
     lock.lock();
     try {
@@ -179,7 +177,7 @@ final class Session {
     }
   }
 
-  /** Remembers what became of a write. */
+  /** Completes a write with its result. */
   void end(long sequence, Slot slot, Result result, long nowNanos) {
     lock.lock();
     try {
@@ -192,8 +190,8 @@ final class Session {
   }
 
   /**
-   * Tells those who wait that a write failed. If nothing can have happened it may be sent again;
-   * else only the engine knows, which is asked when it is opened the next time.
+   * Fails a write and its waiting retries. A NOT_APPLIED write may be executed again. Any other
+   * keeps failing until the store is reopened and reads the write's record, if there is one.
    */
   void fail(long sequence, Slot slot, KvException failure, long nowNanos) {
     lock.lock();
@@ -208,7 +206,7 @@ final class Session {
     }
   }
 
-  /** Has {@code removal} remove the session's records if it has been idle for so long. */
+  /** Ends the session and runs {@code removal}, if it has been idle for {@code idleNanos}. */
   boolean endIdle(long nowNanos, long idleNanos, Runnable removal) {
     lock.lock();
     try {
@@ -224,13 +222,13 @@ final class Session {
     }
   }
 
-  /** Takes in that the session was used so long ago, on opening. */
+  /** Restores the time of last use, when the store is opened. */
   void restoreUse(long usedNanos) {
     lastUsedNanos = registered ? Math.max(lastUsedNanos, usedNanos) : usedNanos;
     registered = true;
   }
 
-  /** Takes in a record of a write, on opening. */
+  /** Restores a write from its record, when the store is opened. */
   void restore(SessionRecords.Write write) {
     window.put(write.sequence(), new Slot(write.result()));
     window.acknowledge(write.acknowledged());

@@ -3,16 +3,16 @@ package dev.quoin.kv.core.session;
 import dev.quoin.kv.KvException;
 
 /**
- * Is told what happens to sessions without anybody asking. Called on the thread that did it, so an
- * implementation is fast and never throws.
+ * Receives background events of sessions. Called on the thread that caused the event, so an
+ * implementation must be fast and must not throw.
  */
 public interface SessionListener {
-  /** Listens to nothing. */
+  /** A listener that does nothing. */
   SessionListener NONE = new SessionListener() {};
 
-  /** A session was idle for too long and has ended. */
+  /** Called when an idle session has expired or was evicted. */
   default void expired(long session) {}
 
-  /** Idle sessions could not be removed; that is tried again later. */
+  /** Called when idle sessions could not be removed. The removal is retried later. */
   default void expiryFailed(KvException failure) {}
 }

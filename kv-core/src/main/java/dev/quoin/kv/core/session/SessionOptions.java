@@ -3,15 +3,15 @@ package dev.quoin.kv.core.session;
 import java.time.Duration;
 
 /**
- * How long sessions live and how many there may be. Immutable.
+ * The limits on sessions. Immutable.
  *
- * @param idle how long a session lives that makes no write; 1 hour unless told otherwise
- * @param limit how many sessions there may be; 65,536 unless told otherwise
+ * @param idle how long a session lives without a write; 1 hour by default
+ * @param limit the maximum number of sessions; 65,536 by default
  */
 public record SessionOptions(Duration idle, int limit) {
   private static final SessionOptions DEFAULTS = new SessionOptions(Duration.ofHours(1), 1 << 16);
 
-  /** Refuses what makes no sense with an IllegalArgumentException. */
+  /** Throws an IllegalArgumentException unless both options are positive. */
   public SessionOptions {
     if (idle.isNegative() || idle.isZero()) {
       throw new IllegalArgumentException("idle: " + idle + " (expected: > 0)");
@@ -21,17 +21,17 @@ public record SessionOptions(Duration idle, int limit) {
     }
   }
 
-  /** Returns the options unless told otherwise. */
+  /** Returns the default options. */
   public static SessionOptions defaults() {
     return DEFAULTS;
   }
 
-  /** Returns the same options with another patience with idle sessions. */
+  /** Returns a copy with the given idle timeout. */
   public SessionOptions idle(Duration other) {
     return new SessionOptions(other, limit);
   }
 
-  /** Returns the same options with another bound for the number of sessions. */
+  /** Returns a copy with the given maximum number of sessions. */
   public SessionOptions limit(int other) {
     return new SessionOptions(idle, other);
   }

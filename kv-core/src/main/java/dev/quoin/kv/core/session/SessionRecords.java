@@ -9,25 +9,21 @@ import dev.quoin.kv.core.operation.ResultCodec;
 import java.nio.ByteBuffer;
 
 /**
- * The records of sessions in the table {@code session}, each in the frame of a {@link MetaRecord}:
- * under the session's number (8 bytes) the millisecond at which it was registered, and under number
- * and place (8 and 2 bytes) a write and its result. The place of a write is its sequence modulo
- * {@link SessionWindow#SIZE}, so that its record is overwritten by that of a later one and never
- * removed.
+ * The format of a standalone node's table {@code session}. Values are {@link MetaRecord}s. The key
+ * "session number" (8 bytes) holds the registration time in milliseconds. The key "session number,
+ * slot" (8 and 2 bytes) holds a write and its result. The slot is the sequence number modulo {@link
+ * SessionWindow#SIZE}, so later writes overwrite a record instead of deleting it.
  */
 final class SessionRecords {
-  /** The name of the table. */
   static final String TABLE = StoreLayout.SESSIONS;
 
   private static final int FIXED_BYTES = 3 * Long.BYTES;
 
   /**
-   * What is remembered of a write.
+   * The record of a write.
    *
-   * @param sequence its number
-   * @param acknowledged what the client was known to have seen when it was written
-   * @param millis when that was, in milliseconds since 1970
-   * @param result what became of it
+   * @param acknowledged the client's acknowledged sequence number at the time of the write
+   * @param millis the time of the write, in milliseconds since 1970
    */
   record Write(long sequence, long acknowledged, long millis, Result result) {}
 
@@ -38,17 +34,17 @@ final class SessionRecords {
   }
 
   static Bytes key(long session, long sequence) {
-    short place = (short) (sequence % SessionWindow.SIZE);
+    short slot = (short) (sequence % SessionWindow.SIZE);
     return UnsafeBytes.wrap(
-        ByteBuffer.allocate(Long.BYTES + Short.BYTES).putLong(session).putShort(place).array());
+        ByteBuffer.allocate(Long.BYTES + Short.BYTES).putLong(session).putShort(slot).array());
   }
 
-  /** Returns the session whose record has this key. */
+  /** Returns the session number in a key. */
   static long session(Bytes key) {
     return key.asByteBuffer().getLong();
   }
 
-  /** Returns whether this is the key of a session, and not of a write. */
+  /** Returns whether a key is that of a registration rather than a write. */
   static boolean isSession(Bytes key) {
     return key.length() == Long.BYTES;
   }

@@ -22,20 +22,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a store. A write of a session is carried out once however often it is sent: what
- * became of it is written by the same batch of the engine as its effect, and answers every further
- * attempt until the client acknowledges it, as in Ongaro's dissertation (2014), section 6.3, with a
- * window instead of one result so that a client may have many writes under way.
+ * The sessions of a standalone node, which make a retried write execute only once. The result of a
+ * write is stored in the same engine batch as its effect, and is returned to every retry until the
+ * client acknowledges it; see {@link SessionWindow}.
  *
- * <p>Thread-safe. Sessions are found again when the engine is opened. A session that makes no write
- * for {@link SessionOptions#idle} ends, or sooner where there are too many: what it sends
- * afterwards is refused, IN_DOUBT, and never carried out.
+ * <p>Sessions survive a restart. A session ends after {@link SessionOptions#idle} without a write,
+ * or earlier if there are too many. Its later writes are not executed, and fail as IN_DOUBT.
+ * Thread-safe.
  */
 public final class SessionTable implements AutoCloseable {
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  private static final Duration MAX_EXPIRY_INTERVAL = Duration.ofMinutes(5);
 
-  /** After how many records no further session is ended to make room: others wait for that. */
-  private static final int MAX_ENDED_RECORDS = 8192;
+  /** The number of deleted records at which an eviction stops, because other calls wait for it. */
+  private static final int MAX_EVICTED_RECORDS = 8192;
 
   private final StorageEngine engine;
   private final Durability durability;
@@ -45,9 +44,9 @@ public final class SessionTable implements AutoCloseable {
   private final SessionListener listener;
   private final long idleNanos;
   private final ConcurrentHashMap<Long, Session> sessions = new ConcurrentHashMap<>();
-  private final ReentrantLock makingRoom = new ReentrantLock();
+  private final ReentrantLock evictionLock = new ReentrantLock();
 
-  /** Made when there is something to keep, so that a store can be served on a full disk. */
+  /** Created on first use, so that a node can start on a full disk. */
   private volatile @Nullable Table table;
 
   private volatile @Nullable Cancellable expiry;
@@ -69,10 +68,10 @@ public final class SessionTable implements AutoCloseable {
   }
 
   /**
-   * Finds the sessions of an engine, which the caller closes after this.
+   * Loads the sessions from an engine. The caller closes the engine after this table.
    *
-   * @param durability what a session and the record of a write have survived; that of the writes
-   * @throws KvException DAMAGED, FORMAT_TOO_NEW, IO_ERROR
+   * @param durability the durability of session records, which must be that of the store's writes
+   * @throws KvException DAMAGED, FORMAT_TOO_NEW or IO_ERROR
    */
   public static SessionTable open(
       StorageEngine engine,
@@ -87,13 +86,13 @@ public final class SessionTable implements AutoCloseable {
   }
 
   private Table table() {
-    Table made = table;
-    if (made == null) {
-      made = engine.table(SessionRecords.TABLE);
-      engine.keepRoomFor(made);
-      table = made;
+    Table current = table;
+    if (current == null) {
+      current = engine.table(SessionRecords.TABLE);
+      engine.keepRoomFor(current);
+      table = current;
     }
-    return made;
+    return current;
   }
 
   private void load() {
@@ -122,29 +121,28 @@ public final class SessionTable implements AutoCloseable {
     }
   }
 
-  /** Returns how many sessions there are. */
+  /** Returns the number of sessions. */
   public int count() {
     return sessions.size();
   }
 
   /**
-   * Registers a session, with the durability of writes; one that is there stays as it is. Where
-   * there are as many as there may be, some that are idle end: those of the clients who have most.
+   * Registers a session, as durably as a write. Idempotent. At the session limit, evicts idle
+   * sessions first, starting with the clients that have the most.
    *
-   * @param number what its client drew at random, not 0
-   * @param client who asks, as far as is known, to tell clients apart
-   * @throws KvException NOT_APPLIED: INVALID_ARGUMENT, OVERLOADED if there are too many and none is
-   *     idle; IO_ERROR
+   * @param number the random number that the client chose; not 0
+   * @param client identifies the client, or is empty if unknown
+   * @throws KvException INVALID_ARGUMENT; OVERLOADED if the limit is reached and no session could
+   *     be evicted; IO_ERROR
    */
   public void register(long number, String client) {
     if (number == RequestContext.NO_SESSION) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "session: 0 (expected: another number)");
+      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "session: 0 (expected: nonzero)");
     }
     boolean registered = false;
     while (!registered) {
       if (sessions.size() >= options.limit() && !sessions.containsKey(number)) {
-        makeRoom();
+        evict();
       }
       Session session = sessions.computeIfAbsent(number, absent -> new Session(absent, client));
       try {
@@ -158,8 +156,9 @@ public final class SessionTable implements AutoCloseable {
   }
 
   /**
-   * A full disk keeps nobody from opening a session, as who only removes something needs one too:
-   * it is found again by the records of its writes, and if there are none its client opens another.
+   * Persists a registration. A full disk is ignored, because a client needs a session to delete
+   * data. After a restart, the session is restored from its write records; if it has none, the
+   * client opens a new one.
    */
   private void save(long number) {
     Bytes key = SessionRecords.key(number);
@@ -172,16 +171,16 @@ public final class SessionTable implements AutoCloseable {
     }
   }
 
-  /** Ends idle sessions. While somebody does, others need not wait: a few more do no harm. */
-  private void makeRoom() {
-    if (!makingRoom.tryLock()) {
+  /** Evicts idle sessions, unless another thread is doing so; a brief excess is harmless. */
+  private void evict() {
+    if (!evictionLock.tryLock()) {
       return;
     }
     try {
       int ended = 0;
       try (WriteBatch batch = engine.newBatch()) {
-        for (Session session : IdleSessions.toEnd(sessions.values(), options.limit())) {
-          if (batch.count() < MAX_ENDED_RECORDS
+        for (Session session : IdleSessions.toEvict(sessions.values(), options.limit())) {
+          if (batch.count() < MAX_EVICTED_RECORDS
               && session.endIdle(clock.nanos(), 0, () -> remove(session.number(), batch))) {
             sessions.remove(session.number(), session);
             listener.expired(session.number());
@@ -193,25 +192,24 @@ public final class SessionTable implements AutoCloseable {
       if (ended == 0) {
         throw KvException.notApplied(
             ErrorCode.OVERLOADED,
-            "there are %s sessions, and all are busy (expected: < %s)"
+            "cannot open a session: %s are open, the limit is %s, and those chosen for eviction are busy"
                 .formatted(sessions.size(), options.limit()));
       }
     } finally {
-      makingRoom.unlock();
+      evictionLock.unlock();
     }
   }
 
   /**
-   * Carries a write of a session out, unless an earlier attempt did: then its result is returned,
-   * for which this waits until the call's deadline if that attempt is still under way.
+   * Executes a write, or returns the result of an earlier attempt. If that attempt is still in
+   * flight, waits for it until the call's deadline.
    *
-   * @param context the session, sequence and acknowledgement
-   * @param write carries it out; adds the receipt to the batch that holds the effect, or to one of
-   *     its own where there is none
-   * @throws KvException what {@code write} or the earlier attempt failed with. IN_DOUBT:
-   *     INVALID_ARGUMENT if the sequence was acknowledged, SESSION_EXPIRED if the session is not
-   *     known: only the client knows whether there was an earlier attempt. NOT_APPLIED: OVERLOADED
-   *     if the window is full, INVALID_ARGUMENT for impossible numbers
+   * @param context the session, sequence number and acknowledgement
+   * @param write executes the write and adds the receipt to its batch, even if it changes nothing
+   * @throws KvException the failure of {@code write} or of the earlier attempt. With the outcome
+   *     IN_DOUBT: INVALID_ARGUMENT if the sequence number was acknowledged, or SESSION_EXPIRED if
+   *     the session is unknown. With NOT_APPLIED: OVERLOADED if the window is full, or
+   *     INVALID_ARGUMENT if the sequence numbers are invalid
    */
   public Result once(RequestContext context, Function<Receipt, Result> write) {
     Attempt attempt = attempt(context, write);
@@ -220,8 +218,8 @@ public final class SessionTable implements AutoCloseable {
   }
 
   /**
-   * As {@link #once}, for a write that is not yet as durable on return as was promised: whoever
-   * calls this settles the attempt when he knows.
+   * Like {@link #once}, for a write that is not yet durable on return. The caller must confirm or
+   * fail the attempt after the sync.
    */
   public Attempt attempt(RequestContext context, Function<Receipt, Result> write) {
     long sequence = context.sequence();
@@ -232,26 +230,27 @@ public final class SessionTable implements AutoCloseable {
     }
     Session.Begun begun = session.begin(sequence, context.acknowledged(), clock.nanos());
     return begun.first()
-        ? carryOut(session, sequence, begun.slot(), write)
+        ? execute(session, sequence, begun.slot(), write)
         : Attempt.of(begun.slot().await(context.remainingNanos(clock.nanos())));
   }
 
-  private Attempt carryOut(
+  private Attempt execute(
       Session session, long sequence, Slot slot, Function<Receipt, Result> write) {
     KvException failure = null;
     try {
       Receipt receipt = new Receipt(this, session, sequence);
       Result result = write.apply(receipt);
       if (!receipt.isAdded()) {
-        throw new IllegalStateException("a write of a session left no record of itself");
+        throw new IllegalStateException("the write did not add its receipt to a batch");
       }
       receipt.written();
-      return new Attempt(result, doubt -> settle(session, sequence, slot, result, doubt));
+      return new Attempt(
+          result, syncFailure -> settle(session, sequence, slot, result, syncFailure));
     } catch (KvException e) {
       failure = e;
       throw e;
     } catch (RuntimeException | Error e) {
-      failure = KvException.inDoubt(ErrorCode.INTERNAL, "the write ended with " + e, e);
+      failure = KvException.inDoubt(ErrorCode.INTERNAL, "the write failed with " + e, e);
       throw e;
     } finally {
       if (failure != null) {
@@ -261,11 +260,11 @@ public final class SessionTable implements AutoCloseable {
   }
 
   private void settle(
-      Session session, long sequence, Slot slot, Result result, @Nullable KvException doubt) {
-    if (doubt == null) {
+      Session session, long sequence, Slot slot, Result result, @Nullable KvException syncFailure) {
+    if (syncFailure == null) {
       session.end(sequence, slot, result, clock.nanos());
     } else {
-      session.fail(sequence, slot, doubt, clock.nanos());
+      session.fail(sequence, slot, syncFailure, clock.nanos());
     }
   }
 
@@ -280,7 +279,7 @@ public final class SessionTable implements AutoCloseable {
 
   private void scheduleExpiry() {
     Duration pause = options.idle().dividedBy(4);
-    Duration delay = pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
+    Duration delay = pause.compareTo(MAX_EXPIRY_INTERVAL) < 0 ? pause : MAX_EXPIRY_INTERVAL;
     expiry = platform.scheduler().schedule(this::expire, delay);
     if (closed) {
       cancelExpiry();
@@ -332,7 +331,7 @@ public final class SessionTable implements AutoCloseable {
     }
   }
 
-  /** Ends the background work. The sessions stay in the engine, which is not closed by this. */
+  /** Stops the background expiry. The sessions stay in the engine, which remains open. */
   @Override
   public void close() {
     closed = true;

@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One write of a session: under way, or what became of it. Thread-safe. */
+/** One write of a session, either in flight or finished. Thread-safe. */
 final class Slot {
   private final CompletableFuture<Result> end = new CompletableFuture<>();
 
-  /** Makes the slot of a write that is under way. */
+  /** Creates the slot of a write in flight. */
   Slot() {}
 
-  /** Makes the slot of a write whose result was found in the engine. */
+  /** Creates the slot of a write whose result was loaded from the engine. */
   Slot(Result result) {
     end.complete(result);
   }
@@ -35,10 +35,10 @@ final class Slot {
   }
 
   /**
-   * Returns the result, for which it waits.
+   * Waits up to {@code nanos} for the result.
    *
-   * @throws KvException what the write failed with; DEADLINE_EXCEEDED or CANCELLED, IN_DOUBT, if it
-   *     was not waited for to its end
+   * @throws KvException the write's failure; DEADLINE_EXCEEDED or CANCELLED, as IN_DOUBT, if the
+   *     wait ends first
    */
   Result await(long nanos) {
     try {
@@ -46,20 +46,20 @@ final class Slot {
     } catch (TimeoutException e) {
       throw KvException.inDoubt(
           ErrorCode.DEADLINE_EXCEEDED,
-          "the call's time was up while an earlier attempt of the same write was under way",
+          "timed out waiting for an earlier attempt of the same write",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw KvException.inDoubt(
           ErrorCode.CANCELLED,
-          "interrupted while an earlier attempt of the same write was under way",
+          "interrupted while waiting for an earlier attempt of the same write",
           e);
     } catch (ExecutionException e) {
-      throw again(e.getCause());
+      throw copyOf(e.getCause());
     }
   }
 
-  private static KvException again(@Nullable Throwable failure) {
+  private static KvException copyOf(@Nullable Throwable failure) {
     return failure instanceof KvException kv
         ? new KvException(kv.code(), kv.outcome(), String.valueOf(kv.getMessage()), kv)
         : new KvException(ErrorCode.INTERNAL, Outcome.IN_DOUBT, String.valueOf(failure), failure);

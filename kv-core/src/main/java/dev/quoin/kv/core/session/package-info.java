@@ -1,10 +1,10 @@
 /**
- * What makes a write that its client sends again happen once, on a store with many writers at a
- * time, also after the store was opened anew or its process was killed.
+ * Client sessions, which make a retried write execute only once, even after a restart or crash.
  *
- * <p>Start at {@link dev.quoin.kv.core.session.SessionTable}. May use {@code core.operation} for
- * the form of results, {@code core.entry}, {@code kv-spi} and {@code kv-api} only. A replica has
- * sessions of its own, in {@code core.state}, which are part of what its log makes.
+ * <p>Start at {@link dev.quoin.kv.core.session.SessionWindow}, on which both implementations build.
+ * {@link dev.quoin.kv.core.session.SessionTable} serves the concurrent writers of a standalone
+ * node. {@link dev.quoin.kv.core.session.ReplicaSessions} is part of a replica's state machine.
+ * Depends only on {@code core.operation}, {@code core.entry}, kv-spi and kv-api.
  */
 @NullMarked
 package dev.quoin.kv.core.session;

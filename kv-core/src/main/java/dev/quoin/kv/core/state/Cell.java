@@ -8,42 +8,41 @@ import dev.quoin.kv.core.entry.ValueHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write of a key, as it stands in an engine whose content is merged. A removal is an entry that
- * expired in 1970: it is absent for every read, and later than what it has removed.
+ * One write of a key, as stored in an eventual pool. A deletion is a tombstone: an entry that
+ * expired in 1970, which reads as absent and supersedes older versions.
  *
  * @param keyspace the number of the keyspace
- * @param key the key
- * @param stored a {@link ValueHeader} and the value
+ * @param stored the {@link ValueHeader} followed by the value
  */
 public record Cell(int keyspace, Bytes key, Bytes stored) {
-  /** When a removal has expired, in milliseconds since 1970. */
+  /** The expiry of a tombstone, in milliseconds since 1970. */
   static final long REMOVED = 1;
 
-  /** Returns the write of a value. */
+  /** Returns the cell for a put. */
   public static Cell put(int keyspace, Bytes key, ValueHeader header, Bytes value) {
     return new Cell(keyspace, key, header.encode(key, value).concat(value));
   }
 
-  /** Returns a removal by a write with this header. */
+  /** Returns a tombstone with the version of {@code header}. */
   public static Cell removal(int keyspace, Bytes key, ValueHeader header) {
     return put(keyspace, key, header.expiringAt(REMOVED), Bytes.EMPTY);
   }
 
   /**
-   * Returns what stands in front of the value.
+   * Verifies the cell and returns its header.
    *
-   * @throws dev.quoin.kv.KvException DAMAGED, FORMAT_TOO_NEW
+   * @throws dev.quoin.kv.KvException DAMAGED or FORMAT_TOO_NEW
    */
   public ValueHeader header() {
     return ValueHeader.decode("d" + keyspace, key, stored);
   }
 
-  /** Returns which write it is. */
+  /** Returns the version of the write. */
   public Version version() {
     return header().version();
   }
 
-  /** Returns the later of two writes of a key; one that is damaged is earlier than all others. */
+  /** Returns the newer of two cells of a key. A damaged cell is older than any other. */
   public Cell orNewer(Cell other) {
     ValueHeader first = intactHeader();
     ValueHeader second = other.intactHeader();
@@ -58,16 +57,16 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
   }
 
   /**
-   * Decides between two cells of one version. An entry that has expired elsewhere has become a
-   * removal there, by a clock that may be ahead: it stays until it has expired here. Else two nodes
-   * have names with the same hash, and wrote at the same moment.
+   * Breaks the tie between two cells of the same version. A value outranks a tombstone, which
+   * another replica with a faster clock may have created when the entry expired. Two values tie
+   * only if nodes whose names have the same hash wrote at the same time; the checksum then decides.
    */
   static long rank(ValueHeader header, Bytes stored) {
     long checksum = Integer.toUnsignedLong(ValueHeader.checksum(stored));
     return isRemoval(header) ? checksum : checksum | 1L << Integer.SIZE;
   }
 
-  /** As {@link #header}; null if it is damaged. */
+  /** Like {@link #header}, but returns null if the cell is damaged. */
   @Nullable ValueHeader intactHeader() {
     try {
       return header();

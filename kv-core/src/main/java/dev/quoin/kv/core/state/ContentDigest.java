@@ -6,19 +6,19 @@ import dev.quoin.kv.spi.routing.KeyHash;
 import java.util.Arrays;
 
 /**
- * A sum over the entries of each of {@link #BUCKETS} parts of all keys: replicas with equal sums
- * have equal entries. What is removed does not count, so that each replica may forget removals when
- * it likes. Thread-safe.
+ * The digest of a replica's entries, as one sum for each of {@link #BUCKETS} hash buckets. Replicas
+ * with equal sums have equal entries. Tombstones are not counted, so each replica can purge them
+ * independently. Thread-safe.
  */
 public final class ContentDigest {
-  /** Into how many parts keys are divided, by their hash. */
+  /** The number of buckets into which keys are hashed. */
   public static final int BUCKETS = 4096;
 
   private final long[] sums = new long[BUCKETS];
 
   ContentDigest() {}
 
-  /** Changes of sums that are yet to be made. For one thread. */
+  /** Pending changes to the sums. Not thread-safe. */
   static final class Changes {
     private int[] buckets = new int[64];
     private long[] sums = new long[64];
@@ -38,25 +38,24 @@ public final class ContentDigest {
     }
   }
 
-  /** Returns the hash of a key, by which it has its part. */
+  /** Returns the hash of a key, which determines its bucket. */
   static long hash(int keyspace, Bytes key) {
     return mix(KeyHash.of(key) + keyspace);
   }
 
-  /** Returns the part of a key with this hash. */
   static int bucket(long hash) {
     return (int) (hash >>> 52);
   }
 
-  /** Returns what tells one write of a key from all others. */
-  static long identity(long hash, ValueHeader header, Bytes stored) {
+  /** Returns a 64-bit fingerprint of one write of a key. */
+  static long fingerprint(long hash, ValueHeader header, Bytes stored) {
     long content = (long) ValueHeader.checksum(stored) << 32 ^ header.ordinal();
     return mix(hash ^ mix(header.index() ^ content));
   }
 
-  /** Returns a short form of an identity, which is another one for each salt. */
-  static int salted(long identity, long salt) {
-    return (int) mix(identity ^ salt);
+  /** Shortens a fingerprint to 32 bits. Different salts produce different collisions. */
+  static int salted(long fingerprint, long salt) {
+    return (int) mix(fingerprint ^ salt);
   }
 
   /** The finalizer of SplitMix64. */
@@ -77,17 +76,16 @@ public final class ContentDigest {
     }
   }
 
-  /** Begins again from nothing. */
   synchronized void clear() {
     Arrays.fill(sums, 0);
   }
 
-  /** Returns the sums of now. */
+  /** Returns a copy of the current sums. */
   public synchronized long[] sums() {
     return sums.clone();
   }
 
-  /** Returns one number for all sums. */
+  /** Combines all sums into one hash. */
   public static long total(long[] sums) {
     long total = 0;
     for (long sum : sums) {

@@ -20,54 +20,50 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a {@link LastWriteWinsStore} has, in the order of keyspaces and keys, so that another
- * one can find out what it lacks: first the sums are compared, then one page after the other is
- * gone through. The one who asks says in a few bytes for each key what he has; whoever answers says
- * the rest. Thread-safe.
+ * Pages through the cells of a {@link LastWriteWinsStore} in keyspace and key order, for
+ * anti-entropy repair. Two replicas first compare digests. For the buckets that differ, the
+ * requester sends a {@link Summary} with a few bytes per key, and the responder returns the cells
+ * that the summary lacks. Thread-safe.
  */
 public final class ContentPages implements AutoCloseable {
-  /** Before all keys. */
+  /** The position before all keys. */
   public static final Place BEGIN = new Place(0, Bytes.EMPTY);
 
-  private static final int KEYS_AT_ONCE = 8_192;
+  private static final int MAX_SUMMARY_KEYS = 8_192;
 
-  /** How many keys are looked at for a page, so that it is there in time though little differs. */
-  private static final int LOOKED_AT = 200_000;
+  /** The maximum number of keys examined for a page, which bounds its time if few keys differ. */
+  private static final int MAX_EXAMINED = 200_000;
 
-  /**
-   * A key, which may not be there.
-   *
-   * @param keyspace the number of its keyspace
-   */
+  /** A position in keyspace and key order. The key need not exist. */
   public record Place(int keyspace, Bytes key) {}
 
   /**
-   * What somebody has.
+   * The cells that a replica has in a range.
    *
-   * @param from the first key
-   * @param to the key after the last one, or null if there is none
-   * @param known short forms of the identities of the writes in between
+   * @param from the start of the range, inclusive
+   * @param to the end of the range, exclusive, or null if it is unbounded
+   * @param known the salted fingerprints of the cells
    */
   public record Summary(Place from, @Nullable Place to, List<Integer> known) {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Summary {
       known = List.copyOf(known);
     }
   }
 
   /**
-   * What he lacks.
+   * A page of cells for another replica.
    *
-   * @param next where to go on, or null if that was all up to the end of the summary
+   * @param next where the next page starts, or null if no keys remain
    */
   public record Page(List<Cell> cells, @Nullable Place next) {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Page {
       cells = List.copyOf(cells);
     }
   }
 
-  /** Is shown one write after the other until it has enough. */
+  /** Receives cells in order until it returns false. */
   private interface Visitor {
     boolean visit(Cell cell);
   }
@@ -75,18 +71,18 @@ public final class ContentPages implements AutoCloseable {
   private final StorageEngine engine;
   private final ContentDigest digest;
   private final Set<Integer> unread = new TreeSet<>();
-  private @Nullable Snapshot unsummed;
+  private @Nullable Snapshot undigested;
   private volatile boolean ready;
 
   ContentPages(StorageEngine engine, ContentDigest digest) {
     this.engine = engine;
     this.digest = digest;
     this.unread.addAll(keyspaces());
-    this.unsummed = unread.isEmpty() ? null : engine.snapshot();
+    this.undigested = unread.isEmpty() ? null : engine.snapshot();
     this.ready = unread.isEmpty();
   }
 
-  /** Returns the numbers of the keyspaces to which something was written. */
+  /** Returns the numbers of the keyspaces that have a table. */
   Set<Integer> keyspaces() {
     Set<Integer> numbers = new TreeSet<>();
     for (String table : engine.tableNames()) {
@@ -99,11 +95,11 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /**
-   * Adds up what was there when the store was opened; what was written since is added already.
-   * Blocks while it reads all of it. Once.
+   * Adds the cells that existed at opening or at {@link #restart} to the digest; later writes add
+   * themselves. Blocks while it reads them all. Does nothing if the digest is complete.
    */
   public synchronized void sumUp() {
-    Snapshot content = unsummed;
+    Snapshot content = undigested;
     if (ready || content == null) {
       return;
     }
@@ -124,24 +120,24 @@ public final class ContentPages implements AutoCloseable {
     return ContentDigest.hash(cell.keyspace(), cell.key());
   }
 
-  /** Has everything added up again, as the sums do not agree with what is there. */
+  /** Resets the digest, so that {@link #sumUp} computes it again. */
   synchronized void restart() {
     close();
     ready = false;
     digest.clear();
     unread.clear();
     unread.addAll(keyspaces());
-    unsummed = engine.snapshot();
+    undigested = engine.snapshot();
   }
 
-  /** Returns the sums that are compared, or null while they are not known. */
+  /** Returns the digest's sums, or null until {@link #sumUp} has finished. */
   public long @Nullable [] sums() {
     boolean wasReady = ready;
     long[] sums = digest.sums();
     return wasReady && ready ? sums : null;
   }
 
-  /** Takes a keyspace out that is about to be dropped. */
+  /** Subtracts a keyspace that is about to be dropped from the digest. */
   void forget(int keyspace) {
     sumUp();
     scan(
@@ -153,8 +149,8 @@ public final class ContentPages implements AutoCloseable {
         });
   }
 
-  /** Returns a page of what was written after a hybrid time, and of all removals. */
-  public Page since(long hybridTime, Place from, int most) {
+  /** Returns a page of the cells written at or after a hybrid time, and of all tombstones. */
+  public Page since(long hybridTime, Place from, int maxBytes) {
     List<Cell> cells = new ArrayList<>();
     Place[] next = new Place[1];
     long[] bytes = new long[1];
@@ -165,7 +161,7 @@ public final class ContentPages implements AutoCloseable {
           if (header != null
               && (Long.compareUnsigned(header.index(), hybridTime) >= 0
                   || Cell.isRemoval(header))) {
-            if (bytes[0] >= most) {
+            if (bytes[0] >= maxBytes) {
               next[0] = new Place(cell.keyspace(), cell.key());
               return false;
             }
@@ -177,7 +173,7 @@ public final class ContentPages implements AutoCloseable {
     return new Page(cells, next[0]);
   }
 
-  /** Shows the writes of one keyspace from a key on; returns whether the visitor had enough. */
+  /** Visits the cells of one keyspace from a key on. Returns whether the visitor stopped early. */
   private boolean scan(StorageReader reader, Place from, Visitor visitor) {
     Table table = engine.table(StoreLayout.table(from.keyspace()));
     KeyRange range = from.key().isEmpty() ? KeyRange.all() : KeyRange.atLeast(from.key());
@@ -202,13 +198,13 @@ public final class ContentPages implements AutoCloseable {
     }
   }
 
-  /** Returns what tells a write from all others; 0 if it is damaged, and is to be had anew. */
-  private static long identity(Cell cell) {
+  /** Returns a cell's fingerprint, or 0 if it is damaged and must be fetched again. */
+  private static long fingerprint(Cell cell) {
     ValueHeader header = cell.intactHeader();
-    return header == null ? 0 : ContentDigest.identity(hash(cell), header, cell.stored());
+    return header == null ? 0 : ContentDigest.fingerprint(hash(cell), header, cell.stored());
   }
 
-  /** Returns what becomes of a write sooner or later: one that has expired is a removal. */
+  /** Returns the cell, or the tombstone that a sweep will replace it with if it has expired. */
   private static Cell asOf(long now, Cell cell) {
     ValueHeader header = cell.intactHeader();
     return header == null || Cell.isRemoval(header) || !header.isExpiredAt(now)
@@ -217,25 +213,25 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /**
-   * Says what is here from a key on, up to some thousand keys.
+   * Summarizes up to a few thousand cells, starting at {@code from}.
    *
-   * @param buckets the parts of keys that are concerned
-   * @param salt another one for each comparison, as short forms may be equal by accident
-   * @param now the hybrid time, by which entries have expired
+   * @param buckets the buckets to include
+   * @param salt a new value for each comparison, because shortened fingerprints can collide
+   * @param now the hybrid time that decides which entries have expired
    */
   public Summary summary(Place from, BitSet buckets, long salt, long now) {
     List<Integer> known = new ArrayList<>();
     Place[] end = new Place[1];
-    int[] looked = new int[1];
+    int[] examined = new int[1];
     scanAll(
         from,
         cell -> {
-          if (known.size() == KEYS_AT_ONCE || looked[0]++ == LOOKED_AT) {
+          if (known.size() == MAX_SUMMARY_KEYS || examined[0]++ == MAX_EXAMINED) {
             end[0] = new Place(cell.keyspace(), cell.key());
             return false;
           }
           if (buckets.get(ContentDigest.bucket(hash(cell)))) {
-            known.add(ContentDigest.salted(identity(asOf(now, cell)), salt));
+            known.add(ContentDigest.salted(fingerprint(asOf(now, cell)), salt));
           }
           return true;
         });
@@ -243,31 +239,31 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /**
-   * Returns writes that are here and not in a summary.
+   * Returns the cells of this replica that another replica's summary lacks. The buckets, salt and
+   * time must be those of the summary.
    *
-   * @param buckets as for the summary, and so the salt and the time
-   * @param most after how many bytes the page ends
+   * @param maxBytes the size in bytes at which the page is full
    */
-  public Page missing(Summary summary, BitSet buckets, long salt, long now, int most) {
+  public Page missing(Summary summary, BitSet buckets, long salt, long now, int maxBytes) {
     Set<Integer> known = new HashSet<>(summary.known());
     List<Cell> cells = new ArrayList<>();
     long[] bytes = new long[1];
     Place[] next = new Place[1];
-    int[] looked = new int[1];
+    int[] examined = new int[1];
     Place end = summary.to();
     scanAll(
         summary.from(),
-        there -> {
-          Cell cell = asOf(now, there);
+        stored -> {
+          Cell cell = asOf(now, stored);
           if (end != null && isBefore(end, cell)) {
             return false;
-          } else if (looked[0]++ == LOOKED_AT) {
+          } else if (examined[0]++ == MAX_EXAMINED) {
             next[0] = new Place(cell.keyspace(), cell.key());
             return false;
           }
-          long identity = buckets.get(ContentDigest.bucket(hash(cell))) ? identity(cell) : 0;
-          if (identity != 0 && !known.contains(ContentDigest.salted(identity, salt))) {
-            if (bytes[0] >= most) {
+          long fingerprint = buckets.get(ContentDigest.bucket(hash(cell))) ? fingerprint(cell) : 0;
+          if (fingerprint != 0 && !known.contains(ContentDigest.salted(fingerprint, salt))) {
+            if (bytes[0] >= maxBytes) {
               next[0] = new Place(cell.keyspace(), cell.key());
               return false;
             }
@@ -279,17 +275,17 @@ public final class ContentPages implements AutoCloseable {
     return new Page(cells, next[0] != null ? next[0] : end);
   }
 
-  /** Returns whether a write is at or behind the end. */
+  /** Returns whether {@code end} is at or before the cell. */
   private static boolean isBefore(Place end, Cell cell) {
     return end.keyspace() < cell.keyspace()
         || (end.keyspace() == cell.keyspace() && end.key().compareTo(cell.key()) <= 0);
   }
 
-  /** Lets go of what {@link #sumUp} would have read. May be called twice. */
+  /** Releases the snapshot that {@link #sumUp} would read. Idempotent. */
   @Override
   public synchronized void close() {
-    Snapshot content = unsummed;
-    unsummed = null;
+    Snapshot content = undigested;
+    undigested = null;
     if (content != null) {
       content.close();
     }

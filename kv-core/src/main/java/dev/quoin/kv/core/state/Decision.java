@@ -3,16 +3,15 @@ package dev.quoin.kv.core.state;
 import java.util.List;
 
 /**
- * What became of a transaction.
+ * The outcome of a transaction over several groups.
  *
- * @param time the hybrid time at which it was decided, or 0 if it was given up
- * @param others the groups that have to hear of it before it is forgotten
+ * @param time the hybrid time of the commit, or 0 if the transaction was aborted
+ * @param others the groups that must learn the outcome before this record is deleted
  */
 public record Decision(long time, List<Long> others) {
-  /** It was given up. */
   static final Decision GIVEN_UP = new Decision(0, List.of());
 
-  /** Keeps a copy. */
+  /** Copies the list. */
   public Decision {
     others = List.copyOf(others);
   }

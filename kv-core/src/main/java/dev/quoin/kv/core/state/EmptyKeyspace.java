@@ -8,11 +8,11 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 
-/** What requests find in a keyspace to which nothing was ever written. */
+/** The results of requests on a keyspace that does not exist. */
 public final class EmptyKeyspace {
   private EmptyKeyspace() {}
 
-  /** Answers a request that does not make the keyspace. */
+  /** Returns the response to a request that does not create the keyspace. */
   public static Response answer(Request request) {
     if (request.isWrite()) {
       return remove(request).toResponse(request);

@@ -9,23 +9,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What log entries change, in order, for those who watch. The places of changes within an entry are
- * the same on all replicas, however they put entries together. For one thread.
+ * Collects the changes of log entries in order, for watches. A change has the same position on
+ * every replica, however the replica batches entries. Not thread-safe.
  */
 final class EntryChanges {
   private final boolean keepsPrevious;
   private List<StoredChange> changes = new ArrayList<>();
   private long index;
-  private int place;
+  private int offset;
 
   EntryChanges(boolean keepsPrevious) {
     this.keepsPrevious = keepsPrevious;
   }
 
-  /** Begins an entry. */
+  /** Starts the log entry with the given index. */
   void begin(long entry) {
     index = entry;
-    place = 0;
+    offset = 0;
   }
 
   boolean keepsPrevious() {
@@ -41,9 +41,9 @@ final class EntryChanges {
     add(keyspace, key, null, stamp, previous);
   }
 
-  /** Leaves the place of a change that is none. */
+  /** Skips the position of a deletion that had no effect. */
   void skip() {
-    place++;
+    offset++;
   }
 
   private void add(
@@ -53,10 +53,10 @@ final class EntryChanges {
       ValueHeader header,
       @Nullable StoredEntry previous) {
     Bytes before = previous == null ? null : previous.value();
-    changes.add(StoredChange.of(index, place++, keyspace, key, value, header, before));
+    changes.add(StoredChange.of(index, offset++, keyspace, key, value, header, before));
   }
 
-  /** Says of the last change that it was because the entry's time was up. */
+  /** Marks the last change as an expiry. */
   void expired(StoredEntry entry) {
     StoredChange removal = changes.remove(changes.size() - 1);
     changes.add(removal.expired(keepsPrevious ? entry.value() : null));

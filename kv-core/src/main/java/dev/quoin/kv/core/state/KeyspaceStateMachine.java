@@ -34,20 +34,19 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log of commands makes of an engine. Deterministic: two engines that are fed the same log,
- * from wherever each was left, have equal content, whatever their kind.
+ * Applies a log of commands to an engine. Deterministic: engines of any kind that apply the same
+ * log have equal content.
  *
- * <p>A log entry, or several that come together, are one batch of the engine, with the last one's
- * index in it, so that after a crash the log is applied again from there. A command sees what
- * earlier ones changed; one whose condition does not hold fails alone. What the commands do and
- * answer does not depend on which entries came together. Time is the entries' timestamps: an entry
- * that has expired by then is absent.
+ * <p>One or more log entries are written as one engine batch, together with the last index, from
+ * which the log is replayed after a crash. A command sees the changes of earlier commands, and a
+ * failed condition affects only its own command. Effects and results do not depend on how entries
+ * are batched. Entries expire by the timestamps in the log.
  *
- * <p>{@link #apply} is for one thread; {@link #read} and the rest for any. The engine is not closed
- * by this.
+ * <p>Only one thread may call {@link #apply}; the other methods are thread-safe unless they say
+ * otherwise. The caller closes the engine.
  */
 public final class KeyspaceStateMachine {
-  /** There is no expired entry. */
+  /** The result of {@link #firstExpired} if nothing is due. */
   public static final long NOTHING_EXPIRED = -1;
 
   private static final Bytes APPLIED = Bytes.utf8("applied");
@@ -82,20 +81,20 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Makes the state machine of an engine, where its last entry left it.
+   * Opens the state machine of an engine, at the last log entry that the engine contains.
    *
-   * @param durability what an entry's batch has survived when it was applied; NONE for an engine
-   *     that leaves the log to others
-   * @throws KvException WRONG_ENGINE if the engine holds an embedded store, DAMAGED,
-   *     FORMAT_TOO_NEW, IO_ERROR
+   * @param durability the durability of each batch; NONE for an engine that relies on the node's
+   *     log
+   * @throws KvException WRONG_ENGINE if the engine holds an embedded store; DAMAGED, FORMAT_TOO_NEW
+   *     or IO_ERROR
    */
   public static KeyspaceStateMachine open(StorageEngine engine, Durability durability) {
     return new KeyspaceStateMachine(engine, durability);
   }
 
   /**
-   * Says of an engine, which holds the entries of keyspaces and nothing else, that they are the
-   * state after a log entry. Durable on return.
+   * Durably marks an engine that holds only keyspace entries as a replica that has applied the log
+   * up to {@code index}.
    */
   public static void begin(StorageEngine engine, long index, long timestamp) {
     Table meta = engine.table(MetaRecord.TABLE);
@@ -110,19 +109,19 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Returns the state machine of the same engine, where the last batch that was written left it:
-   * what takes the place of one whose engine had no room for an entry.
+   * Returns a new state machine at the last batch that was written to this engine. It replaces one
+   * that failed because the disk was full.
    */
   public KeyspaceStateMachine reopened() {
     return new KeyspaceStateMachine(engine, durability);
   }
 
-  /** Returns the index of the last entry that was applied, or 0. */
+  /** Returns the index of the last applied log entry, or 0. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** Returns the hybrid time of the last entry that was applied, or 0. */
+  /** Returns the hybrid time of the last applied log entry, or 0. */
   public long appliedTimestamp() {
     return appliedTimestamp;
   }
@@ -132,30 +131,30 @@ public final class KeyspaceStateMachine {
     return tables.hasExpiring();
   }
 
-  /** Returns how many sessions there are. */
+  /** Returns the number of sessions. */
   public int sessions() {
     return sessions.count();
   }
 
   /**
-   * Returns the hybrid time before which so many sessions were last used, or a few more where
-   * several were used at once; looks at all.
+   * Returns a hybrid time before which the oldest {@code sessionCount} sessions, plus ties, were
+   * last used. Examines all sessions.
    */
   public long sessionsIdleSince(int sessionCount) {
     return sessions.idleSince(sessionCount);
   }
 
-  /** Returns whether there is a session that was last used before a hybrid time; looks at all. */
+  /** Returns whether any session was last used before a hybrid time. Examines all sessions. */
   public boolean hasSessionsIdleSince(long hybridTime) {
     return sessions.hasIdleSince(hybridTime);
   }
 
   /**
-   * Returns from where on {@link Command.RemoveExpired} has something to do, or {@link
-   * #NOTHING_EXPIRED}.
+   * Returns the time of the first due record in the expiry index, at which {@link
+   * Command.RemoveExpired} should start, or {@link #NOTHING_EXPIRED}.
    *
-   * @param from what an earlier call returned, or 0
-   * @param now the millisecond since 1970
+   * @param from the result of an earlier call, or 0
+   * @param now the current time in milliseconds since 1970
    */
   public long firstExpired(long from, long now) {
     KeyspaceReader index = tables.hasExpiring() ? tables.reader(ExpiryIndex.KEYSPACE) : null;
@@ -164,27 +163,26 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Applies log entries, in order of their index, in as few batches of the engine as they fit into.
-   * Those at or below {@link #appliedIndex} do nothing.
+   * Applies log entries, given in index order, in as few engine batches as possible. Entries at or
+   * below {@link #appliedIndex} are skipped.
    *
-   * @return for each entry a result for each of its commands, or an empty list if it was applied
-   *     before
-   * @throws KvException if the engine fails; the replica must stop, as its state is not known any
-   *     more: every later call fails
+   * @return for each entry the results of its commands, or an empty list if it was skipped
+   * @throws KvException if the engine fails. The state is then unknown, so the replica must stop;
+   *     every later call fails
    */
   public List<List<Result>> apply(List<LogEntry> entries) {
     if (failure != null) {
       throw new KvException(
           ErrorCode.INTERNAL,
           Outcome.NOT_APPLIED,
-          "an earlier entry could not be applied: open the engine anew",
+          "an earlier log entry failed to apply; reopen the engine",
           failure);
     }
     try {
       List<List<Result>> results = new ArrayList<>(entries.size());
-      EntryChanges told = new EntryChanges(keepsPrevious);
+      EntryChanges changeLog = new EntryChanges(keepsPrevious);
       changes = new ArrayList<>();
-      Overlay overlay = new Overlay(engine, tables, told);
+      Overlay overlay = new Overlay(engine, tables, changeLog);
       long index = appliedIndex;
       long now = appliedTimestamp;
       for (LogEntry entry : entries) {
@@ -194,8 +192,8 @@ public final class KeyspaceStateMachine {
         }
         if (!overlay.hasRoomForAnEntry()) {
           write(overlay, index, now);
-          changes.addAll(told.take());
-          overlay = new Overlay(engine, tables, told);
+          changes.addAll(changeLog.take());
+          overlay = new Overlay(engine, tables, changeLog);
         }
         index = entry.index();
         long stamped = Math.max(entry.timestamp(), now);
@@ -209,7 +207,7 @@ public final class KeyspaceStateMachine {
       }
       if (index > appliedIndex) {
         write(overlay, index, now);
-        changes.addAll(told.take());
+        changes.addAll(changeLog.take());
       }
       return results;
     } catch (RuntimeException e) {
@@ -219,14 +217,14 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Returns what the last call of {@link #apply} has changed in the engine, though it may have
-   * failed then; for the same thread.
+   * Returns the changes that the last call of {@link #apply} wrote to the engine, even if it then
+   * failed. Only for the applying thread.
    */
   public List<StoredChange> changes() {
     return changes;
   }
 
-  /** Says whether changes are to have the value there was before, which costs a read for each. */
+  /** Sets whether changes include the previous value, which costs one read per change. */
   public void keepPrevious(boolean isWanted) {
     keepsPrevious = isWanted;
   }
@@ -244,10 +242,10 @@ public final class KeyspaceStateMachine {
   }
 
   /**
-   * Makes everything that was applied before this call durable. For any thread.
+   * Makes all log entries applied before this call durable.
    *
-   * @return the index up to which every entry has survived the loss of power
-   * @throws KvException if the engine cannot claim durability any more; the replica must stop
+   * @return the index up to which all entries survive a power loss
+   * @throws KvException if the engine can no longer guarantee durability; the replica must stop
    */
   public long sync() {
     long index = appliedIndex;
@@ -255,74 +253,73 @@ public final class KeyspaceStateMachine {
     return index;
   }
 
-  /** Reads a page for a backup, as {@link Export#scan}. For any thread. */
+  /** Reads a page for a backup, as {@link Export#scan} does. */
   public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     return tables.export(keyspace, from, sinceMillis);
   }
 
-  /** Reads one entry as of the last applied log entry; null if it is absent or has expired. */
+  /** Returns an entry as of the last applied log entry, or null if it is absent or has expired. */
   public @Nullable Entry get(int keyspace, Bytes key) {
     KeyspaceReader reader = tables.reader(keyspace);
     return reader == null ? null : reader.get(key, appliedTimestamp);
   }
 
   /**
-   * Answers a query as of one moment, the last applied log entry or later. Takes no more memory
-   * than an answer has, but a count reads its whole range. Blocks on the disk; for any thread.
+   * Executes a query on one snapshot, no older than the last applied log entry. May block on disk.
+   * Memory use is bounded by the response, but a count reads its whole range. A keyspace that was
+   * never written reads as empty.
    *
-   * @param hybridTime the time of the caller's clock, by which entries expire also while nothing is
-   *     written
-   * @param late says whether its time is up; asked now and then
-   * @return what {@link Query} says; of a keyspace to which nothing was written, nothing
-   * @throws KvException NOT_APPLIED: TOO_LARGE, DEADLINE_EXCEEDED, and as the engine's reads
+   * @param hybridTime the caller's current time, so that entries expire even while the log is idle
+   * @param isTimedOut returns whether the call has timed out; polled periodically
+   * @throws KvException TOO_LARGE, DEADLINE_EXCEEDED, or a read failure of the engine
    */
-  public Response read(Query query, long hybridTime, BooleanSupplier late) {
+  public Response read(Query query, long hybridTime, BooleanSupplier isTimedOut) {
     return query.execute(
         tables.reader(query.keyspace()),
         tables.hasExpiring()
             ? Math.max(hybridTime, appliedTimestamp)
             : KeyspaceReader.NOTHING_EXPIRES,
         () -> {
-          if (late.getAsBoolean()) {
-            throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the call's time was up");
+          if (isTimedOut.getAsBoolean()) {
+            throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
           }
         });
   }
 
   /**
-   * Returns whether a query concerns what a transaction holds, so that its answer would not be true
-   * for long: it is to be asked again soon. For any thread.
+   * Returns whether a query reads keys that a prepared transaction has locked. The caller should
+   * then retry shortly, because the result could be stale.
    */
   public boolean isHeld(Query query) {
     return transactions.holds(query, tables.hasExpiring());
   }
 
-  /** Returns whether a transaction holds something that a command needs. For any thread. */
+  /** Returns whether a command's keys conflict with the locks of a prepared transaction. */
   public boolean isHeld(ReadWriteSet footprint) {
     return transactions.holds(footprint);
   }
 
-  /** Returns whether a transaction is prepared here and not yet resolved. For any thread. */
+  /** Returns whether a transaction is prepared here and not yet resolved. */
   public boolean isPrepared(TransactionId id) {
     return transactions.isPrepared(id);
   }
 
   /**
-   * Returns transactions that were prepared before a hybrid time and not resolved since, with the
-   * groups that decide them. For any thread.
+   * Returns the unresolved transactions that were prepared before a hybrid time, each with the
+   * group that decides it.
    */
   public Map<TransactionId, Long> preparedBefore(long hybridTime) {
     return transactions.preparedBefore(hybridTime);
   }
 
-  /** Returns what was decided before a hybrid time, and not forgotten since. For any thread. */
+  /** Returns the retained decisions of transactions that committed before a hybrid time. */
   public Map<TransactionId, Decision> decidedBefore(long hybridTime) {
     return transactions.decidedBefore(hybridTime);
   }
 
   /**
-   * Returns the last log entry that a read which has returned may have seen: what a session must
-   * not go back behind. The batch that is being written counts.
+   * Returns the highest log index that a finished read may have seen, including the batch being
+   * written. A client's later sequential reads must not see an older state.
    */
   public long visibleIndex() {
     return visibleIndex;
@@ -344,9 +341,9 @@ public final class KeyspaceStateMachine {
     if (submission.session() == Submission.NO_SESSION) {
       return execute(submission.command(), now, overlay);
     }
-    Result answered = sessions.answered(submission, now);
-    if (answered != null) {
-      return answered;
+    Result earlierResult = sessions.earlierResult(submission, now);
+    if (earlierResult != null) {
+      return earlierResult;
     }
     Result result = execute(submission.command(), now, overlay);
     if (isFinal(submission.command(), result)) {
@@ -355,7 +352,7 @@ public final class KeyspaceStateMachine {
     return result;
   }
 
-  /** What did nothing may be done later, in the same place of the session. */
+  /** Returns false if the command had no effect and may run again with the same sequence number. */
   private static boolean isFinal(Command command, Result result) {
     return !(result instanceof Result.Locked)
         && (!(command instanceof Command.Decide) || result instanceof Result.Decided);

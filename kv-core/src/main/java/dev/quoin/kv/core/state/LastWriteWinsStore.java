@@ -30,20 +30,20 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What writes make of an engine that come in any order and any number of times: of two writes of a
- * key the one with the greater version stays. Two engines that were given the same writes have
- * equal entries, whatever their kind.
+ * The state of a replica in an eventual pool. Writes may arrive in any order and any number of
+ * times; for each key, the greatest version wins. Engines of any kind that receive the same writes
+ * have equal entries.
  *
- * <p>{@link #merge}, {@link #sweep}, {@link #drop}, {@link #sumUpAgain} and {@link #mark} are for
- * one thread at a time, the rest for any. The engine is not closed by this.
+ * <p>Calls of {@link #merge}, {@link #sweep}, {@link #drop}, {@link #sumUpAgain} and {@link #mark}
+ * must be serialized. Other methods are thread-safe. The caller closes the engine.
  */
 public final class LastWriteWinsStore {
   private static final Bytes CLOCK = Bytes.utf8("clock");
 
-  /** Below what every engine takes at once. */
+  /** The size at which a batch is written; below the batch limit of every engine. */
   private static final long BATCH_BYTES = 8L << 20;
 
-  private static final int SWEPT_AT_ONCE = 1_000;
+  private static final int RECORDS_PER_SWEEP = 1_000;
 
   private final StorageEngine engine;
   private final Durability durability;
@@ -53,11 +53,11 @@ public final class LastWriteWinsStore {
   private final ContentPages pages;
   private final RecentWrites recent = new RecentWrites();
 
-  /** What the batch that is being made will change in the digest. */
+  /** The digest changes of the current batch. */
   private final ContentDigest.Changes changes = new ContentDigest.Changes();
 
-  /** Of that batch. */
-  private long number = 1;
+  /** The number of the current batch. */
+  private long batchNumber = 1;
 
   private volatile long latest;
   private long position;
@@ -78,18 +78,19 @@ public final class LastWriteWinsStore {
   }
 
   /**
-   * Opens what is in an engine.
+   * Opens the store in an engine.
    *
-   * @param durability what its writes take
-   * @param grace for how long removals are remembered at least
-   * @throws KvException WRONG_ENGINE if the engine holds something else, DAMAGED, FORMAT_TOO_NEW
+   * @param durability the durability of its engine writes
+   * @param grace the minimum time for which tombstones are kept
+   * @throws KvException WRONG_ENGINE if the engine holds another kind of store; DAMAGED or
+   *     FORMAT_TOO_NEW
    */
   public static LastWriteWinsStore open(
       StorageEngine engine, Durability durability, Duration grace) {
     return new LastWriteWinsStore(engine, durability, grace);
   }
 
-  /** Makes a store of an engine that holds entries up to a hybrid time, and nothing else. */
+  /** Durably marks an engine that holds only entries up to {@code latest} as such a store. */
   public static void begin(StorageEngine engine, long latest) {
     LastWriteWinsStore store =
         new LastWriteWinsStore(engine, StoreLayout.unlogged(engine), Duration.ZERO);
@@ -98,36 +99,36 @@ public final class LastWriteWinsStore {
     engine.sync();
   }
 
-  /** Returns the greatest hybrid time of its writes, or a little less after a crash. */
+  /** Returns the greatest hybrid time of any write; after a crash, possibly slightly less. */
   public long latest() {
     return latest;
   }
 
-  /** Returns the last position that was marked. */
+  /** Returns the last position passed to {@link #mark}. */
   public long position() {
     return position;
   }
 
-  /** Returns the way to all of its writes, page by page, and to what they add up to. */
+  /** Returns the digest and paged access that anti-entropy repair uses. */
   public ContentPages pages() {
     return pages;
   }
 
-  /** As {@link #mergeAll}, for what was written together. */
+  /** Merges the cells of one atomic write; see {@link #mergeAll}. */
   public int merge(List<Cell> cells) {
     return mergeAll(List.of(cells), new long[1]);
   }
 
   /**
-   * Takes writes in. Those that were made together are seen together.
+   * Merges writes. The cells of each element of {@code writes} become visible atomically.
    *
    * @param winners receives, for each element of {@code writes}, the greatest hybrid time of a
-   *     stored write that beat one of its cells, also at an equal time
-   * @return how many of them were newer than what was there
-   * @throws KvException as the engine
+   *     stored write that beat one of its cells, including by a tie-break
+   * @return the number of cells that were newer than the stored ones
+   * @throws KvException if the engine fails
    */
   public int mergeAll(List<List<Cell>> writes, long[] winners) {
-    int taken = 0;
+    int merged = 0;
     int keyspace = -1;
     Table table = null;
     boolean isWritten = false;
@@ -142,7 +143,8 @@ public final class LastWriteWinsStore {
           Last known = recent.find(hash, cell.keyspace(), cell.key());
           Last last = known == null ? read(cell) : known;
           ValueHeader header = ValueHeader.trusted(cell.stored());
-          // What the engine has already may be later than the last mark.
+          // Count duplicates too: after a crash, the engine can hold writes later than the last
+          // mark.
           greatest = Math.max(greatest, header.index());
           int order = last == null ? -1 : last.compareTo(header, cell.stored());
           if (last == null || order < 0) {
@@ -154,8 +156,8 @@ public final class LastWriteWinsStore {
             batch.put(table, cell.key(), cell.stored());
             index(batch, cell, header, header.timestamp());
             changes.add(hash, weight - (last == null ? 0 : last.weight()));
-            recent.put(hash, Last.of(cell, header, weight, number));
-            taken++;
+            recent.put(hash, Last.of(cell, header, weight, batchNumber));
+            merged++;
           } else if (order > 0) {
             winners[i] = Math.max(winners[i], last.index());
           }
@@ -164,7 +166,7 @@ public final class LastWriteWinsStore {
       write(batch);
       latest = greatest;
       isWritten = true;
-      return taken;
+      return merged;
     } finally {
       if (!isWritten) {
         recent.clear();
@@ -181,21 +183,21 @@ public final class LastWriteWinsStore {
       batch.clear();
     }
     recent.written();
-    number++;
+    batchNumber++;
   }
 
-  /** Returns the last write of a key in the engine; one that is damaged is as good as none. */
+  /** Returns the stored write of a cell's key, or null if it is absent or damaged. */
   private @Nullable Last read(Cell cell) {
     Bytes stored = engine.get(tables.of(cell.keyspace()), cell.key());
     if (stored == null) {
       return null;
     }
-    Cell there = new Cell(cell.keyspace(), cell.key(), stored);
-    ValueHeader header = there.intactHeader();
-    return header == null ? null : Last.of(there, header, weight(there), 0);
+    Cell existing = new Cell(cell.keyspace(), cell.key(), stored);
+    ValueHeader header = existing.intactHeader();
+    return header == null ? null : Last.of(existing, header, weight(existing), 0);
   }
 
-  /** Removals, and those entries that will expire, are looked at again. */
+  /** Adds a tombstone or an expiring entry to the expiry index, so that a sweep visits it. */
   private void index(WriteBatch batch, Cell cell, ValueHeader header, long hybridNow) {
     if (header.expiresAtMillis() == ValueHeader.NEVER) {
       return;
@@ -211,7 +213,7 @@ public final class LastWriteWinsStore {
         value);
   }
 
-  /** Returns what a write adds to the digest; nothing if it is damaged. */
+  /** Returns a cell's contribution to the digest, which is 0 for a tombstone or a damaged cell. */
   static long weight(Cell cell) {
     ValueHeader header = cell.intactHeader();
     return header == null
@@ -220,13 +222,13 @@ public final class LastWriteWinsStore {
   }
 
   private static long weight(long hash, ValueHeader header, Bytes stored) {
-    return Cell.isRemoval(header) ? 0 : ContentDigest.identity(hash, header, stored);
+    return Cell.isRemoval(header) ? 0 : ContentDigest.fingerprint(hash, header, stored);
   }
 
   /**
-   * Returns the newest write of a key, be it a removal; null if there was none.
+   * Returns the newest cell of a key, which may be a tombstone, or null if there is none.
    *
-   * @throws KvException as the engine; DAMAGED, until another replica has told it anew
+   * @throws KvException if the engine fails; DAMAGED until another replica has repaired the cell
    */
   public @Nullable Cell find(int keyspace, Bytes key) {
     Bytes stored = tables.has(keyspace) ? engine.get(tables.of(keyspace), key) : null;
@@ -239,30 +241,30 @@ public final class LastWriteWinsStore {
   }
 
   /**
-   * Answers a query as of now.
+   * Executes a query on the current state.
    *
-   * @param hybridTime the time by which entries have expired
-   * @param late says whether the caller's time is up; asked now and then
-   * @throws KvException NOT_APPLIED, as {@link KeyspaceStateMachine#read}
+   * @param hybridTime the time that decides which entries have expired
+   * @param isTimedOut returns whether the call has timed out; polled periodically
+   * @throws KvException as {@link KeyspaceStateMachine#read} does
    */
-  public Response read(Query query, long hybridTime, BooleanSupplier late) {
+  public Response read(Query query, long hybridTime, BooleanSupplier isTimedOut) {
     return query.execute(
         tables.reader(query.keyspace()),
         hybridTime,
         () -> {
-          if (late.getAsBoolean()) {
-            throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the call's time was up");
+          if (isTimedOut.getAsBoolean()) {
+            throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
           }
         });
   }
 
   /**
-   * Makes room: an entry that has expired becomes a removal of the same version, and removals are
-   * forgotten that nobody can lack any more.
+   * Reclaims space. Replaces each expired entry with a tombstone of the same version, and purges
+   * tombstones that are past the grace period and that all replicas have received.
    *
-   * @param now the hybrid time
-   * @param known up to which hybrid time all replicas have heard of every removal
-   * @return whether there is more to do at once
+   * @param now the current hybrid time
+   * @param known the hybrid time up to which all replicas have received every deletion
+   * @return whether more work may be due now
    */
   public boolean sweep(long now, long known) {
     if (!tables.hasExpiring()) {
@@ -276,18 +278,18 @@ public final class LastWriteWinsStore {
     }
     recent.clear();
     changes.clear();
-    Set<ExpiryIndex.Place> looked = new HashSet<>();
+    Set<ExpiryIndex.Place> visited = new HashSet<>();
     try (WriteBatch batch = engine.newBatch()) {
       for (Entry due : all) {
         batch.delete(records, due.key());
         ExpiryIndex.Place place = ExpiryIndex.place(due.key(), due.value());
-        if (looked.add(place)) {
+        if (visited.add(place)) {
           sweep(place, now, known, batch);
         }
       }
       write(batch);
     }
-    return all.size() == SWEPT_AT_ONCE;
+    return all.size() == RECORDS_PER_SWEEP;
   }
 
   private void sweep(ExpiryIndex.Place place, long now, long known, WriteBatch batch) {
@@ -313,27 +315,27 @@ public final class LastWriteWinsStore {
   private List<Entry> due(Table records, long millis) {
     List<Entry> due = new ArrayList<>();
     try (Cursor cursor = engine.scan(records, ScanRange.forward(ExpiryIndex.due(0, millis)))) {
-      while (due.size() < SWEPT_AT_ONCE && cursor.next()) {
+      while (due.size() < RECORDS_PER_SWEEP && cursor.next()) {
         due.add(ValueHeader.read(records.name(), cursor.key(), cursor.value()));
       }
     }
     return due;
   }
 
-  /** Reads a page for a backup, as {@link Export#scan}. For any thread. */
+  /** Reads a page for a backup, as {@link Export#scan} does. */
   public Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     return tables.export(keyspace, from, sinceMillis);
   }
 
-  /** Has the digest made anew, as damage has come between it and what there is. */
+  /** Starts rebuilding the digest, after damage has made it differ from the stored entries. */
   public void sumUpAgain() {
     pages.restart();
   }
 
-  /** Removes keyspaces with all their entries. */
+  /** Drops the matching keyspaces with all their entries. */
   public void drop(IntPredicate isDropped) {
     for (int keyspace : pages.keyspaces()) {
-      // What is not added up yet cannot be taken out again: then a little later.
+      // A keyspace can be subtracted only from a complete digest; otherwise a later call drops it.
       if (isDropped.test(keyspace) && pages.sums() != null) {
         pages.forget(keyspace);
         recent.clear();
@@ -344,8 +346,8 @@ public final class LastWriteWinsStore {
   }
 
   /**
-   * Says that everything up to a position of a log is merged: the next sync of the engine makes
-   * both durable.
+   * Records that the log is merged up to a position. The next engine sync makes the position and
+   * the merged writes durable.
    */
   public void mark(long reached) {
     ByteBuffer clock = ByteBuffer.allocate(2 * Long.BYTES).putLong(latest).putLong(reached);

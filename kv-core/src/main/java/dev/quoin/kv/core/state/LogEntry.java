@@ -5,14 +5,15 @@ import dev.quoin.kv.core.operation.Submission;
 import java.util.List;
 
 /**
- * One entry of a log of commands, as it is applied.
+ * A log entry to apply.
  *
  * @param index its position in the log, from 1
- * @param timestamp its hybrid time, which counts as the last one's if it is below that
- * @param submissions the commands, as the codec lets them in; none if it only moves the index on
+ * @param timestamp its hybrid time; the previous entry's time is used if that is greater
+ * @param submissions the commands, as validated by the codec; empty if the entry only advances the
+ *     index
  */
 public record LogEntry(long index, long timestamp, List<Submission> submissions) {
-  /** Keeps a copy of the commands. */
+  /** Copies the list. */
   public LogEntry {
     submissions = List.copyOf(submissions);
   }

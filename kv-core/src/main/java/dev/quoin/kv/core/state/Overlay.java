@@ -33,68 +33,68 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that a command of a log entry meets: the engine's, with the changes of earlier commands
- * and entries laid over it. The changes go to the engine together at the end. What an entry changes
- * is bounded by {@link #MAX_LOG_ENTRY_BYTES}, counted alike on every replica and however entries
- * are put together, so that one entry always fits into one batch of every engine.
+ * A command's view of a replica: the engine, overlaid with the pending changes of earlier commands
+ * and log entries, which are finally written as one batch. One log entry may change at most {@link
+ * #MAX_LOG_ENTRY_BYTES}, so it fits in a batch of every engine. The count is the same on every
+ * replica, however entries are batched.
  */
 final class Overlay implements WriteView {
 
   /**
-   * Up to here another entry of a full budget fits into the same batch: below what every engine
-   * takes by the budget, and as much again as is left for sessions.
+   * The pending size up to which another log entry may join the batch. It leaves room, within every
+   * engine's batch limit, for an entry of maximum size and for session records.
    */
-  private static final long JOINED_BYTES = 4L << 20;
+  private static final long MAX_JOINED_BYTES = 4L << 20;
 
-  /** What a change takes beside its key and value. */
+  /** The overhead of a change, in addition to its key and value. */
   private static final int CHANGE_BYTES = 64;
 
-  /** So that no command waits long behind a removal. */
+  /** The maximum number of index records per sweep, so that other commands are not delayed. */
   private static final int EXPIRED_PER_STEP = 1_000;
 
   private final StorageEngine engine;
   private final Tables tables;
-  private final EntryChanges told;
+  private final EntryChanges changeLog;
   private final Map<Integer, TreeMap<Bytes, Change>> changes = new HashMap<>();
   private final Map<Bytes, Optional<Bytes>> sessions = new TreeMap<>();
   private final Map<Bytes, Optional<Bytes>> transactions = new TreeMap<>();
   private ValueHeader stamp = new ValueHeader(0, 0, 0, ValueHeader.NEVER);
-  private long judgedAt;
+  private long expiryTime;
   private boolean isMuted;
   private long entryBytes;
   private long allBytes;
 
-  /** A pending write, or a removal if there is no header. */
+  /** A pending write, or a deletion if the header is null. */
   private record Change(@Nullable ValueHeader header, Bytes value) {
     static final Change REMOVAL = new Change(null, Bytes.EMPTY);
   }
 
   /**
-   * Makes an overlay without changes.
+   * Creates an empty overlay.
    *
-   * @param told takes note of each change, for those who watch
+   * @param changeLog collects the changes for watches
    */
-  Overlay(StorageEngine engine, Tables tables, EntryChanges told) {
+  Overlay(StorageEngine engine, Tables tables, EntryChanges changeLog) {
     this.engine = engine;
     this.tables = tables;
-    this.told = told;
+    this.changeLog = changeLog;
   }
 
-  /** Begins an entry, with a budget of its own. */
+  /** Starts a log entry and resets the size budget. */
   void beginEntry(long index) {
     entryBytes = 0;
-    told.begin(index);
+    changeLog.begin(index);
   }
 
-  /** Begins a command, whose writes have this header, and whose time is that of the header. */
+  /** Starts a command whose writes get this header. Expiry is evaluated at the header's time. */
   void beginCommand(ValueHeader header) {
     beginCommand(header, header.timestamp());
   }
 
-  /** As {@link #beginCommand(ValueHeader)}, but finds what had not expired at a hybrid time. */
+  /** Like {@link #beginCommand(ValueHeader)}, but evaluates expiry at the time {@code asOf}. */
   void beginCommand(ValueHeader header, long asOf) {
     stamp = header;
-    judgedAt = asOf;
+    expiryTime = asOf;
     isMuted = false;
   }
 
@@ -108,9 +108,9 @@ final class Overlay implements WriteView {
     return stamp;
   }
 
-  /** Returns whether one more entry may be laid over before the changes go to the engine. */
+  /** Returns whether another log entry may be added before the changes must be written. */
   boolean hasRoomForAnEntry() {
-    return allBytes <= JOINED_BYTES;
+    return allBytes <= MAX_JOINED_BYTES;
   }
 
   @Override
@@ -119,14 +119,14 @@ final class Overlay implements WriteView {
     return found == null || isExpired(keyspace, found.header()) ? null : found;
   }
 
-  /** Returns an entry, also one that has expired. */
+  /** Returns an entry even if it has expired, or null if it is absent. */
   private @Nullable StoredEntry stored(int keyspace, Bytes key) {
     TreeMap<Bytes, Change> pending = changes.get(keyspace);
     Change change = pending == null ? null : pending.get(key);
     if (change != null) {
       return change.header() == null ? null : new StoredEntry(change.header(), change.value());
     }
-    // A dropped keyspace gets no new table.
+    // Avoid recreating the table of a dropped keyspace.
     Table table = tables.has(keyspace) ? tables.of(keyspace) : null;
     Bytes stored = table == null ? null : engine.get(table, key);
     return table == null || stored == null
@@ -135,11 +135,11 @@ final class Overlay implements WriteView {
   }
 
   /**
-   * Removes entries that have expired, and the records that lead to them.
+   * Deletes expired entries and their index records.
    *
    * @param from see {@link dev.quoin.kv.core.operation.Command.RemoveExpired}
-   * @param held what must stay a little longer
-   * @return how many there were, and whether there are more
+   * @param held the prepared transactions, whose locked entries are skipped
+   * @return the number of entries deleted, and whether more are due
    */
   Result removeExpired(long from, PreparedTransactions held) {
     List<ExpirySweep.Due> records = new ArrayList<>();
@@ -175,11 +175,11 @@ final class Overlay implements WriteView {
       return false;
     }
     remove(place.keyspace(), place.key());
-    told.expired(entry);
+    changeLog.expired(entry);
     return true;
   }
 
-  /** Extends leases by the jump from a hybrid time to that of the present command. */
+  /** Extends leases by the clock jump from {@code from} to the time of the current command. */
   void extendLeases(long from) {
     if (tables.has(ExpiryIndex.KEYSPACE) || changes.containsKey(ExpiryIndex.KEYSPACE)) {
       LeaseIndex.extend(from, stamp.timestamp(), Command.Advance.MAX_LEASES, this);
@@ -201,13 +201,13 @@ final class Overlay implements WriteView {
     change(keyspace, key, Change.REMOVAL);
   }
 
-  /** Writes a record of a transaction, or removes it if {@code record} is null. */
+  /** Writes a transaction record, or deletes it if {@code record} is null. */
   void transaction(Bytes key, @Nullable Bytes record) {
     transactions.put(key, Optional.ofNullable(record));
     allBytes += key.length() + (record == null ? 0 : record.length()) + CHANGE_BYTES;
   }
 
-  /** Writes a record of a session, or removes it if {@code record} is null. */
+  /** Writes a session record, or deletes it if {@code record} is null. */
   void session(Bytes key, @Nullable Bytes record) {
     sessions.put(key, Optional.ofNullable(record));
     allBytes += key.length() + (record == null ? 0 : record.length()) + CHANGE_BYTES;
@@ -274,7 +274,7 @@ final class Overlay implements WriteView {
 
   private void change(int keyspace, Bytes key, Change change) {
     if (keyspace != ExpiryIndex.KEYSPACE && !isMuted) {
-      tell(keyspace, key, change);
+      recordChange(keyspace, key, change);
     }
     changes.computeIfAbsent(keyspace, number -> new TreeMap<>()).put(key, change);
     long size = (long) key.length() + change.value().length() + CHANGE_BYTES;
@@ -282,15 +282,15 @@ final class Overlay implements WriteView {
     allBytes += size;
   }
 
-  /** A removal of nothing is not told, whatever was looked at before: that differs by replica. */
-  private void tell(int keyspace, Bytes key, Change change) {
+  /** Records a change for watches. Always checks that a deleted entry exists, so replicas agree. */
+  private void recordChange(int keyspace, Bytes key, Change change) {
     ValueHeader header = change.header();
     if (header != null) {
-      told.put(keyspace, key, change.value(), header, previous(keyspace, key));
+      changeLog.put(keyspace, key, change.value(), header, previous(keyspace, key));
     } else if (exists(keyspace, key)) {
-      told.remove(keyspace, key, stamp, previous(keyspace, key));
+      changeLog.remove(keyspace, key, stamp, previous(keyspace, key));
     } else {
-      told.skip();
+      changeLog.skip();
     }
   }
 
@@ -302,10 +302,10 @@ final class Overlay implements WriteView {
         : tables.has(keyspace) && engine.get(tables.of(keyspace), key) != null;
   }
 
-  /** What is damaged can be written over, whoever watches. */
+  /** Returns the previous entry for watches, or null if damaged, so that the write succeeds. */
   private @Nullable StoredEntry previous(int keyspace, Bytes key) {
     try {
-      return told.keepsPrevious() ? find(keyspace, key) : null;
+      return changeLog.keepsPrevious() ? find(keyspace, key) : null;
     } catch (KvException e) {
       if (e.code() == ErrorCode.DAMAGED) {
         return null;
@@ -327,13 +327,13 @@ final class Overlay implements WriteView {
 
   private boolean isExpired(int keyspace, ValueHeader header) {
     if (header.lease() == 0) {
-      return header.isExpiredAt(judgedAt);
+      return header.isExpiredAt(expiryTime);
     }
     StoredEntry lease = stored(ExpiryIndex.KEYSPACE, LeaseIndex.key(keyspace, header.lease()));
-    return HybridLogicalClock.millis(judgedAt) >= LeaseIndex.endMillis(lease);
+    return HybridLogicalClock.millis(expiryTime) >= LeaseIndex.endMillis(lease);
   }
 
-  /** The engine's keys, with those of the changes in their place. */
+  /** A cursor over the engine's keys merged with the pending changes. */
   private final class MergedKeys implements Keys {
     private final int keyspace;
     private final Table table;

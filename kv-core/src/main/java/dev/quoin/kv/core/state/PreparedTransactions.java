@@ -22,23 +22,23 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group does for transactions over several groups. What one is prepared to write, or has
- * read, is held until it is resolved: nobody else writes it, and nobody reads what it will write.
+ * One group's state in two-phase commits. A prepared transaction locks its keys until it is
+ * resolved: other commands cannot write the keys that it read, and cannot read or write the keys
+ * that it will write.
  *
- * <p>Changed by the one thread that applies entries, together with the records of {@link
- * TransactionRecords}. Readers see what is held from before the entry counts as applied until after
- * its effect is there.
+ * <p>Only the applying thread changes this state, together with the {@link TransactionRecords}.
+ * Readers see a lock from before its log entry counts as applied until after the transaction's
+ * effect is in the engine.
  */
 final class PreparedTransactions {
-  /** How many decisions that are over are forgotten in one step. */
-  private static final int FORGOTTEN = 16;
+  /** The maximum number of obsolete abort records that one command deletes. */
+  private static final int MAX_PURGED = 16;
 
   /**
-   * A transaction that is prepared.
+   * A prepared transaction.
    *
-   * @param prepared what prepared it
-   * @param since the hybrid time at which it was
-   * @param footprint what it holds
+   * @param since the hybrid time at which it was prepared
+   * @param footprint the keys that it locks
    */
   record Held(Command.Prepare prepared, long since, ReadWriteSet footprint) {
     Held(Command.Prepare prepared, long since) {
@@ -49,7 +49,7 @@ final class PreparedTransactions {
   private final ConcurrentSkipListMap<TransactionId, Decision> decisions =
       new ConcurrentSkipListMap<>();
 
-  /** Those that are resolved, while their effect is not in the engine yet. */
+  /** Resolved transactions whose effect is not yet in the engine. */
   private final Set<TransactionId> resolved = new HashSet<>();
 
   private volatile List<Held> held = List.of();
@@ -73,9 +73,9 @@ final class PreparedTransactions {
     held = List.copyOf(found);
   }
 
-  // ---- for any thread
+  // Methods for any thread.
 
-  /** Returns whether a read has to wait; the state must have been applied that it wants to see. */
+  /** Returns whether a read must wait. Call this after the state that the read needs is applied. */
   boolean holds(Query query, boolean expires) {
     List<Held> now = held;
     // An entry that a transaction has read must not be seen to expire before the decision.
@@ -100,7 +100,7 @@ final class PreparedTransactions {
     return false;
   }
 
-  /** Returns those that were prepared before a hybrid time, with the groups that decide them. */
+  /** Returns the transactions prepared before a hybrid time, each with its deciding group. */
   Map<TransactionId, Long> preparedBefore(long hybridTime) {
     if (held.isEmpty()) {
       return Map.of();
@@ -114,7 +114,7 @@ final class PreparedTransactions {
     return late;
   }
 
-  /** Returns those that were decided here before a hybrid time, and of which others must hear. */
+  /** Returns the commits decided here before a hybrid time, which other groups must still learn. */
   Map<TransactionId, Decision> decidedBefore(long hybridTime) {
     if (decisions.isEmpty()) {
       return Map.of();
@@ -129,14 +129,14 @@ final class PreparedTransactions {
     return late;
   }
 
-  // ---- for the thread that applies
+  // Methods for the applying thread.
 
   /** Returns whether a command has to wait for a transaction. */
   boolean holds(Command command) {
     return !held.isEmpty() && isHeld(ReadWriteSet.of(command), null);
   }
 
-  /** Returns whether an entry must stay as it is, though it has expired. */
+  /** Returns whether a key is locked, so that its entry must be kept even if it has expired. */
   boolean holds(int keyspace, Bytes key) {
     return held.stream().anyMatch(each -> each.footprint().contains(keyspace, key));
   }
@@ -151,7 +151,7 @@ final class PreparedTransactions {
     return false;
   }
 
-  /** Says that the effect of everything so far is in the engine. */
+  /** Releases the locks of resolved transactions. Called once their effect is in the engine. */
   void written() {
     if (!resolved.isEmpty()) {
       held = held.stream().filter(each -> !resolved.contains(each.prepared().id())).toList();
@@ -160,12 +160,12 @@ final class PreparedTransactions {
   }
 
   /**
-   * Carries out what belongs to a transaction over several groups.
+   * Executes a step of a two-phase commit.
    *
-   * @param now the hybrid time of the entry
+   * @param now the hybrid time of the log entry
    */
   Result execute(Command.TwoPhase command, long now, Overlay overlay) {
-    forgetWhatIsOver(now, overlay);
+    purgeObsoleteAborts(now, overlay);
     if (command instanceof Command.Prepare prepare) {
       return prepare(prepare, now, overlay);
     } else if (command instanceof Command.Decide decide) {
@@ -218,7 +218,7 @@ final class PreparedTransactions {
     Result result = TransactionSteps.runIf(decide.checks(), decide.steps(), overlay, true);
     if (!(result instanceof Result.Transacted done)
         || done.failedCheck() != Result.Transacted.ALL_HOLD) {
-      // The same command may come once more, when others have let go of what they held for it.
+      // Record the abort: a duplicate of this command may arrive after other groups have unlocked.
       put(id, Decision.GIVEN_UP, overlay);
       return result;
     }
@@ -230,7 +230,7 @@ final class PreparedTransactions {
     return new Result.Decided(id, now, new Result.Transacted(decide.failedCheck(), results));
   }
 
-  /** Whoever decides later than this meets the record, as long as he may decide at all. */
+  /** Aborts an undecided transaction. The record stops a late Decide until the id has expired. */
   private Result abort(TransactionId id, long now, Overlay overlay) {
     Decision known = decisions.get(id);
     if (known == null && now <= id.notAfter()) {
@@ -248,11 +248,11 @@ final class PreparedTransactions {
         TransactionRecords.decisionKey(id), TransactionRecords.encode(id, decision));
   }
 
-  /** What was given up need not be known any longer than it could have been decided. */
-  private void forgetWhatIsOver(long now, Overlay overlay) {
+  /** Deletes the abort records of transactions that can no longer commit anyway. */
+  private void purgeObsoleteAborts(long now, Overlay overlay) {
     int forgotten = 0;
     for (Map.Entry<TransactionId, Decision> each : decisions.entrySet()) {
-      if (each.getKey().notAfter() >= now || forgotten == FORGOTTEN) {
+      if (each.getKey().notAfter() >= now || forgotten == MAX_PURGED) {
         return;
       }
       if (each.getValue().time() == 0) {
@@ -263,7 +263,10 @@ final class PreparedTransactions {
     }
   }
 
-  /** Does what was prepared, as of when it was: nothing that it concerns has changed since. */
+  /**
+   * Executes or discards the prepared steps. Expiry is evaluated as of the prepare, and the locks
+   * ensure that the keys have not changed since.
+   */
   private Result resolve(Command.Resolve resolve, Overlay overlay) {
     for (Held each : held) {
       Command.Prepare prepared = each.prepared();
@@ -276,7 +279,7 @@ final class PreparedTransactions {
           Result result =
               TransactionSteps.run(Result.Transacted.ALL_HOLD, prepared.steps(), overlay, true);
           if (result instanceof Result.Refused) {
-            // The entry has no room for it; the next one will.
+            // The steps do not fit in this log entry; a retry in a later one will.
             return new Result.Locked();
           }
         }

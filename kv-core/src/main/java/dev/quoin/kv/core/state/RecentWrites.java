@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which write of a key was the last one, for up to two thousand keys that were written lately: so
- * that whoever writes them again need not read the engine. For one thread.
+ * A cache of the last write of about 2,000 recently written keys, so that writing them again needs
+ * no engine read. Not thread-safe.
  */
 final class RecentWrites {
   private static final int SLOTS = 2_048;
@@ -21,15 +21,15 @@ final class RecentWrites {
    * The last write of a key.
    *
    * @param rank see {@link Cell#rank}
-   * @param weight what it adds to the digest
-   * @param batch the number of the batch with which it went to the engine
+   * @param weight its contribution to the digest
+   * @param batch the number of the engine batch that contains it
    */
   record Last(
       int keyspace, Bytes key, long index, int ordinal, long rank, long weight, long batch) {
-    /** Returns that of a write with this header, which is known to be whole. */
+    /** Returns the record for a cell whose header has been verified. */
     static Last of(Cell cell, ValueHeader header, long weight, long batch) {
       long rank = Cell.rank(header, cell.stored());
-      // A view of the key would keep the whole message alive that it came in.
+      // Copy the key, because a view would keep its whole network message in memory.
       Bytes key = UnsafeBytes.wrap(cell.key().toByteArray());
       return new Last(cell.keyspace(), key, header.index(), header.ordinal(), rank, weight, batch);
     }
@@ -38,9 +38,7 @@ final class RecentWrites {
       return keyspace == otherKeyspace && key.equals(otherKey);
     }
 
-    /**
-     * Is negative if another write is later, and 0 for the same write; see {@link Cell#orNewer}.
-     */
+    /** Compares as {@link Cell#orNewer} does: negative if the other write is newer, 0 if equal. */
     int compareTo(ValueHeader other, Bytes stored) {
       int order = Long.compareUnsigned(index, other.index());
       order = order != 0 ? order : Integer.compareUnsigned(ordinal, other.ordinal());
@@ -50,13 +48,13 @@ final class RecentWrites {
 
   private final @Nullable Last[] slots = new Last[SLOTS];
 
-  /** Tell most other keys apart without a cache miss for their slot. */
+  /** The hash of each slot's key, which rules out most other keys without a CPU cache miss. */
   private final long[] hashes = new long[SLOTS];
 
-  /** Those of the batch that is being made which had to give way: the engine has them not yet. */
+  /** Writes of the current batch that lost their slot and are not yet in the engine. */
   private final Map<Bytes, List<Last>> displaced = new HashMap<>();
 
-  /** Returns the last write of a key, or null if it is not known here. */
+  /** Returns the last write of a key, or null if it is not cached. */
   @Nullable Last find(long hash, int keyspace, Bytes key) {
     Last last = slots[slot(hash)];
     if (hashes[slot(hash)] == hash && last != null && last.isOf(keyspace, key)) {
@@ -73,15 +71,15 @@ final class RecentWrites {
   void put(long hash, Last last) {
     Last before = slots[slot(hash)];
     if (before != null && before.batch == last.batch && !before.isOf(last.keyspace, last.key)) {
-      List<Last> those = displaced.computeIfAbsent(before.key, none -> new ArrayList<>());
-      those.removeIf(each -> each.keyspace == before.keyspace);
-      those.add(before);
+      List<Last> sameKey = displaced.computeIfAbsent(before.key, none -> new ArrayList<>());
+      sameKey.removeIf(each -> each.keyspace == before.keyspace);
+      sameKey.add(before);
     }
     slots[slot(hash)] = last;
     hashes[slot(hash)] = hash;
   }
 
-  /** Says that the engine has the batch. */
+  /** Called after the current batch was written. */
   void written() {
     displaced.clear();
   }
@@ -90,7 +88,7 @@ final class RecentWrites {
     return (int) hash & (SLOTS - 1);
   }
 
-  /** Forgets all, as what was written last may not be in the engine. */
+  /** Clears the cache, when it may no longer match the engine. */
   void clear() {
     Arrays.fill(slots, null);
     displaced.clear();

@@ -41,17 +41,17 @@ final class Tables {
     return session;
   }
 
-  /** Returns the table of transactions that are under way, which is made if there is none. */
+  /** Returns the table of two-phase commit records, creating it if necessary. */
   Table transaction() {
     return engine.table(TRANSACTIONS);
   }
 
-  /** Returns whether there ever was such a transaction. */
+  /** Returns whether the table of two-phase commit records exists. */
   boolean hasTransactions() {
     return engine.tableNames().contains(TRANSACTIONS);
   }
 
-  /** Returns what reads a keyspace, or null if nothing was ever written to it. */
+  /** Returns the reader of a keyspace, or null if the keyspace was never written. */
   @Nullable KeyspaceReader reader(int keyspace) {
     if (!has(keyspace)) {
       return null;
@@ -60,22 +60,22 @@ final class Tables {
     return new KeyspaceReader(table.name(), keyspace, engine, table);
   }
 
-  /** Returns whether an entry was ever written that expires; costs next to nothing. */
+  /** Returns whether the expiry index exists. Does not access the engine. */
   boolean hasExpiring() {
     return data.containsKey(ExpiryIndex.KEYSPACE);
   }
 
-  /** Returns whether something was ever written to a keyspace. */
+  /** Returns whether a keyspace has a table. */
   boolean has(int keyspace) {
     return data.containsKey(keyspace) || engine.tableNames().contains(StoreLayout.table(keyspace));
   }
 
-  /** Takes note that the table of a keyspace was dropped. */
+  /** Removes a dropped keyspace's table from the cache. */
   void forget(int keyspace) {
     data.remove(keyspace);
   }
 
-  /** Returns the table of a keyspace, which is made if there is none. */
+  /** Returns the table of a keyspace, creating it if necessary. */
   Table of(int keyspace) {
     Table known = data.get(keyspace);
     return known != null
@@ -83,7 +83,7 @@ final class Tables {
         : data.computeIfAbsent(keyspace, number -> engine.table(StoreLayout.table(number)));
   }
 
-  /** Reads a page for a backup, as {@link Export#scan}. */
+  /** Reads a page for a backup, as {@link Export#scan} does. */
   Export.Entries export(int keyspace, @Nullable Bytes from, long sinceMillis) {
     return has(keyspace)
         ? EngineExport.scan(engine, of(keyspace), from, sinceMillis)

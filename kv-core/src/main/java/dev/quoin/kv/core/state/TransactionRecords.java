@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a replica keeps transactions that are under way, in the table {@code transaction}: under 1
- * and the transaction when it was prepared, and the command that did so; under 2 and the
- * transaction when it was decided, or 0 if it was given up, and the groups that have to hear of it.
+ * The format of a replica's table {@code transaction}. The key "1, transaction id" holds the time
+ * of the prepare and its command. The key "2, transaction id" holds the commit time (0 if aborted)
+ * and the groups that must learn the outcome.
  */
 final class TransactionRecords {
   private static final byte PREPARED = 1;
@@ -45,7 +45,7 @@ final class TransactionRecords {
     if (key.length() != KEY_BYTES) {
       throw KvException.notApplied(
           ErrorCode.DAMAGED,
-          "record %s of a transaction: its key has %s bytes (expected: %s)"
+          "the key of transaction record %s has %s bytes (expected: %s)"
               .formatted(key, key.length(), KEY_BYTES));
     }
     return key.byteAt(0) == DECIDED;

@@ -1,8 +1,9 @@
 /**
- * The deterministic state machine of a replica: what a log of commands makes of an engine.
+ * The state of a replica in a storage engine. {@link dev.quoin.kv.core.state.KeyspaceStateMachine}
+ * applies the log of a Raft group, and {@link dev.quoin.kv.core.state.LastWriteWinsStore} merges
+ * the writes of an eventual pool.
  *
- * <p>Start at {@link dev.quoin.kv.core.state.KeyspaceStateMachine}. May use {@code core.operation},
- * {@code core.entry}, {@code kv-spi} and {@code kv-api} only.
+ * <p>Depends on kv-spi, kv-api and the other subpackages of {@code core}.
  */
 @NullMarked
 package dev.quoin.kv.core.state;

@@ -69,7 +69,7 @@ class MetaRecordTest {
               () ->
                   StoreLayout.claim(
                       engine, engine.table("meta"), StoreLayout.EMBEDDED, Durability.SYNC))
-          .hasMessageContaining("layout 2 (expected: 1, EMBEDDED)")
+          .hasMessageContaining("layout 2, not 1, EMBEDDED")
           .extracting(MetaRecordTest::codeOf)
           .isEqualTo(ErrorCode.WRONG_ENGINE);
     }

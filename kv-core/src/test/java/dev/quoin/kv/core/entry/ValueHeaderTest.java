@@ -73,7 +73,8 @@ class ValueHeaderTest {
         flipped[bit / 8] ^= (byte) (1 << bit % 8);
         assertThatThrownBy(() -> ValueHeader.read("users", KEY, Bytes.copyOf(flipped)))
             .as("bit %d", bit)
-            .hasMessageStartingWith("keyspace users, key user:1: damaged value: it")
+            .hasMessageMatching(
+                "keyspace users, key user:1: damaged value: (too short|the checksum).*")
             .extracting(ValueHeaderTest::codeOf)
             .isEqualTo(ErrorCode.DAMAGED);
       }

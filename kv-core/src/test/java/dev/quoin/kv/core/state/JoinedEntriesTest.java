@@ -126,17 +126,17 @@ class JoinedEntriesTest {
     try (Counting engine = new Counting(Stores.engine(directory.resolve("e")))) {
       KeyspaceStateMachine machine = KeyspaceStateMachine.open(engine, Durability.BUFFERED);
       List<Submission> register = new ArrayList<>();
-      for (int i = 1; i <= ReplicaSessions.EXPIRED_RECORDS + 10; i++) {
+      for (int i = 1; i <= ReplicaSessions.MAX_EXPIRED_RECORDS + 10; i++) {
         register.add(Submission.of(new Command.RegisterSession(i)));
       }
       machine.apply(List.of(new LogEntry(1, HybridLogicalClock.at(5), register)));
-      assertThat(machine.sessions()).isEqualTo(ReplicaSessions.EXPIRED_RECORDS + 10);
+      assertThat(machine.sessions()).isEqualTo(ReplicaSessions.MAX_EXPIRED_RECORDS + 10);
       assertThat(machine.hasSessionsIdleSince(HybridLogicalClock.at(5))).isFalse();
       long later = HybridLogicalClock.at(6);
       assertThat(machine.hasSessionsIdleSince(later)).isTrue();
       List<Submission> expire = List.of(Submission.of(new Command.ExpireSessions(later)));
       assertThat(machine.apply(List.of(new LogEntry(2, later, expire))).get(0))
-          .containsExactly(new Result.Deleted(ReplicaSessions.EXPIRED_RECORDS, true));
+          .containsExactly(new Result.Deleted(ReplicaSessions.MAX_EXPIRED_RECORDS, true));
       assertThat(machine.apply(List.of(new LogEntry(3, later, expire))).get(0))
           .containsExactly(new Result.Deleted(10, false));
       assertThat(machine.sessions()).isZero();

@@ -320,7 +320,7 @@ class KeyspaceStateMachineTest {
     assertThatThrownBy(() -> apply(put(A, "2"))).hasMessage("the disk is gone");
     broken[0] = false;
     assertThatThrownBy(() -> apply(put(A, "3")))
-        .hasMessageContaining("open the engine anew")
+        .hasMessageContaining("reopen the engine")
         .hasRootCauseMessage("the disk is gone");
     assertThat(value(A)).isEqualTo("1");
     assertThat(machine.appliedIndex()).isEqualTo(1);

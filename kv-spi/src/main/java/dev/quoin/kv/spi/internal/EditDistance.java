@@ -14,14 +14,14 @@ public final class EditDistance {
           continue;
         }
         int replaced = from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1;
-        int least = Math.min(edits[i - 1][j], edits[i][j - 1]) + 1;
-        least = Math.min(least, edits[i - 1][j - 1] + replaced);
+        int best = Math.min(edits[i - 1][j], edits[i][j - 1]) + 1;
+        best = Math.min(best, edits[i - 1][j - 1] + replaced);
         boolean swapped =
             i > 1
                 && j > 1
                 && from.charAt(i - 1) == to.charAt(j - 2)
                 && from.charAt(i - 2) == to.charAt(j - 1);
-        edits[i][j] = swapped ? Math.min(least, edits[i - 2][j - 2] + 1) : least;
+        edits[i][j] = swapped ? Math.min(best, edits[i - 2][j - 2] + 1) : best;
       }
     }
     return edits[from.length()][to.length()];

@@ -7,20 +7,25 @@ import dev.quoin.kv.spi.routing.Names;
 import java.time.Duration;
 
 /**
- * What every store refuses before it does anything, near or far, in the same words: names, empty
- * keys and times that make no sense, and what a keyspace's own limits do not let in.
+ * Validates the names, keys, values and timeouts of calls. Clients and stores share these checks,
+ * so that an invalid argument fails with the same message everywhere.
  */
 public final class Arguments {
-  private static final Duration LONGEST = Duration.ofDays(36_500);
+  private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
   private Arguments() {}
 
-  /** Throws INVALID_ARGUMENT if no keyspace can have this name. */
+  /** Throws INVALID_ARGUMENT unless {@code name} is a valid keyspace name. */
   public static void checkKeyspace(String name) {
     checkName("keyspace", name);
   }
 
-  /** Throws INVALID_ARGUMENT if nothing can have this name: those of nodes and pools are alike. */
+  /**
+   * Throws INVALID_ARGUMENT unless {@code name} is valid. Keyspaces, nodes and pools share one
+   * syntax.
+   *
+   * @param what the kind of name, such as "node", for the message
+   */
   public static void checkName(String what, String name) {
     Names.check(what, name);
   }
@@ -33,7 +38,7 @@ public final class Arguments {
     }
   }
 
-  /** Throws INVALID_ARGUMENT if a key is empty, TOO_LARGE if its keyspace does not take it. */
+  /** Throws INVALID_ARGUMENT if a key is empty, or TOO_LARGE if it exceeds {@code limitBytes}. */
   public static void checkKey(String keyspace, Bytes key, int limitBytes) {
     checkKey(keyspace, key);
     int length = key.length();
@@ -45,7 +50,7 @@ public final class Arguments {
     }
   }
 
-  /** Throws TOO_LARGE if a keyspace does not take a value. */
+  /** Throws TOO_LARGE if a value exceeds {@code limitBytes}. */
   public static void checkValue(String keyspace, Bytes key, Bytes value, int limitBytes) {
     if (value.length() > limitBytes) {
       throw KvException.notApplied(
@@ -55,7 +60,7 @@ public final class Arguments {
     }
   }
 
-  /** Throws INVALID_ARGUMENT if a call can not take this time, which is positive. */
+  /** Throws INVALID_ARGUMENT unless the timeout is positive. */
   public static void checkTimeout(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw KvException.notApplied(
@@ -63,8 +68,8 @@ public final class Arguments {
     }
   }
 
-  /** Returns a time in nanoseconds, cut to a century so that sums with it do not overflow. */
+  /** Converts a duration to nanoseconds, capped at 100 years so that deadlines do not overflow. */
   public static long nanos(Duration duration) {
-    return (duration.compareTo(LONGEST) < 0 ? duration : LONGEST).toNanos();
+    return (duration.compareTo(MAX_DURATION) < 0 ? duration : MAX_DURATION).toNanos();
   }
 }

@@ -6,37 +6,37 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Version;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for a {@link Request.Transact} to do what it is for. Immutable. */
+/** A precondition of a {@link Request.Transact}. Immutable. */
 public sealed interface Check {
   /** Returns the name of the keyspace. */
   String keyspace();
 
   /**
-   * An entry must be as it was.
+   * Requires that an entry has a given version, or is absent.
    *
    * @param keyspace the name of the keyspace
    * @param key the key
-   * @param version the version it must have, or null if there must be no entry
+   * @param version the expected version, or null if the entry must be absent
    */
   record Unchanged(String keyspace, Bytes key, @Nullable Version version) implements Check {}
 
   /**
-   * The entries of a range must be as they were: so many, with this {@link #digest} together.
+   * Requires that no entry of a range was added, changed or deleted since the range was read.
    *
    * @param keyspace the name of the keyspace
    * @param range the range
-   * @param count how many entries it must have
-   * @param digest the sum of their digests
+   * @param count the expected number of entries
+   * @param digest the expected sum of their {@linkplain Check#digest(Entry) digests}
    */
   record RangeUnchanged(String keyspace, KeyRange range, long count, long digest)
       implements Check {}
 
-  /** Returns the digest of one state of an entry, by its key and version. */
+  /** Returns the digest of an entry's key and version. */
   static long digest(Entry entry) {
     return digest(entry.key(), entry.version());
   }
 
-  /** Returns the digest of one state of an entry. Part of the protocol: it never changes. */
+  /** Returns the digest of a key and version. The function is part of the protocol and is fixed. */
   static long digest(Bytes key, Version version) {
     long hash = 0xCBF29CE484222325L;
     for (int i = 0; i < key.length(); i++) {

@@ -11,15 +11,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a cluster is doing, put together from what its catalog says there should be and what each
- * node says of its replicas.
+ * The health of a cluster: the catalog's shard map combined with each node's report on its
+ * replicas.
  *
- * @param map what there should be
- * @param silent the nodes that did not answer
- * @param groups the groups by their number; 0 is the catalog's
+ * @param map the intended placement of replicas
+ * @param silent the names of the nodes that did not respond
+ * @param groups the groups by number; group 0 is the catalog
  */
 public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> groups) {
-  /** How many copies there should be. */
+  /** The intended number of replicas of each group. */
   public static final int COPIES = 3;
 
   /** The prefix of the facts in which a node describes a problem, one sentence each. */
@@ -34,13 +34,13 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   public static final String MOVE_FACT = "move_";
 
   /**
-   * One group.
+   * The status of one replication group.
    *
-   * @param number its number
+   * @param number the number of the group
    * @param pool the name of its pool
    * @param members the nodes that should have a replica
-   * @param leader who leads it, or null if nobody seems to
-   * @param replicas how those replicas are that there are, by node
+   * @param leader the name of the leader, or null if no replica knows one
+   * @param replicas the status of each reported replica, by node name
    */
   public record Group(
       long number,
@@ -48,12 +48,12 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
       List<String> members,
       @Nullable String leader,
       Map<String, ReplicaStatus> replicas) {
-    /** Returns the latest term that a replica is in. */
+    /** Returns the highest term of any replica. */
     public int term() {
       return replicas.values().stream().mapToInt(ReplicaStatus::term).max().orElse(0);
     }
 
-    /** Returns the last entry that a replica knows to be committed. */
+    /** Returns the highest commit index of any replica. */
     public long commitIndex() {
       return replicas.values().stream().mapToLong(ReplicaStatus::commitIndex).max().orElse(0);
     }
@@ -65,9 +65,10 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
   }
 
   /**
-   * Puts it together.
+   * Combines a shard map with the reports of the nodes.
    *
-   * @param answers what each node says of its replicas; empty for one that does not answer
+   * @param answers the replicas that each node reported, by node name; empty for a node that did
+   *     not respond
    */
   public static ClusterStatus of(ShardMap map, Map<String, Optional<List<ReplicaStatus>>> answers) {
     List<String> silent = new ArrayList<>();
@@ -84,54 +85,56 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
               () -> silent.add(node));
         });
     Map<Long, Group> groups = new TreeMap<>();
-    // The catalog's group is in no pool, and every node it is on says so.
+    // The catalog's group is not in the shard map, so its members are taken from the reports.
     replicas.forEach(
-        (number, its) -> {
-          String pool = its.values().iterator().next().pool();
-          groups.put(number, new Group(number, pool, List.copyOf(its.keySet()), leader(its), its));
+        (number, reported) -> {
+          String pool = reported.values().iterator().next().pool();
+          groups.put(
+              number,
+              new Group(number, pool, List.copyOf(reported.keySet()), leader(reported), reported));
         });
     for (ShardMap.Pool pool : map.pools().values()) {
       for (ShardMap.Shard shard : pool.shards()) {
-        Map<String, ReplicaStatus> its = replicas.getOrDefault(shard.group(), Map.of());
+        Map<String, ReplicaStatus> reported = replicas.getOrDefault(shard.group(), Map.of());
         groups.put(
             shard.group(),
-            new Group(shard.group(), pool.name(), shard.replicas(), leader(its), its));
+            new Group(shard.group(), pool.name(), shard.replicas(), leader(reported), reported));
       }
     }
     return new ClusterStatus(map, silent, groups);
   }
 
-  /** Of two replicas the one in the later term knows better. */
+  /** Returns the leader according to the replica with the highest term that knows one. */
   private static @Nullable String leader(Map<String, ReplicaStatus> replicas) {
     String leader = null;
     int term = -1;
     for (Map.Entry<String, ReplicaStatus> each : replicas.entrySet()) {
       ReplicaStatus replica = each.getValue();
-      String its = replica.role() == Role.LEADER ? each.getKey() : replica.leader();
-      if (its != null && replica.term() > term) {
-        leader = its;
+      String named = replica.role() == Role.LEADER ? each.getKey() : replica.leader();
+      if (named != null && replica.term() > term) {
+        leader = named;
         term = replica.term();
       }
     }
     return leader;
   }
 
-  /** Returns whether all of it can be read and written, and every node is there. */
+  /** Returns whether every node responded, the cluster has a pool, and every group has a leader. */
   public boolean isReady() {
     return silent.isEmpty()
         && !map.pools().isEmpty()
         && groups.values().stream().allMatch(group -> group.leader() != null);
   }
 
-  /** Returns what somebody should look at, a sentence each. */
+  /** Returns one sentence for each problem that needs an operator's attention. */
   public List<String> alarms() {
     List<String> alarms = new ArrayList<>();
     silent.forEach(node -> alarms.add("node " + node + " does not answer"));
     count(alarms, "has no leader", "have no leader", group -> group.leader() == null);
     count(
         alarms,
-        "lacks a replica that a node should have",
-        "lack a replica that a node should have",
+        "is missing a replica",
+        "are missing a replica",
         group ->
             group.members().stream()
                 .anyMatch(node -> !group.replicas().containsKey(node) && !silent.contains(node)));
@@ -143,10 +146,12 @@ public record ClusterStatus(ShardMap map, List<String> silent, Map<Long, Group> 
     return alarms;
   }
 
-  private void count(List<String> alarms, String one, String many, Predicate<Group> wrong) {
-    long count = groups.values().stream().filter(wrong).count();
+  private void count(
+      List<String> alarms, String singular, String plural, Predicate<Group> hasProblem) {
+    long count = groups.values().stream().filter(hasProblem).count();
     if (count > 0) {
-      alarms.add("%s of %s groups %s".formatted(count, groups.size(), count == 1 ? one : many));
+      alarms.add(
+          "%s of %s groups %s".formatted(count, groups.size(), count == 1 ? singular : plural));
     }
   }
 }

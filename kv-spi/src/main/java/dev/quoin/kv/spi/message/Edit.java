@@ -10,24 +10,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Request.Update} does to an entry. Immutable. */
+/** A read-modify-write operation that {@link Request.Update} applies to an entry. Immutable. */
 public sealed interface Edit {
   /**
-   * Adds to a number that is there as decimal text, or to 0; the expiry stays.
+   * Adds to a value that is a decimal integer, and keeps the expiry. A missing entry counts as 0.
    *
-   * @param delta what is added
+   * @param delta the amount to add, which may be negative
    */
   record Increment(long delta) implements Edit {
-    /** The longest decimal text of 64 bits. */
+    /** The length of the longest {@code long} in decimal, including the sign. */
     private static final int MAX_DIGITS = 20;
 
     /**
-     * Returns what the entry becomes.
+     * Returns the sum of the current value and the delta.
      *
-     * @param key the key, for messages
-     * @param value what is there, or null
-     * @throws KvException CONDITION_FAILED if that is no number; TOO_LARGE if the sum has more than
-     *     64 bits
+     * @param key the key, for error messages
+     * @param value the current value, or null if the entry is absent
+     * @throws KvException CONDITION_FAILED if the value is not a 64-bit decimal integer; TOO_LARGE
+     *     if the sum overflows
      */
     public long addTo(Bytes key, @Nullable Bytes value) {
       Long number = value == null ? Long.valueOf(0) : number(value);
@@ -46,7 +46,7 @@ public sealed interface Edit {
       return sum;
     }
 
-    /** One number has one form: without a plus sign, leading zeros or blanks. */
+    /** Parses a canonical number (no plus sign, leading zeros or spaces), or returns null. */
     private static @Nullable Long number(Bytes value) {
       if (value.isEmpty() || value.length() > MAX_DIGITS) {
         return null;
@@ -62,25 +62,25 @@ public sealed interface Edit {
   }
 
   /**
-   * Adds bytes to the end of the value; the expiry stays.
+   * Appends bytes to the value, and keeps the expiry. A missing entry counts as empty.
    *
-   * @param suffix the bytes
+   * @param suffix the bytes to append
    */
   record Append(Bytes suffix) implements Edit {
-    /** Refuses null where it arises. */
+    /** Rejects a null suffix. */
     public Append {
       Objects.requireNonNull(suffix, "suffix");
     }
   }
 
   /**
-   * Changes when the entry expires, if there is one.
+   * Changes the expiry of an entry. Has no effect if the entry is absent.
    *
-   * @param expiry when it does from now on
-   * @param when under which condition
+   * @param expiry the new expiry
+   * @param when the condition on the current expiry
    */
   record Expire(Expiry expiry, When when) implements Edit {
-    /** Refuses null where it arises. */
+    /** Rejects null arguments. */
     public Expire {
       Objects.requireNonNull(expiry, "expiry");
       Objects.requireNonNull(when, "when");
@@ -88,27 +88,28 @@ public sealed interface Edit {
   }
 
   /**
-   * Acts on a lease in the keyspace and shard of the key. An entry that a lease owns is absent once
-   * the lease is over, so one write renews any number of entries. Allowed only as a part of {@link
-   * Request.Transact}; the result is the number of {@link Response.Updated}.
+   * Operates on a lease in the keyspace and shard of the key. An entry that a lease owns is absent
+   * once the lease has ended, so one write renews any number of entries. Allowed only as a part of
+   * {@link Request.Transact}. The result is in {@link Response.Updated#number}.
    *
-   * @param id the lease: a positive number that its client draws at random
+   * @param action the operation
+   * @param id the lease's id: a positive number that the client chooses at random
    * @param millis how long the lease lasts from now; 0 ends it
    */
   record Lease(Action action, long id, long millis) implements Edit {
-    /** About 35 years, so that no sum of times overflows. */
+    /** About 35 years, so that adding it to a time cannot overflow. */
     private static final long MAX_MILLIS = 1L << 40;
 
-    /** What is done. */
+    /** The operations on a lease. */
     public enum Action {
       /**
-       * Makes the lease the owner of the entry, and starts or renews it. Returns a number that
-       * tells this shard's record of the lease from others; or 0, with the entry removed, if it is
-       * over.
+       * Makes the lease the owner of the entry, and starts or renews the lease. Returns a nonzero
+       * number that identifies this shard's record of the lease. If the lease has ended, deletes
+       * the entry and returns 0.
        */
       ATTACH(0),
       /**
-       * Renews or ends the lease. Returns the number as for {@link #ATTACH}, or 0 if it was over.
+       * Renews or ends the lease. Returns as {@link #ATTACH} does, or 0 if it had already ended.
        */
       RENEW(1),
       /** Removes the entry if the lease owns it. Returns 1 if it did, and otherwise 0. */
@@ -125,19 +126,19 @@ public sealed interface Edit {
         this.number = number;
       }
 
-      /** Returns the number that stands for it in protocols and logs. */
+      /** Returns the number that represents this action in protocols and in the replication log. */
       public int number() {
         return number;
       }
 
-      /** Returns the action of a number, or throws an IllegalArgumentException. */
+      /** Returns the action with the given number, or throws an IllegalArgumentException. */
       public static Action of(int number) {
         for (Action action : values()) {
           if (action.number == number) {
             return action;
           }
         }
-        throw new IllegalArgumentException("action on a lease: " + number + " (expected: 0 to 3)");
+        throw new IllegalArgumentException("lease action: " + number + " (expected: 0 to 3)");
       }
     }
 
@@ -151,23 +152,23 @@ public sealed interface Edit {
       }
     }
 
-    /** Returns whether this starts something, as opposed to continuing or ending it. */
+    /** Returns whether the action may create state: true for ATTACH and TOKEN. */
     public boolean starts() {
       return action == Action.ATTACH || action == Action.TOKEN;
     }
   }
 
-  /** What must hold for the expiry that an entry has. The order is stable. */
+  /** The condition under which {@link Expire} changes an expiry. The ordinals are stable. */
   enum When {
-    /** Nothing. */
+    /** Unconditionally. */
     ALWAYS,
-    /** It stays. */
+    /** Only if the entry has no expiry. */
     IF_NONE,
-    /** It expires. */
+    /** Only if the entry has an expiry. */
     IF_ANY,
-    /** It expires earlier than it is to. */
+    /** Only if the entry has an expiry, and the new expiry is later or is "never". */
     IF_LATER,
-    /** It expires later than it is to, or stays. */
+    /** Only if the new expiry is earlier than the current one; no expiry counts as latest. */
     IF_EARLIER
   }
 

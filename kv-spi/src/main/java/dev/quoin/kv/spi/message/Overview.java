@@ -6,14 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a whole cluster is doing, or a node that is its own store: for people, and for programs that
- * look after it. Immutable.
+ * The state and recent traffic of a cluster or a standalone node, for operators and monitoring
+ * tools. Immutable.
  *
- * @param node the name of the node that tells
- * @param status the groups and their replicas; of a store of its own there are none
- * @param nodes the nodes by their names, in order
- * @param traffic what all nodes were asked together in the last minutes, the oldest first
- * @param slowest the calls of the last minutes that took longest, the longest first
+ * @param node the name of the node that produced this overview
+ * @param status the groups and their replicas; a standalone node has none
+ * @param nodes the nodes, sorted by name
+ * @param traffic the combined traffic of all nodes in the last few minutes, oldest first
+ * @param slowest the slowest calls of the last few minutes, slowest first
  */
 public record Overview(
     String node,
@@ -21,31 +21,31 @@ public record Overview(
     List<Node> nodes,
     List<Traffic> traffic,
     List<SlowCall> slowest) {
-  /** Keeps copies. */
+  /** Copies the lists. */
   public Overview {
     nodes = List.copyOf(nodes);
     traffic = List.copyOf(traffic);
     slowest = List.copyOf(slowest);
   }
 
-  /** What the cluster does with a node. */
+  /** The membership state of a node. */
   public enum NodeState {
-    /** It waits for being admitted. */
+    /** The node is waiting to be added to the cluster. */
     JOINING,
-    /** It holds replicas. */
+    /** The node is a full member and holds replicas. */
     UP,
-    /** Its replicas go elsewhere. */
+    /** The node's replicas are being moved to other nodes. */
     DRAINING
   }
 
   /**
-   * One node.
+   * The state of one node.
    *
-   * @param name its name
-   * @param state what the cluster does with it
-   * @param failure why it does not answer, or an empty text if it does
-   * @param facts what it says of itself, as {@link Response.Described}; none if it does not answer
-   * @param traffic what it was asked lately, or null if that is not known
+   * @param name the name of the node
+   * @param state its membership state
+   * @param failure why the node did not respond, or empty if it did
+   * @param facts the node's facts, as in {@link Response.Described}; empty if it did not respond
+   * @param traffic its recent traffic, or null if unknown
    */
   public record Node(
       String name,
@@ -55,15 +55,16 @@ public record Overview(
       @Nullable Traffic traffic) {}
 
   /**
-   * What was asked in a few seconds. Of the requests of clients for entries alone; several that
-   * came together count each for itself, and took as long as all of them.
+   * Request rates and latencies over an interval of a few seconds. Only client requests that access
+   * entries are counted. Requests that arrived in one {@link Request.Many} are counted
+   * individually, each with the latency of the whole.
    *
-   * @param atMillis when these seconds ended, since 1970
-   * @param reads how many were reads, a second
-   * @param writes how many were writes, a second
-   * @param failures how many failed or were turned away, a second
-   * @param medianNanos the time that half of them stayed below; 0 if there was none
-   * @param p99Nanos the time that 99 of 100 stayed below; 0 if there was none
+   * @param atMillis the end of the interval, in milliseconds since 1970
+   * @param reads reads per second
+   * @param writes writes per second
+   * @param failures failed or rejected requests per second
+   * @param medianNanos the median latency, or 0 if there were no requests
+   * @param p99Nanos the 99th percentile of latency, or 0 if there were no requests
    */
   public record Traffic(
       long atMillis,
@@ -74,15 +75,15 @@ public record Overview(
       long p99Nanos) {}
 
   /**
-   * A call that took long. There is never a value in it.
+   * A slow call. Never contains a value.
    *
-   * @param atMillis when it ended, since 1970
-   * @param nanos how long it took, from its arrival to its last answer
-   * @param node the node that was asked
-   * @param wire what the caller spoke, or an empty text if that is not known
-   * @param verb the kind of the request, as metrics have it
-   * @param keyspace the keyspace, or an empty text if it was for none
-   * @param key the beginning of its key, or null if it had none, or is not for whom this is told
+   * @param atMillis when the call ended, in milliseconds since 1970
+   * @param nanos the time from the arrival of the request to its last response
+   * @param node the node that received the call
+   * @param wire the protocol that the client used, or empty if unknown
+   * @param verb the type of the request, as named in metrics
+   * @param keyspace the keyspace, or empty if the call had none
+   * @param key a prefix of the key; null if the call had no key or the viewer may not read it
    * @param outcome {@code ok}, or an error code in lower case
    */
   public record SlowCall(
@@ -94,12 +95,12 @@ public record Overview(
       String keyspace,
       @Nullable Bytes key,
       String outcome) {
-    /** Returns the same as a call of another node. */
+    /** Returns a copy with the given node name. */
     public SlowCall at(String other) {
       return new SlowCall(atMillis, nanos, other, wire, verb, keyspace, key, outcome);
     }
 
-    /** Returns the same without its key. */
+    /** Returns a copy without the key. */
     public SlowCall withoutKey() {
       return new SlowCall(atMillis, nanos, node, wire, verb, keyspace, null, outcome);
     }

@@ -3,19 +3,19 @@ package dev.quoin.kv.spi.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one replica of a group is doing, as its node sees it.
+ * The status of one replica, as reported by its node.
  *
- * @param group the number of the group; 0 is the catalog's
- * @param pool the name of its pool
- * @param role what it is in its group
- * @param leader the name of the node that leads the group, or null if none is known
- * @param term the term it is in
- * @param lastIndex the last entry of its log
- * @param commitIndex the last entry it knows to be committed
- * @param appliedIndex the last entry that was applied
- * @param snapshotIndex up to where consensus has no need of the log
- * @param dataBytes what its engine takes on disk
- * @param catchingUp whether it takes over the state of another replica at the moment
+ * @param group the number of the group; group 0 is the catalog
+ * @param pool the name of the group's pool
+ * @param role the replica's role in the group
+ * @param leader the name of the group's leader, or null if unknown
+ * @param term the replica's current term
+ * @param lastIndex the index of the last entry in its log
+ * @param commitIndex the index of the last entry that it knows to be committed
+ * @param appliedIndex the index of the last entry that it has applied
+ * @param snapshotIndex the index up to which Raft no longer needs the log
+ * @param dataBytes the size of its engine on disk
+ * @param catchingUp whether it is installing a snapshot from another replica
  */
 public record ReplicaStatus(
     long group,
@@ -29,15 +29,15 @@ public record ReplicaStatus(
     long snapshotIndex,
     long dataBytes,
     boolean catchingUp) {
-  /** What a replica is in its group. The order is stable. */
+  /** The role of a replica in its group. The ordinals are stable. */
   public enum Role {
-    /** It leads. */
+    /** The leader of the group. */
     LEADER,
-    /** It follows, and votes. */
+    /** A follower that votes. */
     FOLLOWER,
-    /** It asks to lead. */
+    /** A replica that is running for election. */
     CANDIDATE,
-    /** It follows without a vote. */
+    /** A follower that does not vote. */
     LEARNER
   }
 }

@@ -13,72 +13,75 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks of a node. Immutable. Keyspaces go by their name. A put if absent and a
- * compare-and-set are puts with a condition.
+ * A request from a client to a node. Immutable. Keyspaces are identified by name. Put-if-absent and
+ * compare-and-set are a {@link Put} with a condition.
  *
- * <p>Each says which {@link Response} answers it. Any request may be answered by a failure instead,
- * which transports carry as a {@link dev.quoin.kv.KvException}.
+ * <p>Each request type documents its {@link Response}. Any request may fail instead; transports
+ * deliver the failure as a {@link dev.quoin.kv.KvException}.
  */
 public sealed interface Request {
-  /** Returns whether carrying it out may change something. */
+  /** Returns whether executing this request may change state. */
   default boolean isWrite() {
     return false;
   }
 
-  /** Returns whether doing it twice comes to the same as doing it once, without a session too. */
+  /** Returns whether this request is idempotent, and so is safe to retry without a session. */
   default boolean isRepeatable() {
     return !isWrite();
   }
 
-  /** Returns whether it makes the keyspace that it is for, where there is none yet. */
+  /** Returns whether this request creates its keyspace if the keyspace does not exist. */
   default boolean makesKeyspace() {
     return false;
   }
 
-  /** Returns the name of the keyspace whose entries this is for, or null if it is for none. */
+  /** Returns the keyspace whose entries this request accesses, or null if it accesses none. */
   default @Nullable String keyspace() {
     return null;
   }
 
   /**
-   * Returns the key that this is for, or the first one of a batch, whose keys have one route; null
-   * if it is for several, for a range, or for none.
+   * Returns the key of this request. For a batch, whose keys share one route, that is the first
+   * key. Returns null for a read of several keys, a range request, or a request without a key.
    */
   default @Nullable Bytes key() {
     return null;
   }
 
-  /** Returns the range of keys that this is for, or null if it is for none. */
+  /** Returns the key range of this request, or null if it has none. */
   default @Nullable KeyRange range() {
     return null;
   }
 
-  /** Returns the consistency a read asks for; null for the keyspace's own, or if it has none. */
+  /** Returns the consistency that a read asks for; null for the keyspace's default or no read. */
   default @Nullable Consistency consistency() {
     return null;
   }
 
-  /** Returns whether nodes of the first release do not know it; wires then refuse it to them. */
+  /**
+   * Returns whether the node must support expiry, increment and append. A transport must not send
+   * such a request to a node of the first release, which lacks them.
+   */
   default boolean needsUpdates() {
     return Feature.UPDATES.isNeededBy(this);
   }
 
-  /** Returns whether nodes before the release with transactions do not know it. */
+  /** Returns whether the node must support transactions. */
   default boolean needsTransactions() {
     return Feature.TRANSACTIONS.isNeededBy(this);
   }
 
-  /** Returns whether nodes before the release with eventual pools do not know it. */
+  /** Returns whether the node must support eventual pools. */
   default boolean needsEventualPools() {
     return Feature.EVENTUAL_POOLS.isNeededBy(this);
   }
 
-  /** Returns whether nodes before the release with {@link Edit.Lease} do not know it. */
+  /** Returns whether the node must support {@link Edit.Lease}. */
   default boolean needsLeases() {
     return Feature.LEASES.isNeededBy(this);
   }
 
-  /** Returns how many bytes its keys and values have. */
+  /** Returns the total size of this request's keys and values, in bytes. */
   default long bytes() {
     KeyRange range = range();
     return range == null ? length(key()) : length(range.from()) + length(range.to());
@@ -88,7 +91,7 @@ public sealed interface Request {
     return bytes == null ? 0 : bytes.length();
   }
 
-  /** What may change something. */
+  /** A request that may change state. */
   sealed interface Write extends Request {
     @Override
     default boolean isWrite() {
@@ -96,20 +99,20 @@ public sealed interface Request {
     }
   }
 
-  /** Asks whether somebody is there; answered by {@link Response.Done}. */
+  /** Checks that the node is reachable. The response is {@link Response.Done}. */
   record Ping() implements Request {}
 
-  /** Asks what the node says of itself; answered by {@link Response.Described}. */
+  /** Reads the node's facts, such as its version. The response is {@link Response.Described}. */
   record Describe() implements Request {}
 
-  /** Asks for the names of the keyspaces; answered by {@link Response.Names}. */
+  /** Lists the names of the keyspaces. The response is {@link Response.Names}. */
   record ListKeyspaces() implements Request {}
 
   /**
-   * Registers a session, under a number its client drew at random; doing so again changes nothing.
-   * Answered by {@link Response.Done}, when the session has survived what writes survive.
+   * Registers a session. Idempotent. The response is {@link Response.Done}, sent once the session
+   * is as durable as a write.
    *
-   * @param session the number, not 0
+   * @param session the session's number, which the client chooses at random; not 0
    */
   record OpenSession(long session) implements Write {
     @Override
@@ -119,11 +122,11 @@ public sealed interface Request {
   }
 
   /**
-   * Reads one entry; answered by {@link Response.Found}.
+   * Reads one entry. The response is {@link Response.Found}.
    *
    * @param keyspace the name of the keyspace
    * @param key the key
-   * @param options how to read
+   * @param options the read options
    */
   record Get(String keyspace, Bytes key, ReadOptions options) implements Request {
     @Override
@@ -133,15 +136,15 @@ public sealed interface Request {
   }
 
   /**
-   * Reads several entries; answered by {@link Response.Entries} with those that have a value, in
-   * the order of the keys.
+   * Reads several entries. The response is {@link Response.Entries} with the entries that exist, in
+   * the order of {@code keys}.
    *
    * @param keyspace the name of the keyspace
    * @param keys the keys
-   * @param options how to read
+   * @param options the read options
    */
   record GetAll(String keyspace, List<Bytes> keys, ReadOptions options) implements Request {
-    /** Keeps a copy of the keys. */
+    /** Copies the keys. */
     public GetAll {
       keys = List.copyOf(keys);
     }
@@ -158,13 +161,13 @@ public sealed interface Request {
   }
 
   /**
-   * Writes a value if its condition holds; answered by {@link Response.Written}, or by {@link
+   * Writes a value if the condition holds. The response is {@link Response.Written} or {@link
    * Response.ConditionFailed}.
    *
    * @param keyspace the name of the keyspace
    * @param key the key
    * @param value the value
-   * @param options the condition
+   * @param options the condition, expiry and acknowledgement
    */
   record Put(String keyspace, Bytes key, Bytes value, PutOptions options) implements Write {
     @Override
@@ -179,11 +182,11 @@ public sealed interface Request {
   }
 
   /**
-   * Asks when an entry expires; answered by {@link Response.Lifetime}.
+   * Reads the expiry of an entry. The response is {@link Response.Lifetime}.
    *
    * @param keyspace the name of the keyspace
    * @param key the key
-   * @param options how to read
+   * @param options the read options
    */
   record GetExpiry(String keyspace, Bytes key, ReadOptions options) implements Request {
     @Override
@@ -193,14 +196,14 @@ public sealed interface Request {
   }
 
   /**
-   * Changes an entry from what it is; answered by {@link Response.Updated}.
+   * Applies an edit to an entry atomically. The response is {@link Response.Updated}.
    *
    * @param keyspace the name of the keyspace
    * @param key the key
-   * @param edit what is done to it
+   * @param edit the edit to apply
    */
   record Update(String keyspace, Bytes key, Edit edit) implements Write {
-    /** What only changes what is there makes none. */
+    /** Returns false for edits that only change an existing entry or lease. */
     @Override
     public boolean makesKeyspace() {
       return edit instanceof Edit.Lease lease ? lease.starts() : !(edit instanceof Edit.Expire);
@@ -214,18 +217,18 @@ public sealed interface Request {
   }
 
   /**
-   * Removes an entry if its condition holds; answered by {@link Response.Counted} with 1 or 0, or
-   * by {@link Response.ConditionFailed}.
+   * Deletes an entry if the condition holds. The response is {@link Response.Counted} with 1 or 0,
+   * or {@link Response.ConditionFailed}.
    *
    * @param keyspace the name of the keyspace
    * @param key the key
-   * @param options the condition
+   * @param options the condition and acknowledgement
    */
   record Delete(String keyspace, Bytes key, DeleteOptions options) implements Write {}
 
   /**
-   * Removes the first entries of a range, in one atomic step; answered by {@link Response.Removed},
-   * which says whether there are more.
+   * Deletes the first entries of a range atomically. The response is {@link Response.Removed},
+   * which says whether more remain.
    *
    * @param keyspace the name of the keyspace
    * @param range the range
@@ -233,7 +236,7 @@ public sealed interface Request {
   record DeleteRange(String keyspace, KeyRange range) implements Write {}
 
   /**
-   * Writes and removes several entries together; answered by {@link Response.Written}.
+   * Writes and deletes several entries atomically. The response is {@link Response.Written}.
    *
    * @param keyspace the name of the keyspace
    * @param batch the writes
@@ -261,18 +264,18 @@ public sealed interface Request {
   }
 
   /**
-   * Reads a range in order; answered by a stream of {@link Response.Page}s, of which the last says
-   * whether there is more.
+   * Reads a range in key order. The response is a stream of {@link Response.Page}s; the last one
+   * says whether more entries remain.
    *
    * @param keyspace the name of the keyspace
-   * @param scan what to read, in pages of what size
-   * @param pages how many pages at most: 1 for one page, or {@link #ALL_PAGES}
+   * @param scan the range, direction, limit and page size
+   * @param pages the maximum number of pages, such as 1 or {@link #ALL_PAGES}
    */
   record Scan(String keyspace, dev.quoin.kv.Scan scan, int pages) implements Request {
-    /** As many pages as there are. */
+    /** Requests all pages of the scan. */
     public static final int ALL_PAGES = Integer.MAX_VALUE;
 
-    /** Refuses a number of pages that is not positive with an IllegalArgumentException. */
+    /** Throws an IllegalArgumentException unless {@code pages} is positive. */
     public Scan {
       if (pages < 1) {
         throw new IllegalArgumentException("pages: " + pages + " (expected: >= 1)");
@@ -291,7 +294,7 @@ public sealed interface Request {
   }
 
   /**
-   * Counts the entries of a range; answered by {@link Response.Counted}.
+   * Counts the entries of a range. The response is {@link Response.Counted}.
    *
    * @param keyspace the name of the keyspace
    * @param range the range
@@ -299,90 +302,102 @@ public sealed interface Request {
   record Count(String keyspace, KeyRange range) implements Request {}
 
   /**
-   * Asks what has changed in a range; answered by {@link Response.Changes}, as soon as there is
-   * something, or once the time is up. Whoever watches asks again, from where the answer ends.
+   * Long-polls for changes to a range. The response is {@link Response.Changes}, sent as soon as
+   * there is a change or the wait is over. The client then repeats the request with a token for the
+   * positions in the response.
    *
    * @param keyspace the name of the keyspace
    * @param range the range
-   * @param token a {@link dev.quoin.kv.spi.watch.WatchToken} in its binary form, after which it
-   *     begins; empty to begin now, which is answered at once
-   * @param previous whether to tell the values there were before
-   * @param waitMillis how long to wait for a change
+   * @param token the encoded {@link dev.quoin.kv.spi.watch.WatchToken} after which to report
+   *     changes; if empty, the node responds at once with the current positions
+   * @param previous whether to include the previous values
+   * @param waitMillis the maximum time to wait for a change
    */
   record Watch(String keyspace, KeyRange range, Bytes token, boolean previous, int waitMillis)
       implements Request {
-    /** Nobody is waited for longer, who may have gone meanwhile. */
+    /** The longest wait, so that a node does not keep the polls of clients that have gone. */
     private static final long MAX_MILLIS = 30_000;
 
-    /** Returns the same, which waits so long at most that its answer comes in time. */
+    /**
+     * Returns a copy that waits at most 30 seconds, and at most 7/8 of {@code nanosLeft} so that
+     * the response arrives before the deadline.
+     */
     public Watch within(long nanosLeft) {
-      long most = Math.min(MAX_MILLIS, nanosLeft / 1_000_000 / 8 * 7);
+      long max = Math.min(MAX_MILLIS, nanosLeft / 1_000_000 / 8 * 7);
       return new Watch(
-          keyspace, range, token, previous, (int) Math.max(0, Math.min(waitMillis, most)));
+          keyspace, range, token, previous, (int) Math.max(0, Math.min(waitMillis, max)));
     }
   }
 
   /**
-   * Asks where everything lives; answered by {@link Response.Mapped}, or by {@link Response.Done}
-   * if the caller knows the latest epoch. UNSUPPORTED where a node is its own store.
+   * Reads the shard map. The response is {@link Response.Mapped}, or {@link Response.Done} if the
+   * caller's map is current. A standalone node fails with UNSUPPORTED.
    *
-   * @param epoch the epoch of the map the caller has, or 0
+   * @param epoch the epoch of the caller's map, or 0 if it has none
    */
   record GetShardMap(long epoch) implements Request {}
 
-  /** Asks how the whole is doing; answered by {@link Response.Told}. Clients' wires have it not. */
+  /**
+   * Reads the {@link Overview}. The response is {@link Response.Told}. Client transports do not
+   * carry this request.
+   */
   record GetOverview() implements Request {}
 
-  /** Reads for a backup; answered by {@link Response.Exported}. Transports do not look inside. */
+  /**
+   * Reads data for a backup. The response is {@link Response.Exported}.
+   *
+   * @param call the encoded call, which is opaque to transports
+   */
   record Export(Bytes call) implements Request {}
 
-  /** Asks for the replicas on this node; answered by {@link Response.Replicas}. */
+  /** Lists the replicas on the receiving node. The response is {@link Response.Replicas}. */
   record ListReplicas() implements Request {}
 
   /**
-   * Makes a pool of shards over all nodes; answered as {@link CreateKeyspace}.
+   * Creates a pool of shards spread over all nodes. Responds as {@link CreateKeyspace} does.
    *
-   * @param name its name
-   * @param mode how the replicas of a shard agree
-   * @param shards how many shards it has; 0 for as many as the first one
-   * @param engine the engine of its replicas, or empty for that of the nodes
+   * @param name the name of the pool
+   * @param mode how the shards are replicated
+   * @param shards the number of shards, or 0 for as many as the first pool has
+   * @param engine the storage engine of its replicas, or empty for the nodes' default
    */
   record CreatePool(String name, PoolMode mode, int shards, String engine) implements Write {}
 
   /**
-   * Makes a keyspace, which this node knows when it is answered, by {@link Response.Done}. The
-   * others do soon; whoever goes by a later map than theirs is told to try again until then.
+   * Creates a keyspace. The response is {@link Response.Done}, sent once the receiving node knows
+   * the keyspace. Other nodes learn of it shortly after; until then, they ask a client with a newer
+   * shard map to retry.
    *
-   * @param name its name
-   * @param pool the name of its pool, or empty for the first one
-   * @param rule which part of a key is its route
+   * @param name the name of the keyspace
+   * @param pool the name of its pool, or empty for the first pool
+   * @param rule the rule that derives the route from a key
    */
   record CreateKeyspace(String name, String pool, RouteRule rule) implements Write {}
 
   /**
-   * Drops a keyspace with all its entries; answered by {@link Response.Done}.
+   * Drops a keyspace with all its entries. The response is {@link Response.Done}.
    *
-   * @param name its name
+   * @param name the name of the keyspace
    */
   record DropKeyspace(String name) implements Write {}
 
-  /** What is to become of a node of a cluster. The order is stable. */
+  /** A change to a node's cluster membership. The ordinals are stable. */
   enum NodeChange {
-    /** It is to hold replicas. */
+    /** Adds the node to the cluster, so that it receives replicas. */
     ADD,
-    /** Its replicas are to go elsewhere. */
+    /** Moves the node's replicas to other nodes. */
     DRAIN,
-    /** It is to be forgotten; it must hold no replica any more. */
+    /** Removes the node from the cluster. The node must no longer hold any replica. */
     REMOVE
   }
 
   /**
-   * Decides what is to become of a node; answered by {@link Response.Done} when that is written
-   * down. Replicas move afterwards.
+   * Changes a node's cluster membership. The response is {@link Response.Done}, sent once the
+   * change is recorded. Replicas move afterwards.
    *
-   * @param node its name
-   * @param change the decision
-   * @param force to drain it even if groups then have fewer copies than they should
+   * @param node the name of the node
+   * @param change the change
+   * @param force whether to drain the node even if that leaves groups with too few replicas
    */
   record ChangeNode(String node, NodeChange change, boolean force) implements Write {
     @Override
@@ -392,8 +407,8 @@ public sealed interface Request {
   }
 
   /**
-   * Has the cluster use what only its newest nodes understand, once all its nodes do; no older node
-   * can join it from then on. Answered by {@link Response.Done}.
+   * Enables the features of the newest release, provided that all nodes run it. Nodes of earlier
+   * releases can no longer join afterwards. The response is {@link Response.Done}.
    */
   record FinishUpgrade() implements Write {
     @Override
@@ -403,40 +418,43 @@ public sealed interface Request {
   }
 
   /**
-   * Does some things if all checks hold, and others if not, all of it at one moment; answered by
-   * {@link Response.Transacted}. Its keyspace and key are those of its first part.
+   * Atomically evaluates the checks and executes one of two branches. The response is {@link
+   * Response.Transacted}. The keyspace and key of this request are those of its first part.
    *
-   * @param checks what must hold
-   * @param then what is done if it does, in order: gets, puts, updates and deletes without
-   *     conditions, of which later ones see what earlier ones have done
-   * @param otherwise what is done if not
+   * @param checks the preconditions
+   * @param then the parts to execute, in order, if all checks hold: gets, updates, and
+   *     unconditional puts and deletes. Each part sees the effects of the parts before it
+   * @param otherwise the parts to execute if a check fails
    */
   record Transact(List<Check> checks, List<Request> then, List<Request> otherwise)
       implements Write {
-    /** About what a check takes. */
+    /** The approximate size of a check. */
     private static final long CHECK_BYTES = 64;
 
-    /** Keeps copies; refuses what cannot be part of it with an IllegalArgumentException. */
+    /**
+     * Copies the lists. Throws an IllegalArgumentException if a part is not allowed, or if both
+     * {@code checks} and {@code then} are empty.
+     */
     public Transact {
       checks = List.copyOf(checks);
       then = List.copyOf(then);
       otherwise = List.copyOf(otherwise);
       if (checks.isEmpty() && then.isEmpty()) {
-        throw new IllegalArgumentException("a transaction of nothing (expected: some part)");
+        throw new IllegalArgumentException("a transaction needs at least one check or operation");
       }
       then.forEach(Transact::checkPart);
       otherwise.forEach(Transact::checkPart);
     }
 
     private static void checkPart(Request part) {
-      if (!mayHave(part)) {
+      if (!isAllowed(part)) {
         throw new IllegalArgumentException(
-            "request: %s (expected: Get, Put, Update or Delete, without a condition)"
+            "a transaction can contain only Get, Update, and unconditional Put and Delete, but got %s"
                 .formatted(part.getClass().getSimpleName()));
       }
     }
 
-    private static boolean mayHave(Request part) {
+    private static boolean isAllowed(Request part) {
       return switch (RequestType.of(part)) {
         case GET, UPDATE -> true;
         case PUT -> {
@@ -448,7 +466,7 @@ public sealed interface Request {
       };
     }
 
-    /** Returns all that it may do. */
+    /** Returns the parts of both branches. */
     public List<Request> parts() {
       return otherwise.isEmpty() ? then : Stream.concat(then.stream(), otherwise.stream()).toList();
     }
@@ -473,28 +491,27 @@ public sealed interface Request {
   }
 
   /**
-   * Several requests that travel together and have nothing else to do with each other: each is
-   * carried out for itself, in any order. Answered by {@link Response.Many}, in their order, with
-   * {@link Response.Failed} for those that failed. Of the writes among them the first has the
-   * sequence that the context says, each further one the next.
+   * Independent requests that are sent in one message. Each is executed separately, in any order.
+   * The response is {@link Response.Many} in the order of the requests, with {@link
+   * Response.Failed} for each that failed. The first write has the context's sequence number, and
+   * each further write has the next number.
    *
-   * @param requests the requests: gets, puts, updates and deletes only
+   * @param requests the requests; only gets, puts, updates and deletes are allowed
    */
   record Many(List<Request> requests) implements Request {
-    /** Keeps a copy; refuses what cannot be part of it with an IllegalArgumentException. */
+    /** Copies the list. Throws an IllegalArgumentException if a request is not allowed. */
     public Many {
       requests = List.copyOf(requests);
       for (Request request : requests) {
         if (!mayHave(request)) {
           throw new IllegalArgumentException(
-              "request: "
-                  + request.getClass().getSimpleName()
-                  + " (expected: Get, Put, Update or Delete, as a part of Many)");
+              "Many can contain only Get, Put, Update and Delete, but got "
+                  + request.getClass().getSimpleName());
         }
       }
     }
 
-    /** Returns whether a request may travel with others. */
+    /** Returns whether a request is allowed in a {@code Many}. */
     public static boolean mayHave(Request request) {
       return switch (RequestType.of(request)) {
         case GET, PUT, UPDATE, DELETE -> true;

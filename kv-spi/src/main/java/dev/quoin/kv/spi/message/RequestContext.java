@@ -4,25 +4,26 @@ import dev.quoin.kv.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every request carries beside its own fields. On the wire the deadline is the time that
- * remains, so that clocks need not agree.
+ * The metadata that accompanies every request. Transports send the deadline as the remaining time,
+ * so the clocks of client and node need not agree.
  *
- * @param deadlineNanos when the call's time is up, on the clock of the process that holds this
+ * @param deadlineNanos the call's deadline, on the monotonic clock of the current process
  * @param session the client's session, or {@link #NO_SESSION}
- * @param sequence the number of this write within the session, from 1; 0 without a session and for
- *     reads
- * @param acknowledged up to which sequence the client has seen every answer
- * @param principal in whose name the call is made, or null for nobody's
+ * @param sequence the number of this write within the session, from 1; 0 for reads and without a
+ *     session
+ * @param acknowledged the sequence number up to which the client has received every response
+ * @param principal the user on whose behalf the call is made, or null
  * @param trace the W3C trace parent and, after a space, the trace state if there is one; or null
- * @param readToken what the session has seen, for sequential reads, or null
- * @param mapEpoch the epoch of the shard map the client went by, or 0
- * @param hops how many nodes have forwarded this request: 0 or 1
- * @param stamp the hybrid time that a client has given a write to an eventual pool, or {@link
- *     #NO_STAMP}. All attempts of the write carry the same stamp, which fixes its place in the
- *     order of its key. A fast write that a later one has beaten is answered by {@link
+ * @param readToken the encoded log positions that the client has seen, for sequential reads; or
+ *     null
+ * @param mapEpoch the epoch of the shard map by which the client routed the request, or 0
+ * @param hops the number of nodes that have forwarded this request: 0 or 1
+ * @param stamp the hybrid time that the client assigned to a write to an eventual pool, or {@link
+ *     #NO_STAMP}. All attempts of the write carry the same stamp, which orders it among the writes
+ *     of its key. A fast write that has lost to a later write gets {@link
  *     Response.ConditionFailed}. On {@link Request.GetShardMap}, any stamp asks for {@link
- *     dev.quoin.kv.spi.routing.ShardMap.Pool#time}; a transport that drops stamps therefore never
- *     sees them on writes
+ *     dev.quoin.kv.spi.routing.ShardMap.Pool#time}. Clients stamp writes only after they have
+ *     received that time, so a transport that drops stamps never gets a stamped write
  */
 public record RequestContext(
     long deadlineNanos,
@@ -35,13 +36,13 @@ public record RequestContext(
     long mapEpoch,
     int hops,
     long stamp) {
-  /** The stamp of a write that the node is to stamp. */
+  /** The stamp of a write whose timestamp the node assigns. */
   public static final long NO_STAMP = 0;
 
-  /** The session of a client that has none: a write sent twice may happen twice. */
+  /** The session number of a client without a session, whose retried writes may apply twice. */
   public static final long NO_SESSION = 0;
 
-  /** How often a request may be forwarded. */
+  /** The maximum number of times that a request is forwarded. */
   public static final int MAX_HOPS = 1;
 
   /** Creates a context without a stamp. */
@@ -68,24 +69,24 @@ public record RequestContext(
         NO_STAMP);
   }
 
-  /** Returns the context of a call of which nothing is known but its deadline. */
+  /** Returns a context that has only a deadline. */
   public static RequestContext until(long deadlineNanos) {
     return new RequestContext(deadlineNanos, NO_SESSION, 0, 0, null, null, null, 0, 0);
   }
 
-  /** Returns the same context with another deadline, or with the same one on another clock. */
+  /** Returns a copy with the given deadline. */
   public RequestContext withDeadline(long nanos) {
     return new RequestContext(
         nanos, session, sequence, acknowledged, principal, trace, readToken, mapEpoch, hops, stamp);
   }
 
-  /** Returns the same context for a write of a session. */
-  public RequestContext withSession(long number, long itsSequence, long itsAcknowledged) {
+  /** Returns a copy with the given session, sequence number and acknowledged sequence number. */
+  public RequestContext withSession(long number, long newSequence, long newAcknowledged) {
     return new RequestContext(
         deadlineNanos,
         number,
-        itsSequence,
-        itsAcknowledged,
+        newSequence,
+        newAcknowledged,
         principal,
         trace,
         readToken,
@@ -95,10 +96,10 @@ public record RequestContext(
   }
 
   /**
-   * Returns the same context for a request that goes by a shard map, or by none.
+   * Returns a copy with the given routing information.
    *
-   * @param epoch the epoch of the map, or 0
-   * @param token what the session has seen, or null
+   * @param epoch the epoch of the client's shard map, or 0
+   * @param token the read token, or null
    */
   public RequestContext withRoute(long epoch, @Nullable Bytes token) {
     return new RequestContext(
@@ -114,7 +115,7 @@ public record RequestContext(
         stamp);
   }
 
-  /** Returns the same context for a request that is a part of this trace, or of none. */
+  /** Returns a copy with the given trace context, or without one if {@code parent} is null. */
   public RequestContext withTrace(@Nullable String parent) {
     return new RequestContext(
         deadlineNanos,
@@ -129,7 +130,7 @@ public record RequestContext(
         stamp);
   }
 
-  /** Returns the same context with another stamp. */
+  /** Returns a copy with the given stamp. */
   public RequestContext withStamp(long hybridTime) {
     return new RequestContext(
         deadlineNanos,
@@ -144,7 +145,7 @@ public record RequestContext(
         hybridTime);
   }
 
-  /** Returns the nanoseconds that remain at {@code nowNanos}; 0 or less if the time is up. */
+  /** Returns the nanoseconds from {@code nowNanos} to the deadline; 0 or less if it has passed. */
   public long remainingNanos(long nowNanos) {
     return deadlineNanos - nowNanos;
   }

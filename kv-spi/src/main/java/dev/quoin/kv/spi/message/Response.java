@@ -11,130 +11,131 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a node answers. Immutable. {@link Request} says which one answers what. */
+/** A node's response to a {@link Request}. Immutable. Each request type names its response. */
 public sealed interface Response {
-  /** It is done, and there is nothing more to say. */
+  /** Success, with no further result. */
   record Done() implements Response {
-    /** The one there needs to be. */
+    /** The shared instance. */
     public static final Done INSTANCE = new Done();
   }
 
   /**
-   * What the node says of itself, in the order in which it is to be shown.
+   * The facts that a node reports about itself.
    *
-   * @param facts such as version, engine, uptime, by name
+   * @param facts values such as the version, engine and uptime, by name, in display order
    */
   record Described(Map<String, String> facts) implements Response {
-    /** Keeps a copy in the same order. */
+    /** Copies the map, keeping its order. */
     public Described {
       facts = java.util.Collections.unmodifiableMap(new java.util.LinkedHashMap<>(facts));
     }
   }
 
   /**
-   * Names in order.
+   * A list of names.
    *
-   * @param names the names
+   * @param names the names, sorted
    */
   record Names(List<String> names) implements Response {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Names {
       names = List.copyOf(names);
     }
   }
 
   /**
-   * The entry of a key.
+   * The result of reading one key.
    *
-   * @param entry the entry, or null if the key has no value
-   * @param expiresAtMillis when it expires, as {@link Lifetime#expiresAtMillis}, where the one who
-   *     answers is the store itself; {@link #UNTOLD} behind a wire
+   * @param entry the entry, or null if it is absent
+   * @param expiresAtMillis the entry's expiry, as in {@link Lifetime#expiresAtMillis}, if the
+   *     response comes directly from the store; {@link #UNTOLD} if it came through a transport
    */
   record Found(@Nullable Entry entry, long expiresAtMillis) implements Response {
-    /** It takes a {@link Request.GetExpiry} to know when the entry expires. */
+    /** Indicates that the expiry is unknown; use {@link Request.GetExpiry} to read it. */
     public static final long UNTOLD = -1;
 
-    /** The key has no value. */
+    /** The response for an absent entry. */
     public static final Found NOTHING = new Found(null);
 
-    /** Makes that of somebody who cannot tell when the entry expires. */
+    /** Creates a response whose expiry is {@link #UNTOLD}. */
     public Found(@Nullable Entry entry) {
       this(entry, UNTOLD);
     }
   }
 
   /**
-   * When an entry expires.
+   * The expiry of an entry.
    *
-   * @param exists whether there is an entry
-   * @param expiresAtMillis the millisecond since 1970 from which on it is absent, or 0 if it stays
+   * @param exists whether the entry exists
+   * @param expiresAtMillis when it expires, in milliseconds since 1970, or 0 if it never does
    */
   record Lifetime(boolean exists, long expiresAtMillis) implements Response {
-    /** There is no entry. */
+    /** The response for an absent entry. */
     public static final Lifetime NOTHING = new Lifetime(false, 0);
   }
 
   /**
-   * An entry was changed from what it was, or left as it is.
+   * The result of a {@link Request.Update}.
    *
-   * @param version the version it has now, or null if it was left as it is
-   * @param number the sum, for {@link Edit.Increment}; the length of the value, for {@link
-   *     Edit.Append}; else 0
+   * @param version the entry's new version, or null if the entry was not changed
+   * @param number the sum for {@link Edit.Increment}, the new length of the value for {@link
+   *     Edit.Append}, the result of the action for {@link Edit.Lease}, and otherwise 0
    */
   record Updated(@Nullable Version version, long number) implements Response {}
 
   /**
-   * Several entries.
+   * The result of reading several keys.
    *
-   * @param entries the entries
+   * @param entries the entries that exist, in the order of the requested keys
    */
   record Entries(List<Entry> entries) implements Response {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Entries {
       entries = List.copyOf(entries);
     }
   }
 
   /**
-   * A part of a scan.
+   * One page of a scan.
    *
-   * @param entries entries in order, read from one point in time
-   * @param more whether the scan has something left after them
+   * @param entries the entries in scan order, read from one snapshot
+   * @param more whether the scan has further entries
    */
   record Page(List<Entry> entries, boolean more) implements Response {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Page {
       entries = List.copyOf(entries);
     }
   }
 
   /**
-   * What has changed in a range.
+   * The changes to a watched range.
    *
-   * @param keyspace the number of the keyspace, which is never given again; 0 while there is none
-   *     of its name
-   * @param parts those groups whose position is another one than before, or all at the beginning
+   * @param keyspace the number of the keyspace, which is never reused; 0 if the keyspace does not
+   *     exist
+   * @param parts one part for each group whose position has changed, or for every group at the
+   *     start of a watch
    */
   record Changes(int keyspace, List<Part> parts) implements Response {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Changes {
       parts = List.copyOf(parts);
     }
 
-    /** Returns whether nothing has changed. */
+    /** Returns whether no part contains a change. */
     public boolean isEmpty() {
       return parts.stream().allMatch(part -> part.changes().isEmpty());
     }
 
     /**
-     * What has changed in one group.
+     * The changes in one group.
      *
      * @param group the number of the group
-     * @param position up to where it was looked, above 0
+     * @param position the position up to which the group's history was searched; positive
      * @param changes the changes, in order
      */
     public record Part(long group, long position, List<Changed> changes) {
-      /** Keeps a copy. */
+      /** Copies the list. */
       public Part {
         changes = List.copyOf(changes);
       }
@@ -142,15 +143,15 @@ public sealed interface Response {
   }
 
   /**
-   * A change of an entry.
+   * One change to an entry.
    *
-   * @param position where it is in the history of its group, above all before it
+   * @param position the change's position in the history of its group; positions increase
    * @param key the key
-   * @param value the value that was written, or null if the entry was removed
-   * @param version which write it was
-   * @param millis when it happened, since 1970
-   * @param previous the value there was before, if that was asked for and is known
-   * @param isExpiry whether the entry was removed because its time was up
+   * @param value the new value, or null if the entry was deleted
+   * @param version the version of the write
+   * @param millis the time of the change, in milliseconds since 1970
+   * @param previous the previous value, or null unless it was requested and is known
+   * @param isExpiry whether the entry was deleted because it expired
    */
   record Changed(
       long position,
@@ -160,7 +161,7 @@ public sealed interface Response {
       long millis,
       @Nullable Bytes previous,
       boolean isExpiry) {
-    /** Makes one of a write or a removal by somebody. */
+    /** Creates a change that is not an expiry. */
     public Changed(
         long position,
         Bytes key,
@@ -171,7 +172,7 @@ public sealed interface Response {
       this(position, key, value, version, millis, previous, false);
     }
 
-    /** Returns the same for somebody who has not asked for previous values. */
+    /** Returns this change without its previous value. */
     public Changed withoutPrevious() {
       return previous == null
           ? this
@@ -180,40 +181,40 @@ public sealed interface Response {
   }
 
   /**
-   * A transaction was carried out.
+   * The result of a {@link Request.Transact}.
    *
-   * @param failedCheck which check did not hold, from 0, so that the alternative was done; or
-   *     {@link #SUCCEEDED}
-   * @param responses one for each part that was done: {@link Found} for a get, {@link Done} for a
-   *     put, {@link Counted} for a delete and {@link Updated}, without a version, for an update
+   * @param failedCheck the index of the check that failed, in which case the "otherwise" branch was
+   *     executed; or {@link #SUCCEEDED}
+   * @param responses one for each executed part: {@link Found} for a get, {@link Done} for a put,
+   *     {@link Counted} for a delete, and {@link Updated} without a version for an update
    */
   record Transacted(int failedCheck, List<Response> responses) implements Response {
-    /** All checks held. */
+    /** The value of {@code failedCheck} if all checks held. */
     public static final int SUCCEEDED = -1;
 
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Transacted {
       responses = List.copyOf(responses);
     }
   }
 
   /**
-   * A write happened.
+   * The result of a successful put or batch.
    *
-   * @param version the version of what was written
+   * @param version the version of the entries written
    */
   record Written(Version version) implements Response {}
 
   /**
-   * A condition did not hold, and nothing was changed.
+   * The result of a write whose condition did not hold. Nothing was changed.
    *
-   * @param found the version that was met instead, or null if the key had no value
+   * @param found the entry's current version, or null if it is absent
    */
   record ConditionFailed(@Nullable Version found) implements Response {
     /**
-     * Returns the exception that tells of this.
+     * Returns the equivalent CONDITION_FAILED exception.
      *
-     * @param expected the version that was asked for, or null if the key was to have no value
+     * @param expected the version that the write required, or null if it required an absent entry
      */
     public KvException toException(String keyspace, Bytes key, @Nullable Version expected) {
       return KvException.notApplied(
@@ -228,65 +229,64 @@ public sealed interface Response {
   }
 
   /**
-   * How many entries there are, or were removed.
+   * The result of a count or a delete.
    *
-   * @param count the number
+   * @param count the number of entries counted or deleted
    */
   record Counted(long count) implements Response {}
 
   /**
-   * A step of the removal of a range.
+   * The result of one step of a range deletion.
    *
-   * @param count how many entries were removed
-   * @param more whether there are more
+   * @param count the number of entries deleted
+   * @param more whether entries remain in the range
    */
   record Removed(long count, boolean more) implements Response {}
 
   /**
-   * The answers of requests that travelled together.
+   * The responses to a {@link Request.Many}.
    *
-   * @param responses one for each request, in their order
+   * @param responses one for each request, in the same order
    */
   record Many(List<Response> responses) implements Response {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Many {
       responses = List.copyOf(responses);
     }
   }
 
   /**
-   * Where everything lives.
+   * The cluster's shard map.
    *
-   * @param map the map, with the leaders that this node knows of
+   * @param map the map, with the leaders that the responding node knows
    */
   record Mapped(ShardMap map) implements Response {}
 
   /**
-   * This node is not the one to ask, and nothing was done: the answer to a caller who goes by a map
-   * and may ask again elsewhere. For others a node sends the request on itself. Within {@link Many}
-   * it concerns one of the requests; of a stream it is the only answer.
+   * A redirect: the request belongs on another node, and was not executed. Sent only to clients
+   * that route by a shard map; for other clients, the node forwards the request. Inside {@link
+   * Many} it applies to one request. In a stream it is the only response.
    *
    * @param group the group that the request is for
-   * @param leader the name of the node that leads it, or null if nobody is known to
-   * @param epoch the epoch of the map this node goes by: one of a later map than the caller's says
-   *     that he needs a new one
+   * @param leader the name of the group's leader, or null if unknown
+   * @param epoch the epoch of the node's shard map; if it is newer than the client's, the client
+   *     should fetch the map again
    */
   record Moved(long group, @Nullable String leader, long epoch) implements Response {}
 
   /**
-   * An answer, and how far into the logs of its groups it has seen. Sent to those whose request
-   * carried a read token, as an envelope of the whole answer or page; within {@link Many} there is
-   * none.
+   * An envelope that adds a read token to a response. Sent if the request carried a read token. It
+   * wraps a whole response or page, and never occurs inside {@link Many}.
    *
-   * @param response the answer
-   * @param token a {@link dev.quoin.kv.spi.routing.ReadToken} in its binary form: that of the
-   *     request, merged with what the answer has seen, so that a client need only keep the latest
+   * @param response the wrapped response
+   * @param token an encoded {@link dev.quoin.kv.spi.routing.ReadToken}: the request's token merged
+   *     with the log positions that the response reflects, so a client need keep only the latest
    */
   record Seen(Response response, Bytes token) implements Response {
-    /** Refuses an envelope in an envelope with an IllegalArgumentException. */
+    /** Throws an IllegalArgumentException if {@code response} is itself a {@code Seen}. */
     public Seen {
       if (response instanceof Seen) {
-        throw new IllegalArgumentException("response: Seen in Seen (expected: an answer)");
+        throw new IllegalArgumentException("a Seen response cannot contain another Seen");
       }
     }
   }
@@ -294,39 +294,39 @@ public sealed interface Response {
   /**
    * The replicas on one node.
    *
-   * @param replicas one for each group, in the order of their numbers
+   * @param replicas one for each group, sorted by group number
    */
   record Replicas(List<ReplicaStatus> replicas) implements Response {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public Replicas {
       replicas = List.copyOf(replicas);
     }
   }
 
   /**
-   * How the whole is doing.
+   * The response to {@link Request.GetOverview}.
    *
-   * @param overview what there is to say
+   * @param overview the state of the cluster or standalone node
    */
   record Told(Overview overview) implements Response {}
 
-  /** What a {@link Request.Export} has read. */
+  /** The response to {@link Request.Export}; {@code answer} is opaque to transports. */
   record Exported(Bytes answer) implements Response {}
 
   /**
-   * A failure, in the place of an answer.
+   * A failure in place of a response, such as that of one request in a {@link Many}.
    *
-   * @param code why
-   * @param outcome what may have happened
-   * @param message for people
+   * @param code the cause
+   * @param outcome whether the request may have taken effect
+   * @param message a human-readable description
    */
   record Failed(ErrorCode code, Outcome outcome, String message) implements Response {
-    /** Returns the failure that an exception tells of. */
+    /** Converts an exception to a response. */
     public static Failed of(KvException e) {
       return new Failed(e.code(), e.outcome(), String.valueOf(e.getMessage()));
     }
 
-    /** Returns the exception that tells of this failure. */
+    /** Converts this response to an exception. */
     public KvException toException() {
       return new KvException(code, outcome, message);
     }

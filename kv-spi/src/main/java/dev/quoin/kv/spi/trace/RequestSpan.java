@@ -4,15 +4,15 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import org.jspecify.annotations.Nullable;
 
-/** The span of a request at either end of a wire, named as databases name theirs. */
+/** Creates client and server spans by OpenTelemetry's semantic conventions for databases. */
 public final class RequestSpan {
 
   private RequestSpan() {}
 
   /**
-   * Begins the span of a request, which tells what is done in which keyspace, and of no key.
+   * Starts the span of a request. It records the operation and the keyspace, but never a key.
    *
-   * @param parent as {@link Tracer#begin}
+   * @param parent the parent context, as for {@link Tracer#begin}
    */
   public static Span begin(
       Tracer tracer, Span.Kind kind, Request request, @Nullable String parent) {
@@ -28,7 +28,7 @@ public final class RequestSpan {
       span.set("db.namespace", keyspace);
     }
     int size = size(request);
-    // As conventions have it, one operation is no batch.
+    // The conventions omit the batch size for a single operation.
     return size < 2 ? span : span.set("db.operation.batch.size", size);
   }
 

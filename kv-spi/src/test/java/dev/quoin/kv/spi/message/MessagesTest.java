@@ -85,7 +85,7 @@ class MessagesTest {
     assertThatThrownBy(() -> new Request.Scan("k", Scan.all(), 0))
         .hasMessage("pages: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new Request.Many(List.of(new Request.Ping())))
-        .hasMessageContaining("request: Ping (expected: Get, Put, Update or Delete");
+        .hasMessageContaining("only Get, Put, Update and Delete, but got Ping");
   }
 
   @Test
