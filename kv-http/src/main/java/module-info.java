@@ -1,4 +1,4 @@
-/** HTTP/1.1 as a wire of a node: start at {@link dev.quoin.kv.http.HttpTransport}. */
+/** The HTTP/1.1 transport of a node. Start at {@link dev.quoin.kv.http.HttpTransport}. */
 module dev.quoin.kv.http {
   requires transitive dev.quoin.kv.spi;
   requires com.fasterxml.jackson.core;

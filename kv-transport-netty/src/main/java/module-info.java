@@ -1,5 +1,5 @@
 /**
- * The native protocol, RESP and JSON lines on Netty: start at {@link
+ * The native protocol, RESP and JSON lines on Netty. Start at {@link
  * dev.quoin.kv.transport.netty.NettyTransport}.
  */
 module dev.quoin.kv.transport.netty {
@@ -11,7 +11,7 @@ module dev.quoin.kv.transport.netty {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;
-  // Only JSON lines need it, which clients do not speak.
+  // Only the server side of JSON lines needs Jackson.
   requires static com.fasterxml.jackson.core;
   requires static com.google.guice;
 

@@ -16,35 +16,37 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Several writes, all or nothing. */
+/** The endpoint that applies several writes atomically. */
 final class BatchCall {
   private static final String FORM =
       "{\"writes\":[{\"put\":{\"key\":…,\"value\":…}},{\"delete\":{\"key\":…}}]}";
 
   private BatchCall() {}
 
-  static Next post(HttpCall call) {
+  static NextAction post(HttpCall call) {
     Batch batch = read(call.json());
     if (batch.writes().isEmpty()) {
-      return Answer.of(HttpResponseStatus.NO_CONTENT);
+      return HttpReply.of(HttpResponseStatus.NO_CONTENT);
     }
-    return Next.ask(
+    return NextAction.send(
         new Request.Batch(call.keyspace(), batch),
         Response.Written.class,
-        written -> Answer.of(HttpResponseStatus.NO_CONTENT));
+        written -> HttpReply.of(HttpResponseStatus.NO_CONTENT));
   }
 
   private static Batch read(byte[] body) {
-    // The parser takes longer forms of a character for the character: two requests, one key.
+    // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
     if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(body), StandardCharsets.UTF_8)) {
-      throw Refusal.badRequest("body: bytes that are no UTF-8 (expected: {\"base64\":…} for them)");
+      throw HttpException.badRequest(
+          "invalid request body: not valid UTF-8; send binary data as {\"base64\":…}");
     }
     try (JsonParser json = JsonText.parser(body)) {
       return read(json);
     } catch (JsonProcessingException e) {
-      throw Refusal.badRequest("body: not JSON: " + e.getOriginalMessage());
+      throw HttpException.badRequest(
+          "invalid request body: invalid JSON: " + e.getOriginalMessage());
     } catch (JsonRefusal | IOException e) {
-      throw Refusal.badRequest("body: " + e.getMessage());
+      throw HttpException.badRequest("invalid request body: " + e.getMessage());
     }
   }
 
@@ -55,13 +57,13 @@ final class BatchCall {
     Batch.Builder batch = Batch.builder();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       expect(json.currentToken() == JsonToken.START_OBJECT);
-      String verb = json.nextFieldName();
+      String operation = json.nextFieldName();
       json.nextToken();
-      if ("put".equals(verb)) {
-        JsonFields fields = JsonFields.read(json, verb, List.of("key", "value"));
+      if ("put".equals(operation)) {
+        JsonFields fields = JsonFields.read(json, operation, List.of("key", "value"));
         batch.put(fields.bytes("key"), fields.bytes("value"));
       } else {
-        expect("delete".equals(verb));
+        expect("delete".equals(operation));
         batch.delete(JsonFields.read(json, "delete", List.of("key")).bytes("key"));
       }
       expect(json.nextToken() == JsonToken.END_OBJECT);
@@ -72,7 +74,7 @@ final class BatchCall {
 
   private static void expect(boolean holds) throws JsonRefusal {
     if (!holds) {
-      throw new JsonRefusal("something else (expected: " + FORM + ")");
+      throw new JsonRefusal("a batch must have the form " + FORM);
     }
   }
 }

@@ -26,56 +26,56 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes as server-sent events. The node is asked again and again, each time when the reader has
- * taken what came before, so that nothing piles up for him.
+ * Streams changes as server-sent events by long-polling the node. The next poll starts only while
+ * the client keeps up, so events do not pile up in memory.
  *
- * @param platform its clock is that of deadlines
- * @param request what the node is asked
- * @param isRepeated whether it could not answer that just now
+ * @param platform supplies the clock and scheduler
+ * @param request the next poll
+ * @param isRetry whether the previous attempt failed with a retryable error
  */
-record ChangeStream(Platform platform, Request.Watch request, boolean isRepeated)
-    implements Step.Ask {
-  /** What comes before the first event. Proxies must not wait for more. */
-  static final Answer HEAD =
-      Answer.of(HttpResponseStatus.OK, "text/event-stream", Bytes.EMPTY)
+record ChangeStream(Platform platform, Request.Watch request, boolean isRetry)
+    implements Step.Call {
+  /** The response headers, which tell proxies not to buffer the stream. */
+  static final HttpReply HEAD =
+      HttpReply.of(HttpResponseStatus.OK, "text/event-stream", Bytes.EMPTY)
           .with("Cache-Control", "no-store")
           .with("X-Accel-Buffering", "no")
           .with("Connection", "close");
 
-  /** How often the reader hears something, though nothing changes. */
-  private static final Duration SILENCE = Duration.ofSeconds(5);
+  /** How long a poll waits for changes before the client is sent a heartbeat. */
+  private static final Duration POLL_WAIT = Duration.ofSeconds(5);
 
-  private static final Duration ANSWER = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   @Override
-  public boolean isAlone() {
+  public boolean isExclusive() {
     return true;
   }
 
   @Override
-  public boolean isEndless() {
+  public boolean isStreaming() {
     return true;
   }
 
   @Override
-  public void handOn(RequestHandler node, RequestContext unused, Responder responder) {
-    if (isRepeated) {
-      var unusedTimer = platform.scheduler().schedule(() -> ask(node, responder), PAUSE);
+  public void dispatch(RequestHandler node, RequestContext unused, Responder responder) {
+    if (isRetry) {
+      var unusedTimer = platform.scheduler().schedule(() -> poll(node, responder), RETRY_DELAY);
     } else {
-      ask(node, responder);
+      poll(node, responder);
     }
   }
 
-  private void ask(RequestHandler node, Responder responder) {
+  private void poll(RequestHandler node, Responder responder) {
     if (!responder.isCancelled()) {
-      long deadline = platform.clock().nanos() + ANSWER.toNanos();
+      long deadline = platform.clock().nanos() + POLL_TIMEOUT.toNanos();
       node.handleAll(List.of(new Arrival(RequestContext.until(deadline), request, responder)));
     }
   }
 
   @Override
-  public Step answered(Response response, ByteBuf out) {
+  public Step onResponse(Response response, ByteBuf out) {
     if (response instanceof Response.Changes changes) {
       WatchToken before = WatchToken.decode(request.token());
       WatchToken after = before.after(changes);
@@ -89,7 +89,7 @@ record ChangeStream(Platform platform, Request.Watch request, boolean isRepeated
     Bytes problem = Problem.of(response).body();
     out.writeBytes(UnsafeBytes.array(problem), UnsafeBytes.offset(problem), problem.length());
     text("\n", out);
-    return (Step.Farewell) nothing -> {};
+    return (Step.FinalReply) nothing -> {};
   }
 
   private Request.Watch from(WatchToken token) {
@@ -98,7 +98,7 @@ record ChangeStream(Platform platform, Request.Watch request, boolean isRepeated
         request.range(),
         token.encode(),
         request.previous(),
-        (int) SILENCE.toMillis());
+        (int) POLL_WAIT.toMillis());
   }
 
   private static void write(List<Change> changes, WatchToken after, ByteBuf out) {
@@ -108,12 +108,12 @@ record ChangeStream(Platform platform, Request.Watch request, boolean isRepeated
       try (JsonGenerator json = JsonText.generator(new ByteBufOutputStream(out))) {
         write(json, change, token);
       } catch (IOException e) {
-        throw new UncheckedIOException("writing to memory", e);
+        throw new UncheckedIOException("cannot write JSON to a buffer", e);
       }
       text("\n\n", out);
     }
     if (changes.isEmpty()) {
-      // No event, but a sign of life; whoever comes again goes on from here.
+      // Send a heartbeat comment, with an ID from which a reconnecting client resumes.
       text(":\nid: " + after.text() + "\n\n", out);
     }
   }

@@ -17,18 +17,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** How the whole is doing: nodes, groups, what is asked of them, and what took long. */
+/** The cluster overview endpoint: nodes, replication groups, traffic and the slowest calls. */
 final class ClusterCall {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private ClusterCall() {}
 
-  static Next get(HttpCall call) {
-    return Next.ask(
+  static NextAction get(HttpCall call) {
+    return NextAction.send(
         new Request.GetOverview(),
         Response.Told.class,
-        told ->
-            Answer.json(HttpResponseStatus.OK, Answer.JSON, json -> write(json, told.overview())));
+        response ->
+            HttpReply.json(
+                HttpResponseStatus.OK, HttpReply.JSON, json -> write(json, response.overview())));
   }
 
   private static void write(JsonGenerator json, Overview overview) throws IOException {
@@ -92,7 +93,7 @@ final class ClusterCall {
     json.writeEndObject();
   }
 
-  /** To a tenth: what is behind that says nothing. */
+  /** Rounds a rate to one decimal place. */
   private static double rounded(double rate) {
     return Math.round(rate * 10) / 10.0;
   }

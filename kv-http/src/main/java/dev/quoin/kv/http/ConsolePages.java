@@ -15,17 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/**
- * The console for browsers: a page and what it is made of, which are the same for everybody. What
- * it shows it asks for by the same paths as any other client.
- */
+/** Serves the static files of the web console, which loads its data through the HTTP API. */
 final class ConsolePages {
   static final String PATH = "/console";
 
   private static final String PAGE = "index.html";
   private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-  /** By their endings, which say nothing to a browser. */
+  /** Content types by file extension. */
   private static final Map<String, String> TYPES =
       Map.of(
           "html",
@@ -37,12 +34,13 @@ final class ConsolePages {
           "svg",
           "image/svg+xml");
 
-  /** Nothing from elsewhere, nothing in a frame, and no script but our files. */
+  /** The Content Security Policy: same-origin resources only, no framing and no inline scripts. */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
-          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+          + " require-trusted-types-for 'script'";
 
-  private static final Map<String, Answer> FILES = new TreeMap<>();
+  private static final Map<String, HttpReply> FILES = new TreeMap<>();
 
   static {
     for (String name :
@@ -67,10 +65,10 @@ final class ConsolePages {
 
   private ConsolePages() {}
 
-  private static Answer file(String name) {
+  private static HttpReply file(String name) {
     Bytes body = read(name);
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-    return Answer.of(HttpResponseStatus.OK, Objects.requireNonNull(type, name), body)
+    return HttpReply.of(HttpResponseStatus.OK, Objects.requireNonNull(type, name), body)
         .with("ETag", '"' + digest(body) + '"')
         .with("Cache-Control", "no-cache")
         .with("Content-Security-Policy", POLICY)
@@ -90,45 +88,45 @@ final class ConsolePages {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(body.toByteArray());
       return Base64.getUrlEncoder().withoutPadding().encodeToString(digest).substring(0, 16);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
-  /** Whoever opens the node in a browser is to find something; for programs there is nothing. */
-  static Answer home(HttpCall call) {
+  /** Redirects browsers from the root path to the console. Other clients get a 404. */
+  static HttpReply home(HttpCall call) {
     String wanted = call.header(HttpHeaderNames.ACCEPT);
     if (wanted == null || !wanted.contains("text/html")) {
       throw absent();
     }
-    return Answer.of(HttpResponseStatus.FOUND)
+    return HttpReply.of(HttpResponseStatus.FOUND)
         .with("Location", PATH.substring(1))
         .with("Vary", "Accept");
   }
 
-  private static Refusal absent() {
-    return new Refusal(
+  private static HttpException absent() {
+    return new HttpException(
         HttpResponseStatus.NOT_FOUND,
         ErrorCode.NOT_FOUND,
-        "nothing at this path (expected: one of /openapi.json, or " + PATH + " in a browser)");
+        "no such path; see /openapi.json for the API, or open " + PATH + " in a browser");
   }
 
-  static Answer page(HttpCall call) {
+  static HttpReply page(HttpCall call) {
     return answer(call, PAGE);
   }
 
-  static Answer file(HttpCall call) {
+  static HttpReply file(HttpCall call) {
     return answer(call, call.target().path().get(1).toUtf8());
   }
 
-  private static Answer answer(HttpCall call, String name) {
-    Answer file = FILES.get(name);
+  private static HttpReply answer(HttpCall call, String name) {
+    HttpReply file = FILES.get(name);
     if (file == null) {
       throw absent();
     }
     String tag = Objects.requireNonNull(file.headers().get("ETag"));
     String known = call.header(HttpHeaderNames.IF_NONE_MATCH);
     return known != null && known.contains(tag)
-        ? Answer.of(HttpResponseStatus.NOT_MODIFIED).with("ETag", tag)
+        ? HttpReply.of(HttpResponseStatus.NOT_MODIFIED).with("ETag", tag)
         : file;
   }
 }

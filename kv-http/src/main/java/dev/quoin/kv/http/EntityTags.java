@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Versions as entity tags, and the conditions that are made of them. */
+/** Converts between entry versions and HTTP entity tags. */
 final class EntityTags {
   static final String ANY = "*";
 
@@ -21,23 +21,23 @@ final class EntityTags {
     return '"' + version.toString() + '"';
   }
 
-  /** Returns whether a header with tags, or with a star, names the version. */
+  /** Returns whether a header value, a list of tags or {@code *}, matches the version. */
   static boolean matches(String tags, Version version) {
     if (!tags.equals(ANY) && !LIST.matcher(tags).matches()) {
-      throw Refusal.badRequest(
-          "entity tags: " + Target.shown(tags) + " (expected: as in ETag, with its quotes, or *)");
+      throw HttpException.badRequest(
+          "invalid entity tags: " + RequestTarget.shown(tags) + " (expected: quoted ETags or *)");
     }
     return tags.equals(ANY) || tags.contains(of(version));
   }
 
   /**
-   * Returns the versions that a list of tags names. Weak tags and tags of other servers name none,
-   * because If-Match compares strongly (RFC 9110, section 13.1.1).
+   * Returns the versions in a list of tags. Weak tags and tags from other servers are ignored,
+   * because If-Match uses strong comparison (RFC 9110, section 13.1.1).
    */
   static List<Version> versions(String tags) {
     if (!LIST.matcher(tags).matches()) {
-      throw Refusal.badRequest(
-          "If-Match: " + Target.shown(tags) + " (expected: ETags with their quotes, or *)");
+      throw HttpException.badRequest(
+          "If-Match: " + RequestTarget.shown(tags) + " (expected: quoted ETags or *)");
     }
     List<Version> versions = new ArrayList<>();
     for (Matcher tag = ONE.matcher(tags); tag.find(); ) {
@@ -50,7 +50,7 @@ final class EntityTags {
                   Integer.parseUnsignedInt(version.group(2))));
         }
       } catch (NumberFormatException e) {
-        // Larger than any version.
+        // The number is out of range, so the tag matches no version.
       }
     }
     return versions;

@@ -17,23 +17,23 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** One entry: its value is the body, and its version the entity tag. */
+/** The endpoints for a single entry. The value is the body and the version is the entity tag. */
 final class EntryCalls {
-  /** Whether and when an entry ends; the HTTP header Expires would have it kept until then. */
+  /** The header with an entry's expiry. The standard Expires would make caches keep the value. */
   static final String EXPIRES = "Quoin-Expires";
 
   private static final String VALUE_TYPE = "application/octet-stream";
 
   private EntryCalls() {}
 
-  static Next get(HttpCall call) {
-    return Next.ask(
+  static NextAction get(HttpCall call) {
+    return NextAction.send(
         new Request.Get(call.keyspace(), call.key(), call.readOptions()),
         Response.Found.class,
         found -> found(call, found));
   }
 
-  private static Next found(HttpCall call, Response.Found found) {
+  private static NextAction found(HttpCall call, Response.Found found) {
     Entry entry = found.entry();
     IfMatch ifMatch = IfMatch.of(call);
     if (ifMatch != null) {
@@ -44,24 +44,24 @@ final class EntryCalls {
     }
     String known = call.header(HttpHeaderNames.IF_NONE_MATCH);
     if (known != null && EntityTags.matches(known, entry.version())) {
-      return tagged(Answer.of(HttpResponseStatus.NOT_MODIFIED), entry.version());
+      return tagged(HttpReply.of(HttpResponseStatus.NOT_MODIFIED), entry.version());
     }
-    Answer answer =
-        tagged(Answer.of(HttpResponseStatus.OK, VALUE_TYPE, entry.value()), entry.version());
+    HttpReply answer =
+        tagged(HttpReply.of(HttpResponseStatus.OK, VALUE_TYPE, entry.value()), entry.version());
     if (found.expiresAtMillis() != Response.Found.UNTOLD) {
       return withExpiry(answer, found.expiresAtMillis());
     }
-    return new Next.Ask(
+    return new NextAction.Call(
         new Request.GetExpiry(call.keyspace(), call.key(), call.readOptions()),
         response -> withExpiry(answer, response));
   }
 
-  private static Answer withExpiry(Answer answer, long millis) {
+  private static HttpReply withExpiry(HttpReply answer, long millis) {
     return millis == 0 ? answer : answer.with(EXPIRES, Instant.ofEpochMilli(millis).toString());
   }
 
-  /** A cluster that is being upgraded knows no expiry yet, and has no entry that expires. */
-  private static Answer withExpiry(Answer answer, Response response) {
+  /** Adds the expiry header. A cluster that does not support expiry yet has no expiring entries. */
+  private static HttpReply withExpiry(HttpReply answer, Response response) {
     if (response instanceof Response.Failed failed && failed.code() == ErrorCode.UNSUPPORTED) {
       return answer;
     }
@@ -71,18 +71,18 @@ final class EntryCalls {
     return withExpiry(answer, lifetime.expiresAtMillis());
   }
 
-  private static Answer tagged(Answer answer, Version version) {
-    // Kept by browsers, and asked for again each time.
+  private static HttpReply tagged(HttpReply answer, Version version) {
+    // Browsers may cache the value but must revalidate it on every use.
     return answer.with("ETag", EntityTags.of(version)).with("Cache-Control", "no-cache");
   }
 
-  static Next put(HttpCall call) {
+  static NextAction put(HttpCall call) {
     refuse(call, HttpHeaderNames.CONTENT_RANGE, HttpResponseStatus.BAD_REQUEST);
     refuse(call, HttpHeaderNames.CONTENT_ENCODING, HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE);
     IfMatch ifMatch = IfMatch.of(call);
     boolean mustBeAbsent = mustBeAbsent(call);
     if (ifMatch != null && mustBeAbsent) {
-      throw Refusal.badRequest("both If-Match and If-None-Match (expected: one of them)");
+      throw HttpException.badRequest("If-Match and If-None-Match cannot be used together");
     }
     Acknowledgement by = call.acknowledgement();
     Expiry expiry = expiry(call);
@@ -94,15 +94,16 @@ final class EntryCalls {
                 call.key(),
                 value,
                 (by == null ? options : options.acknowledged(by)).expires(expiry));
-    Function<Response, Next> then = response -> written(call, response, mustBeAbsent);
+    Function<Response, NextAction> then = response -> written(call, response, mustBeAbsent);
     return ifMatch == null
-        ? new Next.Ask(put.apply(mustBeAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS), then)
+        ? new NextAction.Call(
+            put.apply(mustBeAbsent ? PutOptions.ifAbsent() : PutOptions.ALWAYS), then)
         : ifMatch.write(put.compose(PutOptions::ifVersion), then);
   }
 
-  private static Answer written(HttpCall call, Response response, boolean isNew) {
+  private static HttpReply written(HttpCall call, Response response, boolean isNew) {
     if (response instanceof Response.Written written) {
-      return Answer.of(isNew ? HttpResponseStatus.CREATED : HttpResponseStatus.NO_CONTENT)
+      return HttpReply.of(isNew ? HttpResponseStatus.CREATED : HttpResponseStatus.NO_CONTENT)
           .with("ETag", EntityTags.of(written.version()));
     }
     return response instanceof Response.ConditionFailed failed
@@ -120,29 +121,33 @@ final class EntryCalls {
         : Expiry.after(Objects.requireNonNull(call.time("ttl")));
   }
 
-  /** What is stored is what is sent, so it must not be a part of something, or packed. */
+  /** Rejects a partial or compressed body, because the body is stored exactly as it is sent. */
   private static void refuse(HttpCall call, CharSequence header, HttpResponseStatus status) {
     String found = call.header(header);
     if (found != null && !found.equals("identity")) {
-      throw new Refusal(
+      throw new HttpException(
           status,
           ErrorCode.INVALID_ARGUMENT,
-          header + ": " + Target.shown(found) + " (expected: none, and the value as it is)");
+          header
+              + ": "
+              + RequestTarget.shown(found)
+              + " is not supported; send the whole value without encoding");
     }
   }
 
   private static boolean mustBeAbsent(HttpCall call) {
     String tags = call.header(HttpHeaderNames.IF_NONE_MATCH);
     if (tags != null && !tags.equals(EntityTags.ANY)) {
-      throw Refusal.badRequest(
-          "If-None-Match: " + Target.shown(tags) + " (expected: * where something is written)");
+      throw HttpException.badRequest(
+          "If-None-Match must be * for a write but is " + RequestTarget.shown(tags));
     }
     return tags != null;
   }
 
-  static Next delete(HttpCall call) {
+  static NextAction delete(HttpCall call) {
     if (mustBeAbsent(call)) {
-      throw Refusal.badRequest("If-None-Match (expected: If-Match, or no condition)");
+      throw HttpException.badRequest(
+          "DELETE does not support If-None-Match; use If-Match or no condition");
     }
     IfMatch ifMatch = IfMatch.of(call);
     Acknowledgement by = call.acknowledgement();
@@ -150,25 +155,24 @@ final class EntryCalls {
         options ->
             new Request.Delete(
                 call.keyspace(), call.key(), by == null ? options : options.acknowledged(by));
-    Function<Response, Next> then = response -> deleted(call, response);
+    Function<Response, NextAction> then = response -> deleted(call, response);
     return ifMatch == null
-        ? new Next.Ask(delete.apply(DeleteOptions.ALWAYS), then)
+        ? new NextAction.Call(delete.apply(DeleteOptions.ALWAYS), then)
         : ifMatch.write(delete.compose(DeleteOptions::ifVersion), then);
   }
 
-  private static Answer deleted(HttpCall call, Response response) {
+  private static HttpReply deleted(HttpCall call, Response response) {
     if (!(response instanceof Response.Counted counted)) {
       return Problem.of(response);
     }
     if (counted.count() == 0) {
       throw absent(call);
     }
-    return Answer.of(HttpResponseStatus.NO_CONTENT);
+    return HttpReply.of(HttpResponseStatus.NO_CONTENT);
   }
 
   private static KvException absent(HttpCall call) {
     return KvException.notApplied(
-        ErrorCode.NOT_FOUND,
-        "keyspace %s, key %s: absent (expected: an entry)".formatted(call.keyspace(), call.key()));
+        ErrorCode.NOT_FOUND, "keyspace %s has no key %s".formatted(call.keyspace(), call.key()));
   }
 }

@@ -11,26 +11,26 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Entries in order, a page at a time: each says where the next one is. */
+/** The endpoint that lists entries in key order. Each page links to the next. */
 final class EntryPage {
-  private static final int USUAL_LIMIT = 100;
+  private static final int DEFAULT_LIMIT = 100;
   private static final int MAX = 10_000;
   private static final int PAGE_BYTES = 256 << 10;
 
   private EntryPage() {}
 
-  static Next get(HttpCall call) {
-    int limit = call.number("limit", USUAL_LIMIT, MAX);
+  static NextAction get(HttpCall call) {
+    int limit = call.number("limit", DEFAULT_LIMIT, MAX);
     Scan all = Scan.range(range(call)).with(call.readOptions()).pageBytes(PAGE_BYTES);
     Scan scan = call.flag("reverse") ? all.reversed() : all;
-    // One more than are shown tells whether there are more.
-    return Next.ask(
+    // Read one extra entry to find out whether there is another page.
+    return NextAction.send(
         new Request.Scan(call.keyspace(), scan.limit(limit + 1L), 1),
         Response.Page.class,
         page -> answer(call, scan, limit, page));
   }
 
-  /** Returns the keys that the parameters {@code prefix}, {@code from} and {@code to} leave. */
+  /** Returns the key range given by the {@code prefix}, {@code from} and {@code to} parameters. */
   static KeyRange range(HttpCall call) {
     Bytes prefix = call.target().parameter("prefix");
     KeyRange range = KeyRange.prefix(prefix == null ? Bytes.EMPTY : prefix);
@@ -43,14 +43,14 @@ final class EntryPage {
         to != null && (end == null || to.compareTo(end) < 0) ? to : end);
   }
 
-  private static Answer answer(HttpCall call, Scan scan, int limit, Response.Page page) {
+  private static HttpReply answer(HttpCall call, Scan scan, int limit, Response.Page page) {
     List<Entry> read = page.entries();
     List<Entry> shown = read.subList(0, Math.min(limit, read.size()));
     boolean hasMore = !shown.isEmpty() && (page.more() || read.size() > limit);
     Scan rest = hasMore ? scan.after(shown.get(shown.size() - 1).key(), shown.size()) : null;
-    return Answer.json(
+    return HttpReply.json(
         HttpResponseStatus.OK,
-        Answer.JSON,
+        HttpReply.JSON,
         json -> {
           json.writeArrayFieldStart("entries");
           for (Entry entry : shown) {
@@ -65,7 +65,7 @@ final class EntryPage {
 
   private static String link(HttpCall call, Scan rest, int limit) {
     StringBuilder link = new StringBuilder("/v1/keyspaces/");
-    link.append(Percent.encode(Bytes.utf8(call.keyspace())))
+    link.append(PercentEncoding.encode(Bytes.utf8(call.keyspace())))
         .append("/entries?limit=")
         .append(limit);
     add(link, "from", rest.range().from());
@@ -77,7 +77,7 @@ final class EntryPage {
 
   private static void add(StringBuilder link, String name, @Nullable Bytes value) {
     if (value != null) {
-      link.append('&').append(name).append('=').append(Percent.encode(value));
+      link.append('&').append(name).append('=').append(PercentEncoding.encode(value));
     }
   }
 }

@@ -20,42 +20,42 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that has arrived whole.
+ * A completely received HTTP request.
  *
- * @param head its first line and its headers
- * @param target what it is for
- * @param body its body, or none
+ * @param head the request line and headers
+ * @param target the parsed path and query
+ * @param body the body, which may be empty
  */
-record HttpCall(HttpRequest head, Target target, Bytes body) {
-  static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
+record HttpCall(HttpRequest head, RequestTarget target, Bytes body) {
+  static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   private static final int KEYSPACE_PART = 2;
   private static final int KEY_PART = 4;
-  private static final String TIME = "a number and ms, s, m, h or d, such as 5m";
+  private static final String TIME = "a positive integer followed by ms, s, m, h or d, such as 5m";
 
-  /** Returns what goes with all that the node is asked for this call. */
-  RequestContext context(long nowNanos, Duration usualTimeout) {
+  /** Returns the deadline and trace context for the node requests made by this call. */
+  RequestContext context(long nowNanos, Duration defaultTimeout) {
     Duration timeout = time("timeout");
-    if (timeout != null && timeout.compareTo(LONGEST_TIMEOUT) > 0) {
-      throw Refusal.badRequest("timeout: " + text("timeout") + " (expected: at most 1h)");
+    if (timeout != null && timeout.compareTo(MAX_TIMEOUT) > 0) {
+      throw HttpException.badRequest("timeout: " + text("timeout") + " (expected: at most 1h)");
     }
     RequestContext context =
-        RequestContext.until(nowNanos + (timeout == null ? usualTimeout : timeout).toNanos());
+        RequestContext.until(nowNanos + (timeout == null ? defaultTimeout : timeout).toNanos());
     String trace = TraceHeaders.join(header(TraceHeaders.PARENT), header(TraceHeaders.STATE));
     return trace == null ? context : context.withTrace(trace);
   }
 
   /**
-   * Returns the body of a call that has to be JSON. Types that a form has can come from any page in
-   * a browser, without its being asked first.
+   * Returns the body, which must have the JSON content type. Form content types are rejected
+   * because any web page can send them without a CORS preflight.
    */
   byte[] json() {
     CharSequence type = HttpUtil.getMimeType(head);
-    if (type == null || !Answer.JSON.equalsIgnoreCase(type.toString())) {
-      throw new Refusal(
+    if (type == null || !HttpReply.JSON.equalsIgnoreCase(type.toString())) {
+      throw new HttpException(
           HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
           ErrorCode.INVALID_ARGUMENT,
-          HttpHeaderNames.CONTENT_TYPE + ": " + type + " (expected: " + Answer.JSON + ")");
+          HttpHeaderNames.CONTENT_TYPE + ": " + type + " (expected: " + HttpReply.JSON + ")");
     }
     return body.toByteArray();
   }
@@ -70,12 +70,12 @@ record HttpCall(HttpRequest head, Target target, Bytes body) {
     return target.path().get(KEY_PART);
   }
 
-  /** Returns all that the headers of a name say, or null if there is none. */
+  /** Returns the values of a header joined by commas, or null if the header is absent. */
   @Nullable String header(CharSequence name) {
     return head.headers().contains(name) ? String.join(", ", head.headers().getAll(name)) : null;
   }
 
-  /** Returns a parameter that is text, or null if it is not there. */
+  /** Returns a query parameter as a string, or null if it is absent. */
   @Nullable String text(String name) {
     Bytes value = target.parameter(name);
     return value == null ? null : text(name, value);
@@ -85,43 +85,43 @@ record HttpCall(HttpRequest head, Target target, Bytes body) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes.asByteBuffer()).toString();
     } catch (CharacterCodingException e) {
-      throw Refusal.badRequest(what + ": " + bytes + " (expected: UTF-8)");
+      throw HttpException.badRequest(what + ": " + bytes + " (expected: UTF-8)");
     }
   }
 
-  /** Returns a parameter that is a time, or null if it is not there. */
+  /** Returns a query parameter as a duration, or null if it is absent. */
   @Nullable Duration time(String name) {
     String text = text(name);
     Duration time = text == null ? null : JsonTtl.parse(text);
     if (text != null && (time == null || time.isZero())) {
-      throw Refusal.badRequest(name + ": " + text + " (expected: " + TIME + ")");
+      throw HttpException.badRequest(name + ": " + text + " (expected: " + TIME + ")");
     }
     return time;
   }
 
-  /** Returns a parameter that is a number, or {@code usual} if it is not there. */
-  int number(String name, int usual, int most) {
+  /** Returns a query parameter from 1 to {@code max}, or {@code fallback} if it is absent. */
+  int number(String name, int fallback, int max) {
     String text = text(name);
     if (text == null) {
-      return usual;
+      return fallback;
     }
     int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-    if (number < 1 || number > most) {
-      throw Refusal.badRequest(name + ": " + text + " (expected: 1 to " + most + ")");
+    if (number < 1 || number > max) {
+      throw HttpException.badRequest(name + ": " + text + " (expected: 1 to " + max + ")");
     }
     return number;
   }
 
-  /** Returns whether a parameter is there and not {@code false}. */
+  /** Returns whether a boolean query parameter is present and not {@code false}. */
   boolean flag(String name) {
     String text = text(name);
     if (text != null && !text.isEmpty() && !text.equals("true") && !text.equals("false")) {
-      throw Refusal.badRequest(name + ": " + text + " (expected: true or false)");
+      throw HttpException.badRequest(name + ": " + text + " (expected: true or false)");
     }
     return text != null && !text.equals("false");
   }
 
-  /** Returns who must have a write, or null if that is not said. */
+  /** Returns the acknowledgement level in the {@code ack} parameter, or null if it is absent. */
   @Nullable Acknowledgement acknowledgement() {
     String text = text("ack");
     if (text == null) {
@@ -132,7 +132,7 @@ record HttpCall(HttpRequest head, Target target, Bytes body) {
         return each;
       }
     }
-    throw Refusal.badRequest("ack: " + text + " (expected: fast or strong)");
+    throw HttpException.badRequest("ack: " + text + " (expected: fast or strong)");
   }
 
   ReadOptions readOptions() {
@@ -146,6 +146,6 @@ record HttpCall(HttpRequest head, Target target, Bytes body) {
       }
     }
     String all = Arrays.toString(Consistency.values()).toLowerCase(Locale.ROOT);
-    throw Refusal.badRequest("consistency: " + text + " (expected: one of " + all + ")");
+    throw HttpException.badRequest("consistency: " + text + " (expected: one of " + all + ")");
   }
 }

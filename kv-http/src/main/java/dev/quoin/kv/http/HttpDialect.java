@@ -24,28 +24,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection that speaks HTTP/1.1. The bytes of a request stay where they are, and are counted
- * there, until it is whole. What is no HTTP ends the connection, as nobody knows where the next
- * request begins.
+ * The parser of one HTTP/1.1 connection. A request stays in the input buffer, where it counts
+ * against the memory budget, until it is complete. Malformed input closes the connection, because
+ * the start of the next request cannot be found.
  */
 final class HttpDialect implements Dialect {
   private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
 
   private final HttpExchange exchange;
-  private final int longestRequest;
+  private final int maxRequestBytes;
   private final List<Object> parts = new ArrayList<>();
   private final RequestParser parser = new RequestParser();
 
-  /** How many bytes of the request the parser has seen. */
+  /** The number of bytes of the current request that the parser has consumed. */
   private int seen;
 
   private @Nullable HttpRequest head;
   private int bodyBytes;
-  private boolean toldToContinue;
+  private boolean sentContinue;
 
   HttpDialect(HttpExchange exchange, ConnectionContext context) {
     this.exchange = exchange;
-    this.longestRequest = context.options().maxFrameBytes();
+    this.maxRequestBytes = context.options().maxFrameBytes();
   }
 
   @Override
@@ -55,22 +55,22 @@ final class HttpDialect implements Dialect {
       parse(parser, rest);
       boolean isStuck = parts.isEmpty() && rest.readerIndex() == 0;
       seen += rest.readerIndex();
-      boolean isWhole = false;
+      boolean isComplete = false;
       KvException fault = null;
       for (Object part : parts) {
         fault = fault == null ? take(part) : fault;
-        isWhole |= part instanceof LastHttpContent;
+        isComplete |= part instanceof LastHttpContent;
         ReferenceCountUtil.release(part);
       }
       parts.clear();
       if (fault != null) {
-        return exchange.farewell(fault);
+        return exchange.finalReply(fault);
       }
-      if (isWhole) {
-        return whole(in);
+      if (isComplete) {
+        return complete(in);
       }
       if (isStuck) {
-        return continueIfAsked();
+        return continueIfExpected();
       }
     }
   }
@@ -81,11 +81,12 @@ final class HttpDialect implements Dialect {
     } catch (Exception e) {
       parts.forEach(ReferenceCountUtil::release);
       parts.clear();
-      throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "no HTTP: " + e.getMessage(), e);
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "malformed HTTP request: " + e.getMessage(), e);
     }
   }
 
-  /** Takes a part of a request, and returns what is wrong with it, or null. */
+  /** Processes a decoded part of a request; returns an error if it is invalid, or else null. */
   private @Nullable KvException take(Object part) {
     DecoderResult result = ((DecoderResultProvider) part).decoderResult();
     if (result.isFailure()) {
@@ -93,50 +94,51 @@ final class HttpDialect implements Dialect {
     }
     if (part instanceof HttpRequest request) {
       head = request;
-      if (HttpUtil.getContentLength(request, 0L) > longestRequest) {
+      if (HttpUtil.getContentLength(request, 0L) > maxRequestBytes) {
         return tooLong();
       }
     }
     if (part instanceof HttpContent content) {
       bodyBytes += content.content().readableBytes();
     }
-    return seen > (long) longestRequest + RequestParser.MAX_HEADER_BYTES ? tooLong() : null;
+    return seen > (long) maxRequestBytes + RequestParser.MAX_HEADER_BYTES ? tooLong() : null;
   }
 
   private static KvException malformed(Throwable cause) {
     if (cause instanceof TooLongHttpLineException) {
-      return new Refusal(
+      return new HttpException(
           HttpResponseStatus.REQUEST_URI_TOO_LONG,
           ErrorCode.TOO_LARGE,
-          "first line too long (expected: <= " + RequestParser.MAX_LINE_BYTES + " bytes)");
+          "the request line exceeds the limit of " + RequestParser.MAX_LINE_BYTES + " bytes");
     }
     if (cause instanceof TooLongHttpHeaderException) {
-      return new Refusal(
+      return new HttpException(
           HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
           ErrorCode.TOO_LARGE,
-          "headers too long (expected: <= " + RequestParser.MAX_HEADER_BYTES + " bytes)");
+          "the request headers exceed the limit of " + RequestParser.MAX_HEADER_BYTES + " bytes");
     }
-    return Refusal.badRequest("not HTTP/1.1: " + Target.shown(String.valueOf(cause.getMessage())));
+    return HttpException.badRequest(
+        "malformed HTTP request: " + RequestTarget.shown(String.valueOf(cause.getMessage())));
   }
 
   private KvException tooLong() {
     return KvException.notApplied(
-        ErrorCode.TOO_LARGE, "request too long (expected: <= " + longestRequest + " bytes)");
+        ErrorCode.TOO_LARGE, "the request exceeds the limit of " + maxRequestBytes + " bytes");
   }
 
-  /** Who waits to be told that his body is wanted is told so, once. */
-  private @Nullable Step continueIfAsked() {
-    if (head == null || toldToContinue || !HttpUtil.is100ContinueExpected(head)) {
+  /** Returns a 100 Continue reply if the client expects one and has not been sent it yet. */
+  private @Nullable Step continueIfExpected() {
+    if (head == null || sentContinue || !HttpUtil.is100ContinueExpected(head)) {
       return null;
     }
-    toldToContinue = true;
+    sentContinue = true;
     return (Step.Reply) out -> out.writeCharSequence(CONTINUE, StandardCharsets.US_ASCII);
   }
 
-  private Step whole(ByteBuf in) {
+  private Step complete(ByteBuf in) {
     HttpRequest request = head;
     if (request == null) {
-      throw new IllegalStateException("a body without a head");
+      throw new IllegalStateException("the decoder produced a body without a request line");
     }
     byte[] body = new byte[bodyBytes];
     if (HttpUtil.isTransferEncodingChunked(request)) {
@@ -148,11 +150,14 @@ final class HttpDialect implements Dialect {
     seen = 0;
     head = null;
     bodyBytes = 0;
-    toldToContinue = false;
+    sentContinue = false;
     return exchange.begin(request, body.length == 0 ? Bytes.EMPTY : UnsafeBytes.wrap(body));
   }
 
-  /** Reads a request again whose body came in chunks, which would else be held twice. */
+  /**
+   * Parses a chunked request again to copy its body. Keeping the chunks from the first pass would
+   * hold the body in memory twice.
+   */
   private void join(ByteBuf request, byte[] body) {
     RequestParser again = new RequestParser();
     int joined = 0;

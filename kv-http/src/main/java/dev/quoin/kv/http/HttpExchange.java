@@ -21,17 +21,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the requests of one connection into steps, and writes what becomes of them.
+ * Turns the HTTP requests of one connection into steps and writes their responses.
  *
- * @param routes what there is
- * @param browsers whose pages may ask
- * @param timeout how long a request may take that says nothing of it
- * @param platform has the time of day
+ * @param routes the endpoints
+ * @param originGuard rejects cross-site requests
+ * @param timeout the timeout for requests without a {@code timeout} parameter
+ * @param platform supplies the clock and scheduler
  * @param connection the connection
  */
 record HttpExchange(
     Routes routes,
-    Browsers browsers,
+    OriginGuard originGuard,
     Duration timeout,
     Platform platform,
     ConnectionContext connection) {
@@ -39,103 +39,103 @@ record HttpExchange(
   /** Returns the first step of a request. */
   Step begin(HttpRequest head, Bytes body) {
     try {
-      browsers.check(head);
+      originGuard.check(head);
       String coding = head.headers().get(HttpHeaderNames.TRANSFER_ENCODING);
       if (coding != null && !coding.equalsIgnoreCase("chunked")) {
-        throw new Refusal(
+        throw new HttpException(
             HttpResponseStatus.NOT_IMPLEMENTED,
             ErrorCode.UNSUPPORTED,
-            "Transfer-Encoding: " + Target.shown(coding) + " (expected: chunked, or none)");
+            "Transfer-Encoding: " + RequestTarget.shown(coding) + " (expected: chunked, or none)");
       }
-      HttpCall call = new HttpCall(head, Target.parse(head.uri()), body);
-      Next next = routes.begin(call);
-      if (next instanceof Answer answer) {
+      HttpCall call = new HttpCall(head, RequestTarget.parse(head.uri()), body);
+      NextAction next = routes.begin(call);
+      if (next instanceof HttpReply answer) {
         return last(head, answer);
       }
       RequestContext context = call.context(connection.clock().nanos(), timeout);
-      Step.Ask asking = new Asking(this, head, context, (Next.Ask) next);
+      Step.Call nodeCall = new NodeCall(this, head, context, (NextAction.Call) next);
       return connection.handler().asksForIdentity()
-          ? new Caller(this, head, Caller.login(head, connection), asking)
-          : asking;
+          ? new AuthenticationStep(this, head, AuthenticationStep.login(head, connection), nodeCall)
+          : nodeCall;
     } catch (KvException e) {
       return last(head, Problem.of(e));
     }
   }
 
-  /** Returns the step that ends a connection on which somebody spoke no HTTP. */
-  Step farewell(KvException why) {
-    Answer answer = Problem.of(why).with("Connection", "close");
-    return (Step.Farewell) out -> answer.writeTo(out, true, platform.clock().wallMillis());
+  /** Returns a step that reports unparsable input and closes the connection. */
+  Step finalReply(KvException why) {
+    HttpReply answer = Problem.of(why).with("Connection", "close");
+    return (Step.FinalReply) out -> answer.writeTo(out, true, platform.clock().wallMillis());
   }
 
-  private Step last(HttpRequest head, Answer answer) {
+  private Step last(HttpRequest head, HttpReply answer) {
     return isLast(head)
-        ? (Step.Farewell) out -> write(head, answer, out)
+        ? (Step.FinalReply) out -> write(head, answer, out)
         : (Step.Reply) out -> write(head, answer, out);
   }
 
-  /** Writes an answer here and now, as no further step is taken when the node stops. */
-  @Nullable Step end(HttpRequest head, Answer answer, ByteBuf out) {
+  /** Writes a response now instead of returning a step, which would not run during shutdown. */
+  @Nullable Step end(HttpRequest head, HttpReply answer, ByteBuf out) {
     write(head, answer, out);
-    return isLast(head) ? (Step.Farewell) nothing -> {} : null;
+    return isLast(head) ? (Step.FinalReply) nothing -> {} : null;
   }
 
-  private Step begin(HttpRequest head, Next.Watch watch, ByteBuf out) {
+  private Step begin(HttpRequest head, NextAction.Watch watch, ByteBuf out) {
     ChangeStream.HEAD.writeHead(out, false, platform.clock().wallMillis());
     return HttpMethod.HEAD.equals(head.method())
-        ? (Step.Farewell) nothing -> {}
-        : new ChangeStream(platform, watch.request(), false).answered(watch.first(), out);
+        ? (Step.FinalReply) nothing -> {}
+        : new ChangeStream(platform, watch.request(), false).onResponse(watch.first(), out);
   }
 
   private boolean isLast(HttpRequest head) {
     return connection.isDraining() || !HttpUtil.isKeepAlive(head);
   }
 
-  private void write(HttpRequest head, Answer answer, ByteBuf out) {
-    Answer told = answer;
+  private void write(HttpRequest head, HttpReply answer, ByteBuf out) {
+    HttpReply reply = answer;
     if (isLast(head)) {
-      told = answer.with("Connection", "close");
+      reply = answer.with("Connection", "close");
     } else if (!head.protocolVersion().isKeepAliveDefault()) {
-      told = answer.with("Connection", "keep-alive");
+      reply = answer.with("Connection", "keep-alive");
     }
-    told.writeTo(out, !HttpMethod.HEAD.equals(head.method()), platform.clock().wallMillis());
+    reply.writeTo(out, !HttpMethod.HEAD.equals(head.method()), platform.clock().wallMillis());
   }
 
-  /** The node is asked, with the deadline that the call has. */
-  private record Asking(
-      HttpExchange exchange, HttpRequest head, RequestContext context, Next.Ask ask)
-      implements Step.Ask {
+  /** A request to the node that uses the deadline of its HTTP call. */
+  private record NodeCall(
+      HttpExchange exchange, HttpRequest head, RequestContext context, NextAction.Call action)
+      implements Step.Call {
     @Override
     public Request request() {
-      return ask.request();
+      return action.request();
     }
 
-    /** What travels with others has one deadline for all. */
+    /** Never batched, because all requests in a batch share one deadline. */
     @Override
-    public boolean isAlone() {
+    public boolean isExclusive() {
       return true;
     }
 
     @Override
-    public void handOn(RequestHandler node, RequestContext unused, Responder responder) {
-      node.handle(context, ask.request(), responder);
+    public void dispatch(RequestHandler node, RequestContext unused, Responder responder) {
+      node.handle(context, action.request(), responder);
     }
 
     @Override
-    public @Nullable Step answered(Response response, ByteBuf out) {
-      Next next;
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
+      NextAction next;
       try {
-        next = ask.then().apply(response);
+        next = action.then().apply(response);
       } catch (KvException e) {
         next = Problem.of(e);
       }
-      if (next instanceof Next.Ask more) {
-        return new Asking(exchange, head, context, more);
+      if (next instanceof NextAction.Call more) {
+        return new NodeCall(exchange, head, context, more);
       }
-      if (next instanceof Next.Watch watch) {
+      if (next instanceof NextAction.Watch watch) {
         return exchange.begin(head, watch, out);
       }
-      return exchange.end(head, (Answer) next, out);
+      return exchange.end(head, (HttpReply) next, out);
     }
   }
 }

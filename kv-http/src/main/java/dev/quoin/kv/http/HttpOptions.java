@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** How an {@link HttpTransport} is made. Immutable; {@link #defaults} is enough to begin with. */
+/** Immutable options for an {@link HttpTransport}. {@link #defaults} suits most applications. */
 public final class HttpOptions {
   private static final HttpOptions DEFAULTS = builder().build();
 
@@ -26,7 +26,7 @@ public final class HttpOptions {
     this.hosts = builder.hosts;
   }
 
-  /** Returns the options unless told otherwise. */
+  /** Returns the default options. */
   public static HttpOptions defaults() {
     return DEFAULTS;
   }
@@ -56,7 +56,7 @@ public final class HttpOptions {
     return hosts;
   }
 
-  /** Collects options. Not thread-safe. */
+  /** A builder of {@link HttpOptions}. Not thread-safe. */
   public static final class Builder {
     private Platform platform = Platform.system();
     private int threads = Runtime.getRuntime().availableProcessors();
@@ -66,38 +66,42 @@ public final class HttpOptions {
 
     private Builder() {}
 
-    /** Sets the world the transport lives in, by default the real one. */
-    public Builder platform(Platform world) {
-      platform = world;
+    /** Sets the source of time and scheduling; by default {@link Platform#system}. */
+    public Builder platform(Platform platform) {
+      this.platform = platform;
       return this;
     }
 
-    /** Sets how many event loops a listener has, by default one per processor. */
+    /** Sets the number of event loops per listener, at least 1; by default one per processor. */
     public Builder threads(int count) {
       threads = Math.toIntExact(SettingsReader.inRange("threads", count, 1, Integer.MAX_VALUE));
       return this;
     }
 
     /**
-     * Sets how many bytes the connections of a listener may hold together of requests that are not
-     * whole and of answers that are not read; 0, the default, is a quarter of the largest heap.
+     * Sets the memory limit in bytes for the incomplete requests and unsent responses of all
+     * connections of a listener. The default, 0, means a quarter of the maximum heap size. The
+     * effective limit is never less than twice the listener's maximum frame size.
      */
     public Builder heldBytes(long bytes) {
       heldBytes = SettingsReader.inRange("heldBytes", bytes, 0, Long.MAX_VALUE);
       return this;
     }
 
-    /** Sets how long a request may take that says nothing of it, by default 10 seconds. */
+    /**
+     * Sets the timeout for requests without a {@code timeout} parameter, from 1 millisecond to 1
+     * hour. The default is 10 seconds.
+     */
     public Builder timeout(Duration time) {
-      SettingsReader.inRange("timeout", time.toMillis(), 1, HttpCall.LONGEST_TIMEOUT.toMillis());
+      SettingsReader.inRange("timeout", time.toMillis(), 1, HttpCall.MAX_TIMEOUT.toMillis());
       timeout = time;
       return this;
     }
 
     /**
-     * Sets the names, without a port, by which browsers may call the node beside {@code localhost},
-     * its addresses and the name it listens at. Other names may be those of somebody who has them
-     * lead here.
+     * Sets additional host names, without ports, that browsers and loopback clients may use to
+     * reach the node. IP addresses, {@code localhost} and the listener's own host name are always
+     * allowed. Other names are rejected to prevent DNS rebinding attacks.
      */
     public Builder hosts(Collection<String> names) {
       hosts =
@@ -107,7 +111,7 @@ public final class HttpOptions {
       return this;
     }
 
-    /** Returns the options. */
+    /** Returns options with the current settings. */
     public HttpOptions build() {
       return new HttpOptions(this);
     }

@@ -13,7 +13,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** HTTP/1.1 on a port of its own, so that whatever comes is meant to be HTTP. */
+/** The HTTP/1.1 protocol. It has a dedicated port, so every connection is treated as HTTP. */
 final class HttpProtocol implements WireProtocol {
   private final HttpOptions options;
   private final Clock clock;
@@ -37,22 +37,22 @@ final class HttpProtocol implements WireProtocol {
 
   @Override
   public void install(ChannelPipeline pipeline, ConnectionContext context) {
-    Browsers browsers =
-        Browsers.at(
+    OriginGuard originGuard =
+        OriginGuard.at(
             pipeline.channel().localAddress(),
             context.options().endpoint().host(),
             options.hosts());
     HttpExchange exchange =
-        new HttpExchange(routes, browsers, options.timeout(), options.platform(), context);
-    // Each request has a deadline of its own, which is no later.
+        new HttpExchange(routes, originGuard, options.timeout(), options.platform(), context);
+    // This timeout is only an upper bound; each request sets its own deadline.
     pipeline.addLast(
-        new TextConnection(new HttpDialect(exchange, context), context, HttpCall.LONGEST_TIMEOUT));
+        new TextConnection(new HttpDialect(exchange, context), context, HttpCall.MAX_TIMEOUT));
   }
 
-  /** What takes too long here is the arrival of a request. */
+  /** Encodes a connection-level error. A timeout here means a slow request, so it maps to 408. */
   @Override
   public ByteBuf refusal(ByteBufAllocator allocator, KvException why) {
-    Answer answer =
+    HttpReply answer =
         why.code() == ErrorCode.DEADLINE_EXCEEDED
             ? Problem.of(HttpResponseStatus.REQUEST_TIMEOUT, why)
             : Problem.of(why);

@@ -2,9 +2,9 @@ package dev.quoin.kv.http;
 
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.NodeProbe;
@@ -12,9 +12,9 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import java.util.List;
 
-/** The answering end: a server of one protocol. */
+/** The server transport for HTTP. */
 record HttpServerTransport(HttpOptions options) implements ServerTransport {
-  /** Of a handler that nothing else is known of. */
+  /** The probe for a listener without a node: always ready, with no metrics. */
   static final NodeProbe NO_NODE =
       new NodeProbe() {
         @Override
@@ -45,13 +45,13 @@ record HttpServerTransport(HttpOptions options) implements ServerTransport {
 
   @Override
   public Listener listen(ListenOptions listen, RequestHandler handler, NodeProbe node) {
-    Service service =
-        new Service(
+    ListenerContext service =
+        new ListenerContext(
             handler,
             listen,
             options.platform().clock(),
             Kv.DEFAULT_KEYSPACE,
-            Memory.of(options.heldBytes(), listen.maxFrameBytes()));
+            MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes()));
     return new NettyServer(List.of(new HttpProtocol(options, node)))
         .listen(EventLoops.open("quoin-http-server", options.threads(), true), service);
   }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes the answering end by settings: {@code threads}, {@code held-bytes}, {@code timeout-millis}
- * and {@code hosts}, names with commas between them; each means what the method of that name of
- * {@link HttpOptions.Builder} says.
+ * Creates the HTTP server transport from settings: {@code threads}, {@code held-bytes}, {@code
+ * timeout-millis} and {@code hosts} (comma-separated). See the corresponding methods of {@link
+ * HttpOptions.Builder}.
  */
 public final class HttpServerTransportFactory implements ServerTransportFactory {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory; called by {@link java.util.ServiceLoader}. */
   public HttpServerTransportFactory() {}
 
   @Override

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The If-Match header: a list of versions, or {@code *} for any.
  *
- * <p>A write can require only one version. It is therefore sent with the first one, and sent again
- * if it fails against a version that the header also accepts. This needs no right to read.
+ * <p>A conditional write can name only one version. It is therefore sent with the first one, and
+ * retried if it fails against a version that the header also accepts. This works without read
+ * permission.
  */
 record IfMatch(String header, List<Version> versions) {
   /** No entry has this version, so a write that requires it only reports the current one. */
@@ -22,7 +23,7 @@ record IfMatch(String header, List<Version> versions) {
 
   private static final int MAX_ATTEMPTS = 100;
 
-  /** Returns null if the request has no such header. */
+  /** Parses the header; returns null if the request has none. */
   static @Nullable IfMatch of(HttpCall call) {
     String header = call.header(HttpHeaderNames.IF_MATCH);
     if (header == null) {
@@ -41,7 +42,7 @@ record IfMatch(String header, List<Version> versions) {
         ErrorCode.CONDITION_FAILED,
         "If-Match is %s, but the entry %s"
             .formatted(
-                Target.shown(header),
+                RequestTarget.shown(header),
                 current == null ? "does not exist" : "has the ETag " + EntityTags.of(current)));
   }
 
@@ -51,20 +52,20 @@ record IfMatch(String header, List<Version> versions) {
    * @param write builds the write that requires a version
    * @param then receives any response other than a failed condition
    */
-  Next write(Function<Version, Request> write, Function<Response, Next> then) {
+  NextAction write(Function<Version, Request> write, Function<Response, NextAction> then) {
     return attempt(1, versions.isEmpty() ? PROBE : versions.get(0), write, then);
   }
 
-  private Next attempt(
+  private NextAction attempt(
       int number,
       Version version,
       Function<Version, Request> write,
-      Function<Response, Next> then) {
+      Function<Response, NextAction> then) {
     if (number > MAX_ATTEMPTS) {
       throw KvException.notApplied(
           ErrorCode.CONFLICT, "other clients keep changing the entry; send the request again");
     }
-    return new Next.Ask(
+    return new NextAction.Call(
         write.apply(version),
         response ->
             response instanceof Response.ConditionFailed failed

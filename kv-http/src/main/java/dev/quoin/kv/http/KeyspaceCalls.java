@@ -8,18 +8,18 @@ import dev.quoin.kv.spi.routing.RouteRule;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Objects;
 
-/** Keyspaces themselves. */
+/** The endpoints that list, create and drop keyspaces, and create pools. */
 final class KeyspaceCalls {
   private KeyspaceCalls() {}
 
-  static Next list(HttpCall call) {
-    return Next.ask(
+  static NextAction list(HttpCall call) {
+    return NextAction.send(
         new Request.ListKeyspaces(),
         Response.Names.class,
         names ->
-            Answer.json(
+            HttpReply.json(
                 HttpResponseStatus.OK,
-                Answer.JSON,
+                HttpReply.JSON,
                 json -> {
                   json.writeArrayFieldStart("keyspaces");
                   for (String name : names.names()) {
@@ -31,26 +31,26 @@ final class KeyspaceCalls {
 
   private static final int MAX_SHARDS = 4096;
 
-  static Next create(HttpCall call) {
+  static NextAction create(HttpCall call) {
     String pool = Objects.requireNonNullElse(call.text("pool"), "");
     RouteRule rule = RouteRule.parse(Objects.requireNonNullElse(call.text("route"), "whole"));
     return make(new Request.CreateKeyspace(call.keyspace(), pool, rule));
   }
 
-  /** Its name stands where that of a keyspace does. */
-  static Next createPool(HttpCall call) {
+  /** Creates a pool. Its name is at the same position in the path as a keyspace name. */
+  static NextAction createPool(HttpCall call) {
     PoolMode mode = PoolMode.of(Objects.requireNonNullElse(call.text("mode"), "raft"));
     String engine = Objects.requireNonNullElse(call.text("engine"), "");
     int shards = call.number("shards", 0, MAX_SHARDS);
     return make(new Request.CreatePool(call.keyspace(), mode, shards, engine));
   }
 
-  private static Next make(Request request) {
-    return new Next.Ask(
+  private static NextAction make(Request request) {
+    return new NextAction.Call(
         request,
         response -> {
           if (response instanceof Response.Done) {
-            return Answer.of(HttpResponseStatus.CREATED);
+            return HttpReply.of(HttpResponseStatus.CREATED);
           }
           return response instanceof Response.Failed failed
                   && failed.code() == ErrorCode.CONDITION_FAILED
@@ -59,10 +59,10 @@ final class KeyspaceCalls {
         });
   }
 
-  static Next drop(HttpCall call) {
-    return Next.ask(
+  static NextAction drop(HttpCall call) {
+    return NextAction.send(
         new Request.DropKeyspace(call.keyspace()),
         Response.Done.class,
-        done -> Answer.of(HttpResponseStatus.NO_CONTENT));
+        done -> HttpReply.of(HttpResponseStatus.NO_CONTENT));
   }
 }

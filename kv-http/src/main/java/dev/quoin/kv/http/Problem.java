@@ -6,25 +6,25 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** Failures as RFC 9457 has them, with the stable code and the outcome beside its own members. */
+/** Builds RFC 9457 problem responses, extended with the error code and outcome. */
 final class Problem {
   static final String TYPE = "application/problem+json";
 
   private Problem() {}
 
-  /** Returns the answer for what a node said in the place of what was asked for. */
-  static Answer of(Response response) {
+  /** Returns the problem response for a failure or for a node response of an unexpected type. */
+  static HttpReply of(Response response) {
     return response instanceof Response.Failed failed
         ? of(failed.toException())
         : of(
             KvException.notApplied(
                 ErrorCode.INTERNAL,
-                "unexpected answer of the node: " + response.getClass().getSimpleName()));
+                "unexpected response type: " + response.getClass().getSimpleName()));
   }
 
-  static Answer of(KvException failure) {
-    if (failure instanceof Refusal refusal) {
-      Answer answer = of(refusal.status(), refusal);
+  static HttpReply of(KvException failure) {
+    if (failure instanceof HttpException refusal) {
+      HttpReply answer = of(refusal.status(), refusal);
       for (var header : refusal.headers().entrySet()) {
         answer = answer.with(header.getKey(), header.getValue());
       }
@@ -33,9 +33,9 @@ final class Problem {
     return of(status(failure.code()), failure);
   }
 
-  static Answer of(HttpResponseStatus status, KvException failure) {
-    Answer answer =
-        Answer.json(
+  static HttpReply of(HttpResponseStatus status, KvException failure) {
+    HttpReply answer =
+        HttpReply.json(
             status,
             TYPE,
             json -> {
@@ -49,10 +49,10 @@ final class Problem {
       return answer.with(
           "WWW-Authenticate", "Basic realm=\"quoin\", charset=\"UTF-8\", Bearer realm=\"quoin\"");
     }
-    boolean isWorthAnother =
+    boolean isRetryable =
         status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
             && failure.outcome() == Outcome.NOT_APPLIED;
-    return isWorthAnother ? answer.with("Retry-After", "1") : answer;
+    return isRetryable ? answer.with("Retry-After", "1") : answer;
   }
 
   private static HttpResponseStatus status(ErrorCode code) {

@@ -7,8 +7,8 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import java.util.List;
 
 /**
- * Netty's decoder of requests, asked for one part after the other: so that a request is begun only
- * when the one before it is answered, and waits as bytes until then.
+ * Netty's request decoder, driven manually instead of from the pipeline. Pipelined requests thus
+ * stay as raw bytes until the previous response has been written.
  */
 final class RequestParser extends HttpRequestDecoder {
   static final int MAX_LINE_BYTES = 8 << 10;
@@ -22,14 +22,15 @@ final class RequestParser extends HttpRequestDecoder {
             .setMaxChunkSize(Integer.MAX_VALUE));
   }
 
-  /** Takes what it can off the front of {@code in}, and adds what that was to {@code parts}. */
+  /** Runs one decoding step on {@code in} and adds the decoded objects to {@code parts}. */
   void parse(ByteBuf in, List<Object> parts) throws Exception {
     decode(null, in, parts);
   }
 
-  /** Who sends both means one for us and the other for somebody between us. */
+  /** Rejects a request with both headers, which could be used for request smuggling. */
   @Override
   protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
-    throw new IllegalArgumentException("both Content-Length and Transfer-Encoding");
+    throw new IllegalArgumentException(
+        "Content-Length and Transfer-Encoding cannot be used together");
   }
 }

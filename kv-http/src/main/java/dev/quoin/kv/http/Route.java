@@ -7,17 +7,20 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Something that can be asked for.
+ * An HTTP endpoint.
  *
- * @param method by which method; what can be got can also be asked for by HEAD
- * @param path where, with names in braces for what is different each time
- * @param parameters which parameters it knows
- * @param handler begins to answer
+ * @param method the method; GET routes also serve HEAD
+ * @param path the path template, with variables in braces
+ * @param parameters the accepted query parameters
+ * @param handler starts handling a call
  */
 record Route(
-    HttpMethod method, String path, Set<String> parameters, Function<HttpCall, Next> handler) {
+    HttpMethod method,
+    String path,
+    Set<String> parameters,
+    Function<HttpCall, NextAction> handler) {
 
-  boolean leadsTo(List<Bytes> parts) {
+  boolean matches(List<Bytes> parts) {
     String[] own = path.substring(1).split("/", -1);
     if (own.length != parts.size()) {
       return false;
@@ -30,7 +33,8 @@ record Route(
     return true;
   }
 
-  boolean takes(HttpMethod asked) {
-    return method.equals(asked) || (method.equals(HttpMethod.GET) && asked.equals(HttpMethod.HEAD));
+  boolean accepts(HttpMethod requested) {
+    return method.equals(requested)
+        || (method.equals(HttpMethod.GET) && requested.equals(HttpMethod.HEAD));
   }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** All that can be asked for; {@code openapi.json} says the same to programs. */
+/** The routing table, which {@code openapi.json} documents. */
 final class Routes {
   private static final String KEYSPACES = "/v1/keyspaces";
   private static final String KEYSPACE = KEYSPACES + "/{keyspace}";
@@ -20,7 +20,7 @@ final class Routes {
   private final List<Route> all;
 
   Routes(NodeProbe node) {
-    NodePages pages = new NodePages(node);
+    OpsEndpoints pages = new OpsEndpoints(node);
     all =
         List.of(
             route(HttpMethod.GET, ENTRY, EntryCalls::get, "consistency", "timeout"),
@@ -63,14 +63,17 @@ final class Routes {
             route(HttpMethod.GET, "/", ConsolePages::home),
             route(HttpMethod.GET, ConsolePages.PATH, ConsolePages::page),
             route(HttpMethod.GET, ConsolePages.PATH + "/{file}", ConsolePages::file),
-            route(HttpMethod.GET, "/livez", call -> NodePages.alive()),
+            route(HttpMethod.GET, "/livez", call -> OpsEndpoints.alive()),
             route(HttpMethod.GET, "/readyz", call -> pages.ready()),
             route(HttpMethod.GET, "/metrics", call -> pages.metrics()),
-            route(HttpMethod.GET, "/openapi.json", call -> NodePages.description()));
+            route(HttpMethod.GET, "/openapi.json", call -> OpsEndpoints.description()));
   }
 
   private static Route route(
-      HttpMethod method, String path, Function<HttpCall, Next> handler, String... parameters) {
+      HttpMethod method,
+      String path,
+      Function<HttpCall, NextAction> handler,
+      String... parameters) {
     return new Route(method, path, Set.of(parameters), handler);
   }
 
@@ -78,12 +81,12 @@ final class Routes {
     return all;
   }
 
-  /** Begins to answer a call, or refuses it with a {@link dev.quoin.kv.KvException}. */
-  Next begin(HttpCall call) {
+  /** Routes a call to its handler, or rejects it with a {@link dev.quoin.kv.KvException}. */
+  NextAction begin(HttpCall call) {
     Set<String> methods = new TreeSet<>();
     for (Route route : all) {
-      if (route.leadsTo(call.target().path())) {
-        if (route.takes(call.head().method())) {
+      if (route.matches(call.target().path())) {
+        if (route.accepts(call.head().method())) {
           checkParameters(route, call);
           return route.handler().apply(call);
         }
@@ -94,13 +97,13 @@ final class Routes {
       }
     }
     if (methods.isEmpty()) {
-      throw new Refusal(
+      throw new HttpException(
           HttpResponseStatus.NOT_FOUND,
           ErrorCode.NOT_FOUND,
-          "nothing at this path (expected: one of /openapi.json; a / in a key is %2F)");
+          "no such path; see /openapi.json for the API, and encode / in a key as %2F");
     }
     String allowed = String.join(", ", methods);
-    throw new Refusal(
+    throw new HttpException(
         HttpResponseStatus.METHOD_NOT_ALLOWED,
         ErrorCode.UNSUPPORTED,
         "method: " + call.head().method() + " (expected: " + allowed + ")",
@@ -110,9 +113,9 @@ final class Routes {
   private static void checkParameters(Route route, HttpCall call) {
     for (String name : call.target().parameters().keySet()) {
       if (!route.parameters().contains(name)) {
-        throw Refusal.badRequest(
+        throw HttpException.badRequest(
             "unknown parameter "
-                + Target.shown(name)
+                + RequestTarget.shown(name)
                 + " (expected: "
                 + new TreeSet<>(route.parameters())
                 + ")");

@@ -10,16 +10,16 @@ import dev.quoin.kv.spi.transaction.Transactions;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 
-/** Comparisons, and what is done if they hold or not, at one moment. */
+/** The endpoint that atomically evaluates comparisons and runs one of two lists of operations. */
 final class TransactionCall {
   private TransactionCall() {}
 
-  static Next post(HttpCall call) {
+  static NextAction post(HttpCall call) {
     JsonTransaction transaction = read(call.json());
     TransactionRequest request = transaction.request();
     return request.comparisons().isEmpty() && request.operations().isEmpty()
         ? answer(transaction, new TransactionResult(true, List.of()))
-        : Next.ask(
+        : NextAction.send(
             Transactions.message(request),
             Response.Transacted.class,
             done -> answer(transaction, Transactions.result(done)));
@@ -29,11 +29,12 @@ final class TransactionCall {
     try {
       return JsonTransaction.read(body, Kv.DEFAULT_KEYSPACE);
     } catch (JsonRefusal e) {
-      throw Refusal.badRequest("body: " + e.getMessage());
+      throw HttpException.badRequest("invalid request body: " + e.getMessage());
     }
   }
 
-  private static Answer answer(JsonTransaction transaction, TransactionResult result) {
-    return Answer.json(HttpResponseStatus.OK, Answer.JSON, json -> transaction.write(json, result));
+  private static HttpReply answer(JsonTransaction transaction, TransactionResult result) {
+    return HttpReply.json(
+        HttpResponseStatus.OK, HttpReply.JSON, json -> transaction.write(json, result));
   }
 }

@@ -5,29 +5,33 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.watch.WatchToken;
 
-/** What changes in a range, from now on or from where another watch was. */
+/** The endpoint that streams the changes to a key range, starting now or at a resume token. */
 final class WatchCall {
-  /** What a client of server-sent events says by itself when it comes again. */
+  /** The header that server-sent event clients send automatically when they reconnect. */
   private static final String LAST_EVENT = "Last-Event-ID";
 
   private WatchCall() {}
 
-  static Next get(HttpCall call) {
-    // The first answer is there at once, and decides which status there is.
+  static NextAction get(HttpCall call) {
+    // The first poll does not wait, and its result decides the HTTP status.
     Request.Watch first =
         new Request.Watch(
             call.keyspace(), EntryPage.range(call), token(call).encode(), call.flag("previous"), 0);
-    return Next.ask(first, Response.Changes.class, changes -> new Next.Watch(first, changes));
+    return NextAction.send(
+        first, Response.Changes.class, changes -> new NextAction.Watch(first, changes));
   }
 
-  /** Whoever comes again asks for the same target, whose token is older. */
+  /**
+   * Returns the start token. Last-Event-ID takes precedence, because a reconnecting client repeats
+   * the original URL with its older token.
+   */
   private static WatchToken token(HttpCall call) {
     String last = call.header(LAST_EVENT);
     String text = last == null || last.isBlank() ? call.text("token") : last;
     try {
       return text == null ? WatchToken.NOW : WatchToken.parse(text);
     } catch (KvException e) {
-      throw Refusal.badRequest(String.valueOf(e.getMessage()));
+      throw HttpException.badRequest(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -1,9 +1,10 @@
 /**
- * HTTP/1.1: entries and keyspaces as resources, and what machines ask that look after a node.
+ * The HTTP/1.1 transport: a REST API for entries and keyspaces, the web console, health checks and
+ * metrics.
  *
- * <p>Start at {@link dev.quoin.kv.http.Routes}, which says what there is, and {@link
- * dev.quoin.kv.http.HttpDialect}, by which bytes become calls. Connections, their limits and the
- * order of answers are those of kv-netty. May use Netty, Jackson's streaming core and kv-spi.
+ * <p>Start at {@link dev.quoin.kv.http.Routes}, which lists the endpoints, and {@link
+ * dev.quoin.kv.http.HttpDialect}, which parses requests. kv-netty handles connections, limits and
+ * response order. May depend on kv-spi, kv-netty, Netty and Jackson's streaming API.
  */
 @NullMarked
 package dev.quoin.kv.http;

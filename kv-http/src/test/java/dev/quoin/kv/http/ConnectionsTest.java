@@ -145,6 +145,6 @@ final class ConnectionsTest {
 
   @Test
   void strangersAreToldWhatIsSpokenHere() throws Exception {
-    assertThat(node.say("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).contains("this port speaks http");
+    assertThat(node.say("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).contains("this port expects http");
   }
 }

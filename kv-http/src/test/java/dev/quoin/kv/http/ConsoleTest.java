@@ -114,14 +114,14 @@ final class ConsoleTest {
     put("shared", "two");
     browser.fill("textarea", "three");
     browser.choose("Save");
-    browser.awaitText("#entry .message", "Somebody else has changed this entry meanwhile");
+    browser.awaitText("#entry .message", "Another client has changed this entry");
     assertThat(value("shared")).isEqualTo("two");
-    browser.choose("Save mine over it");
+    browser.choose("Overwrite");
     browser.awaitText("#entry .message", "Saved");
     assertThat(value("shared")).isEqualTo("three");
 
     browser.choose("Delete");
-    browser.choose("Keep");
+    browser.choose("Cancel");
     assertThat(value("shared")).isEqualTo("three");
   }
 
@@ -209,9 +209,9 @@ final class ConsoleTest {
     String there = "endpoint = \"localhost:%s\"".formatted(FreePorts.next(1));
     try (WebNode first = WebNode.start(directory, there)) {
       browser.open("http://localhost:" + first.port() + "/console");
-      browser.awaitText("#summary", "A store of its own");
+      browser.awaitText("#summary", "Standalone node");
     }
-    browser.awaitText("#link", "does not answer");
+    browser.awaitText("#link", "is not responding");
     try (WebNode second = WebNode.start(directory, there)) {
       browser.awaitText("#link", "connected");
       assertThat(second.get("/livez").statusCode()).isEqualTo(200);

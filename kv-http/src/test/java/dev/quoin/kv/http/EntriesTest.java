@@ -140,23 +140,25 @@ final class EntriesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "/a?consistency=newest",
-        "/a?limit=1",
-        "/a?timeout=soon",
-        "/a?timeout=2h",
-        "/a?timeout=1s&timeout=2s",
-        "/a%2",
-        "/a%zz",
-        "?limit=0",
-        "?limit=many",
-        "?reverse=perhaps",
-        "?timeout=%FF"
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "/a?consistency=newest | (expected: one of",
+        "/a?limit=1 | unknown parameter limit (expected: ",
+        "/a?timeout=soon | (expected: a positive integer",
+        "/a?timeout=2h | (expected: at most 1h)",
+        "/a?timeout=1s&timeout=2s | duplicate parameter timeout",
+        "/a%2 | two hexadecimal digits",
+        "/a%zz | two hexadecimal digits",
+        "?limit=0 | (expected: 1 to",
+        "?limit=many | (expected: 1 to",
+        "?reverse=perhaps | (expected: true or false)",
+        "?timeout=%FF | (expected: UTF-8)"
       })
-  void whatMakesNoSenseIsRefused(String target) throws Exception {
+  void whatMakesNoSenseIsRefused(String target, String error) throws Exception {
     String answer = node.say("GET " + ENTRIES + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    assertThat(answer).startsWith("HTTP/1.1 400 Bad Request\r\n").contains("(expected: ");
+    assertThat(answer).startsWith("HTTP/1.1 400 Bad Request\r\n").contains(error);
   }
 
   @Test
@@ -209,7 +211,8 @@ final class EntriesTest {
     node.ask("PUT", ENTRIES + "/old", "x");
     String batch =
         """
-        {"writes":[{"put":{"key":"new","value":{"base64":"/w=="}}},{"delete":{"key":"old"}}]}""";
+        {"writes":[{"put":{"key":"new","value":{"base64":"/w=="}}},{"delete":{"key":"old"}}]}\
+        """;
     String path = "/v1/keyspaces/default/batch";
     assertThat(node.ask("POST", path, batch, JSON).statusCode()).isEqualTo(204);
     assertThat(node.get(ENTRIES + "/new").body()).containsExactly(0xFF);

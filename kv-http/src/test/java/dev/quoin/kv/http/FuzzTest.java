@@ -39,7 +39,8 @@ final class FuzzTest {
               + "{\"writes\":[{\"put\":{\"key\":\"k\",\"value\":\"hello\"}}]}",
           "POST /v1/transactions"
               + HOST
-              + "Content-Type: application/json\r\nContent-Length: 100\r\n\r\n"
+              + "Content-Type: application/json\r\n"
+              + "Content-Length: 100\r\n\r\n"
               + "{\"if\":[{\"key\":\"k\",\"version\":\"1.0\"}],\"then\":[{\"increment\":{\"key\":\"n\"}}],\"else\":[{\"get\":{\"key\":\"k\"}}]}",
           "DELETE " + ENTRY + HOST + "If-Match: \"1.0\"\r\nConnection: close\r\n\r\n",
           "GET /metrics HTTP/1.0\r\n\r\n");
@@ -80,7 +81,10 @@ final class FuzzTest {
           socket.shutdownOutput();
           String heard = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
           assertThat(heard).as("%s", new String(input, ISO_8859_1)).doesNotContain("INTERNAL");
-          assertThat(heard.isEmpty() || heard.startsWith("HTTP/1.1 ") || heard.contains("speaks"))
+          assertThat(
+                  heard.isEmpty()
+                      || heard.startsWith("HTTP/1.1 ")
+                      || heard.contains("this port expects"))
               .as("%s", heard)
               .isTrue();
         } catch (SocketException e) {

@@ -20,7 +20,7 @@ final class OpenApiTest {
 
   private static JsonNode read() {
     try {
-      return WebNode.JSON.readTree(NodePages.description().body().toByteArray());
+      return WebNode.JSON.readTree(OpsEndpoints.description().body().toByteArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

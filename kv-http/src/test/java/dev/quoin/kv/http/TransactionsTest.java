@@ -97,13 +97,13 @@ final class TransactionsTest {
                      {"increment":{"key":"n","delta":-5}},
                      {"get":{"keyspace":"a","key":"x"}},
                      {"get":{"key":"none"}}],
-             "else":[{"increment":{"key":"n"}}]}""");
+             "else":[{"increment":{"key":"n"}}]}\
+            """);
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.body())
         .isEqualTo(
             "{\"succeeded\":true,\"results\":[{\"key\":\"x\"},{\"key\":{\"base64\":\"/w==\"}},"
-                + "{\"key\":\"n\",\"number\":-5},{\"key\":\"x\",\"value\":\"1\",\"version\":\"17.0\"},"
-                + "null]}\n");
+                + "{\"key\":\"n\",\"number\":-5},{\"key\":\"x\",\"value\":\"1\",\"version\":\"17.0\"},null]}\n");
     Request sumOf = new Request.Get("default", utf8("n"), ReadOptions.DEFAULT);
     assertThat(asked)
         .containsExactly(
@@ -176,7 +176,15 @@ final class TransactionsTest {
   void whatMakesNoSenseIsRefusedAndNotAskedFor(String body) throws Exception {
     HttpResponse<String> answer = post(body);
     assertThat(answer.statusCode()).isEqualTo(400);
-    assertThat(answer.body()).contains("\"detail\":\"body: ").containsAnyOf("(expected", "JSON");
+    assertThat(answer.body())
+        .contains("\"detail\":\"invalid request body: ")
+        .containsAnyOf(
+            "(expected",
+            "JSON",
+            "must be",
+            "missing field",
+            "; the format is",
+            "; use the version");
     assertThat(asked).isEmpty();
   }
 }

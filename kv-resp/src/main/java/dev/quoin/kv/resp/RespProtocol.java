@@ -25,13 +25,13 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * RESP2 and RESP3, for redis-cli, redis-benchmark and clients of Redis. A connection begins with an
- * array, or with the name of a command that somebody types. {@code docs/protocol.md} says which
- * commands there are.
+ * The Redis protocol (RESP2 and RESP3), for redis-cli, redis-benchmark and Redis client libraries.
+ * It is detected by a leading array or the name of an inline command. {@code docs/protocol.md}
+ * lists the commands.
  */
 public final class RespProtocol implements WireProtocol {
 
-  private static final int LONGEST_NAME = 12;
+  private static final int MAX_NAME_LENGTH = 12;
 
   private final Platform platform;
   private final ScanCursors cursors;
@@ -39,7 +39,7 @@ public final class RespProtocol implements WireProtocol {
   private final Duration timeout;
   private final AtomicLong connections = new AtomicLong();
 
-  /** Makes the protocol of a listener, whose commands may take {@code timeout}. */
+  /** Creates the protocol with the given command timeout. */
   public RespProtocol(Platform platform, Duration timeout) {
     this.platform = platform;
     this.cursors = new ScanCursors(platform.clock());
@@ -59,7 +59,9 @@ public final class RespProtocol implements WireProtocol {
       return Match.YES;
     }
     int letters = 0;
-    while (letters < length && letters <= LONGEST_NAME && isLetter(firstBytes, start + letters)) {
+    while (letters < length
+        && letters <= MAX_NAME_LENGTH
+        && isLetter(firstBytes, start + letters)) {
       letters++;
     }
     String word =

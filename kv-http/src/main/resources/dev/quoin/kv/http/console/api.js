@@ -1,10 +1,10 @@
-/** Asks the node that has served this page. */
+/** The HTTP client for the node that served this page. */
 
-const KEPT = 'quoin.authorization';
-const PATIENCE_MILLIS = 10_000;
+const STORAGE_KEY = 'quoin.authorization';
+const TIMEOUT_MILLIS = 10_000;
 
-/** A refusal of the node, as RFC 9457 has it; the status is 0 if it does not answer. */
-export class Refusal extends Error {
+/** An RFC 9457 problem response. The status is 0 if the node could not be reached. */
+export class ApiError extends Error {
   constructor(status, problem) {
     super(problem.detail ?? `status ${status}`);
     this.status = status;
@@ -13,25 +13,25 @@ export class Refusal extends Error {
   }
 }
 
-let whenUnknown = () => {};
+let onUnauthorized = () => {};
 
-/** Has somebody told when the node asks who calls. */
+/** Registers the callback that runs when the node requires authentication. */
 export function onSignIn(task) {
-  whenUnknown = task;
+  onUnauthorized = task;
 }
 
-export const isSignedIn = () => sessionStorage.getItem(KEPT) !== null;
+export const isSignedIn = () => sessionStorage.getItem(STORAGE_KEY) !== null;
 
 export function signOut() {
-  sessionStorage.removeItem(KEPT);
+  sessionStorage.removeItem(STORAGE_KEY);
 }
 
-/** Says from now on who calls, if the node takes it. */
+/** Checks the credentials with the node and stores them for later requests. */
 export async function signIn(name, password, token) {
   const bytes = new TextEncoder().encode(`${name}:${password}`);
   const header = token ? `Bearer ${token}` : `Basic ${btoa(String.fromCharCode(...bytes))}`;
   await send('GET', '/v1/keyspaces', {authorization: header});
-  sessionStorage.setItem(KEPT, header);
+  sessionStorage.setItem(STORAGE_KEY, header);
 }
 
 async function send(method, path, headers, body) {
@@ -42,33 +42,33 @@ async function send(method, path, headers, body) {
       headers,
       body,
       cache: 'no-store',
-      // With them the browser would ask by a window of its own.
+      // Otherwise a 401 would make the browser show its own login dialog.
       credentials: 'omit',
-      signal: AbortSignal.timeout(PATIENCE_MILLIS),
+      signal: AbortSignal.timeout(TIMEOUT_MILLIS),
     });
   } catch {
-    throw new Refusal(0, {detail: 'The node does not answer.'});
+    throw new ApiError(0, {detail: 'The node is not responding.'});
   }
   if (!response.ok) {
-    const isTold = method !== 'HEAD'
+    const hasProblem = method !== 'HEAD'
       && response.headers.get('content-type')?.startsWith('application/problem+json');
-    throw new Refusal(response.status, isTold ? await response.json() : {});
+    throw new ApiError(response.status, hasProblem ? await response.json() : {});
   }
   return response;
 }
 
-export async function ask(method, path, headers = {}, body = undefined) {
-  const known = sessionStorage.getItem(KEPT);
+export async function callApi(method, path, headers = {}, body = undefined) {
+  const stored = sessionStorage.getItem(STORAGE_KEY);
   try {
-    return await send(method, path, known ? {...headers, authorization: known} : headers, body);
-  } catch (refusal) {
-    if (refusal.status === 401) {
-      whenUnknown();
+    return await send(method, path, stored ? {...headers, authorization: stored} : headers, body);
+  } catch (failure) {
+    if (failure.status === 401) {
+      onUnauthorized();
     }
-    throw refusal;
+    throw failure;
   }
 }
 
 export async function get(path) {
-  return (await ask('GET', path)).json();
+  return (await callApi('GET', path)).json();
 }

@@ -1,9 +1,9 @@
-/** Keys and values are bytes; this is how they are shown, typed and put into a path. */
+/** Converts keys and values between bytes and their display, input and URL forms. */
 
 const ENCODER = new TextEncoder();
 const STRICT = {fatal: true, ignoreBOM: true};
 
-/** Returns the bytes that stand in JSON as text or in base64. */
+/** Decodes a JSON byte string, which is either text or a base64 object. */
 export function fromJson(value) {
   return typeof value === 'string'
     ? ENCODER.encode(value)
@@ -22,21 +22,21 @@ export const fromText = (text) => ENCODER.encode(text);
 
 const hex = (byte) => byte.toString(16).padStart(2, '0');
 
-/** What is seen by its effect only, or turns the text around it. */
-const UNSEEN = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+/** Control characters and bidirectional formatting characters, which are shown escaped. */
+const INVISIBLE = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Returns text for people, in which bytes that are none stand as \xff. */
+/** Returns bytes as display text. Invalid UTF-8 is shown with escapes such as \xff. */
 export function shown(bytes) {
   const text = toText(bytes);
   return text !== null
-    ? text.replace(UNSEEN, (char) => JSON.stringify(char).length > 3
+    ? text.replace(INVISIBLE, (char) => JSON.stringify(char).length > 3
       ? JSON.stringify(char).slice(1, -1)
       : `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
     : Array.from(bytes, (byte) =>
       byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${hex(byte)}`).join('');
 }
 
-/** Returns bytes as a part of a path, of which each says the same to the node. */
+/** Percent-encodes bytes as a path segment. */
 export function toPath(bytes) {
   return Array.from(bytes, (byte) => {
     const char = String.fromCharCode(byte);
@@ -49,12 +49,12 @@ export function fromPath(path) {
     part.length === 1 ? part.charCodeAt(0) : parseInt(part.slice(1), 16));
 }
 
-const PAIRS_A_LINE = 16;
+const BYTES_PER_LINE = 16;
 
 export function toHex(bytes) {
   const lines = [];
-  for (let i = 0; i < bytes.length; i += PAIRS_A_LINE) {
-    lines.push(Array.from(bytes.subarray(i, i + PAIRS_A_LINE), hex).join(' '));
+  for (let i = 0; i < bytes.length; i += BYTES_PER_LINE) {
+    lines.push(Array.from(bytes.subarray(i, i + BYTES_PER_LINE), hex).join(' '));
   }
   return lines.join('\n');
 }
@@ -62,12 +62,12 @@ export function toHex(bytes) {
 export function fromHex(text) {
   const digits = text.replace(/\s+/g, '');
   if (!/^([0-9a-f]{2})*$/i.test(digits)) {
-    throw new Error('Not hexadecimal (expected: two digits for each byte).');
+    throw new Error('Invalid hexadecimal value. Use two digits per byte.');
   }
   return Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 }
 
-/** Returns JSON with a line for each member. Numbers and texts stay as they are written. */
+/** Pretty-prints JSON without changing how numbers and strings are written. */
 export function indented(json) {
   JSON.parse(json);
   const tokens = json.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g);

@@ -4,24 +4,24 @@ const WIDTH = 300;
 const HEIGHT = 64;
 const SPAN_MILLIS = 5 * 60_000;
 
-/** Points further apart have something missing between them. */
+/** The line is broken between points that are further apart than this. */
 const GAP_MILLIS = 7_000;
 
-/** Returns the next number of the form 1, 2 or 5 with zeros. */
-function above(number) {
+/** Rounds up to 1, 2 or 5 times a power of ten. */
+function roundUp(number) {
   const step = 10 ** Math.floor(Math.log10(number));
   return [1, 2, 5, 10].map((factor) => factor * step).find((limit) => limit >= number);
 }
 
 /**
- * Some lines over the last minutes. Their values now, or at the moment that is pointed at, stand
- * beside their names.
+ * A line chart of the last five minutes. The legend shows the latest values, or those under the
+ * pointer.
  */
 export class Chart {
   /**
-   * @param title what is shown
-   * @param lines each has a name, and of(point), its value
-   * @param format makes a text with its unit of a value
+   * @param title the chart's title
+   * @param lines the series, each with a name and a function of(point) that returns its value
+   * @param format formats a value with its unit
    */
   constructor(title, lines, format) {
     this.lines = lines;
@@ -46,13 +46,13 @@ export class Chart {
       el('div', {class: 'axis'}, el('span', {}, '5 min ago'), this.when));
   }
 
-  /** Shows points, each with its time in milliseconds, the oldest first. */
+  /** Draws the points, which are ordered oldest first and have their time in milliseconds in `at`. */
   show(points) {
     this.points = points;
     if (points.length > 0) {
       this.draw();
     }
-    this.tell();
+    this.updateLegend();
   }
 
   x(time) {
@@ -61,9 +61,9 @@ export class Chart {
   }
 
   draw() {
-    const most = Math.max(...this.points.flatMap((point) => this.lines.map((line) => line.of(point))));
-    const limit = most > 0 ? above(most) : 1;
-    this.top.textContent = most > 0 ? this.format(limit) : '';
+    const max = Math.max(...this.points.flatMap((point) => this.lines.map((line) => line.of(point))));
+    const limit = max > 0 ? roundUp(max) : 1;
+    this.top.textContent = max > 0 ? this.format(limit) : '';
     this.lines.forEach((line, i) => {
       let before = -Infinity;
       const path = this.points.map((point) => {
@@ -84,19 +84,19 @@ export class Chart {
       const end = this.points.at(-1).at;
       this.pointed = end - SPAN_MILLIS * (1 - (event.clientX - box.left) / box.width);
     }
-    this.tell();
+    this.updateLegend();
   }
 
-  tell() {
+  updateLegend() {
     const distance = (point) => Math.abs(point.at - this.pointed);
-    const told = this.pointed === null
+    const selected = this.pointed === null
       ? this.points.at(-1)
       : this.points.reduce((best, point) => distance(point) < distance(best) ? point : best);
     this.lines.forEach((line, i) => {
-      this.values[i].textContent = told ? this.format(line.of(told)) : '–';
+      this.values[i].textContent = selected ? this.format(line.of(selected)) : '–';
     });
-    this.when.textContent = this.pointed === null ? 'now' : clock(told.at);
-    const x = this.pointed === null ? -1 : this.x(told.at);
+    this.when.textContent = this.pointed === null ? 'now' : clock(selected.at);
+    const x = this.pointed === null ? -1 : this.x(selected.at);
     this.cursor.setAttribute('x1', x);
     this.cursor.setAttribute('x2', x);
   }

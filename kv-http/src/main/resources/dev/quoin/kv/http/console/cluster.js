@@ -1,13 +1,13 @@
 import {get} from './api.js';
 import {fromJson, shown, toPath} from './bytes.js';
 import {Chart} from './chart.js';
-import {byId, bytes, clock, count, el, lasting, replace, table, took} from './dom.js';
+import {byId, bytes, clock, count, el, duration, replace, table, latency} from './dom.js';
 
-/** As many as the node keeps of a key. */
-const KEPT_KEY_BYTES = 256;
+/** The length to which the node truncates the key of a slow call. */
+const MAX_KEY_BYTES = 256;
 
-/** Some are on their way whenever somebody writes. */
-const MANY_ENTRIES = 100;
+/** The lag at which a replica is highlighted. A small lag is normal under write load. */
+const HIGH_LAG = 100;
 
 const rate = (number) => `${count(number)}/s`;
 
@@ -19,12 +19,12 @@ const charts = [
   new Chart('Latency', [
     {name: 'p50', of: (point) => point.medianSeconds},
     {name: 'p99', of: (point) => point.p99Seconds},
-  ], took),
-  new Chart('Failures', [{name: 'failed or refused', of: (point) => point.failuresPerSecond}], rate),
+  ], latency),
+  new Chart('Failures', [{name: 'failed or rejected', of: (point) => point.failuresPerSecond}], rate),
 ];
 byId('charts').append(...charts.map((chart) => chart.element));
 
-/** Asks how the whole is doing, and shows it. */
+/** Fetches and displays the cluster overview. */
 export async function refresh() {
   const cluster = await get('/v1/cluster?timeout=5s');
   const points = cluster.traffic.map((point) => ({...point, at: Date.parse(point.time)}));
@@ -42,15 +42,15 @@ function summary(cluster) {
   byId('cluster-title').textContent = groups.length > 0 ? 'Cluster' : `Node ${cluster.answeredBy}`;
   byId('summary').textContent = groups.length > 0
     ? `${cluster.cluster} · ${plural(nodes.length, 'node')} · ${plural(groups.length, 'shard')}`
-      + ` · told by ${cluster.answeredBy}`
-    : nodes.length > 0 ? 'A store of its own, in no cluster.'
-      : 'Not in its cluster yet: it waits for the other nodes.';
+      + ` · reported by ${cluster.answeredBy}`
+    : nodes.length > 0 ? 'Standalone node.'
+      : 'Waiting for the other nodes to form the cluster.';
 }
 
 const plural = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 function state(node) {
-  return node.answers ? node.state : 'silent';
+  return node.answers ? node.state : 'unreachable';
 }
 
 function card(node, groups) {
@@ -61,11 +61,11 @@ function card(node, groups) {
     ...groups.length > 0 ? [['leads', leads], ['replicas', node.answers ? replicas.length : '?']] : [],
     ['reads', traffic ? rate(traffic.readsPerSecond) : '–'],
     ['writes', traffic ? rate(traffic.writesPerSecond) : '–'],
-    ['p99', traffic ? took(traffic.p99Seconds) : '–'],
+    ['p99', traffic ? latency(traffic.p99Seconds) : '–'],
     ['clients', facts.connections ?? '–'],
     ...replicas.length > 0
       ? [['data', bytes(replicas.reduce((sum, its) => sum + its.dataBytes, 0))]] : [],
-    ['up for', facts.uptime_seconds ? upFor(Number(facts.uptime_seconds)) : '–'],
+    ['uptime', facts.uptime_seconds ? uptime(Number(facts.uptime_seconds)) : '–'],
   ];
   return el('article', {class: `panel node ${state(node)}`},
     el('h3', {}, node.node, el('span', {class: 'state'}, state(node))),
@@ -75,7 +75,7 @@ function card(node, groups) {
       el('div', {}, el('dt', {}, name), el('dd', {}, String(figure))))));
 }
 
-/** Returns each host with its ports, but for where only other nodes are heard. */
+/** Formats each host with its ports, leaving out the peer port. */
 function addresses(endpoints) {
   const hosts = new Map();
   for (const [wire, endpoint] of Object.entries(endpoints)) {
@@ -88,8 +88,8 @@ function addresses(endpoints) {
   return Array.from(hosts, ([host, ports]) => `${host}: ${ports.join(', ')}`).join('; ');
 }
 
-/** Not more exact than it need be, so that nothing moves each second. */
-const upFor = (seconds) => seconds < 60 ? 'a moment' : lasting(seconds - seconds % 60);
+/** Rounds the uptime down to minutes so that the display does not change every second. */
+const uptime = (seconds) => seconds < 60 ? '< 1 min' : duration(seconds - seconds % 60);
 
 function shards({nodes, groups}) {
   const rows = groups.map((group) => [
@@ -100,7 +100,7 @@ function shards({nodes, groups}) {
   return table(['shard', 'pool', ...nodes.map((node) => node.node)], rows);
 }
 
-/** The same words as kv status has. */
+/** Returns a replica's status cell, with the same labels as `kv status`. */
 function replica(group, node) {
   const its = group.replicas.find((each) => each.node === node.node);
   const [kind, text] = !its
@@ -109,7 +109,7 @@ function replica(group, node) {
     : its.catchingUp ? ['late', 'copying']
       : its.role === 'leader' && group.leader === node.node ? ['leads', 'leads']
         : its.lag === 0 ? ['follows', 'follows']
-          : [its.lag < MANY_ENTRIES ? 'follows' : 'late', `${count(its.lag)} behind`];
+          : [its.lag < HIGH_LAG ? 'follows' : 'late', `${count(its.lag)} behind`];
   return el('span', {class: `replica ${kind}`}, text);
 }
 
@@ -117,9 +117,9 @@ function slowest(cluster) {
   if (cluster.slowest.length === 0) {
     return el('p', {class: 'hint'}, 'None yet.');
   }
-  return table(['took', 'at', 'verb', 'keyspace', 'key', 'node', 'wire', 'outcome'],
+  return table(['duration', 'time', 'operation', 'keyspace', 'key', 'node', 'protocol', 'outcome'],
     cluster.slowest.map((call) => [
-      took(call.seconds),
+      latency(call.seconds),
       clock(Date.parse(call.time)),
       call.verb.replaceAll('_', ' '),
       call.keyspace,
@@ -130,9 +130,9 @@ function slowest(cluster) {
     ]));
 }
 
-/** Of a long key there is only the beginning, which leads nowhere. */
+/** Returns a link to the key, or plain text if the key may have been truncated. */
 function keyOf(keyspace, key) {
-  return key.length === KEPT_KEY_BYTES
+  return key.length === MAX_KEY_BYTES
     ? `${shown(key)}…`
     : el('a', {href: `#keys/${encodeURIComponent(keyspace)}/${toPath(key)}`, class: 'key'}, shown(key));
 }

@@ -1,5 +1,5 @@
-/** What is shown when, and whether the node answers. */
-import {ask, isSignedIn, onSignIn, signIn, signOut} from './api.js';
+/** The entry point: routing between views, sign-in and the connection indicator. */
+import {callApi, isSignedIn, onSignIn, signIn, signOut} from './api.js';
 import {refresh} from './cluster.js';
 import {byId, markCurrent} from './dom.js';
 import {open} from './keys.js';
@@ -9,7 +9,7 @@ const VIEWS = ['cluster', 'keys', 'sign-in'];
 
 let view = '';
 let timer = 0;
-let mayLook = true;
+let mayViewCluster = true;
 
 function show(next) {
   view = next;
@@ -20,27 +20,27 @@ function show(next) {
   byId('sign-out').hidden = !isSignedIn();
 }
 
-function tell(text, isWell) {
+function showStatus(text, isHealthy) {
   const link = byId('link');
   if (link.textContent !== text) {
     link.textContent = text;
   }
-  link.classList.toggle('bad', !isWell);
+  link.classList.toggle('bad', !isHealthy);
 }
 
-/** Shows the cluster anew, or looks whether the node answers while nobody sees or may see that. */
+/** Refreshes the cluster view. In other views, or without permission, only checks liveness. */
 async function tick() {
   clearTimeout(timer);
   if (!document.hidden && view !== 'sign-in') {
     try {
-      await (view === 'cluster' && mayLook ? refresh() : ask('GET', '/livez'));
-      tell('connected', true);
-    } catch (refusal) {
-      tell(refusal.status === 0 ? 'The node does not answer; trying again.' : 'connected',
-        refusal.status !== 0);
-      mayLook &&= refusal.status !== 403;
-      if (refusal.status !== 0) {
-        byId('summary').textContent = refusal.message;
+      await (view === 'cluster' && mayViewCluster ? refresh() : callApi('GET', '/livez'));
+      showStatus('connected', true);
+    } catch (failure) {
+      showStatus(failure.status === 0 ? 'The node is not responding. Retrying…' : 'connected',
+        failure.status !== 0);
+      mayViewCluster &&= failure.status !== 403;
+      if (failure.status !== 0) {
+        byId('summary').textContent = failure.message;
       }
     }
   }
@@ -73,10 +73,10 @@ byId('sign-in-view').querySelector('form').addEventListener('submit', async (eve
   try {
     await signIn(form.elements.name.value, form.elements.password.value, form.elements.token.value);
     form.reset();
-    mayLook = true;
+    mayViewCluster = true;
     route();
-  } catch (refusal) {
-    message.textContent = refusal.message;
+  } catch (failure) {
+    message.textContent = failure.message;
   }
 });
 

@@ -1,4 +1,4 @@
-/** Makes elements. Whatever is shown goes in as text, never as markup. */
+/** DOM and formatting functions. Content is always inserted as text, never as markup. */
 
 function add(element, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
@@ -24,7 +24,7 @@ export function svg(tag, attributes = {}, ...children) {
 
 export const byId = (id) => document.getElementById(id);
 
-/** Marks the link to what is shown, for eyes and for screen readers. */
+/** Marks a link as the current one, for both styling and screen readers. */
 export function markCurrent(link, isCurrent) {
   if (isCurrent) {
     link.setAttribute('aria-current', 'true');
@@ -33,14 +33,14 @@ export function markCurrent(link, isCurrent) {
   }
 }
 
-/** Shows a table; a cell is text, an element, or an array of them. */
+/** Creates a table. A cell is text, an element, or an array of those. */
 export function table(heads, rows) {
   return el('table', {},
     el('thead', {}, el('tr', {}, heads.map((head) => el('th', {scope: 'col'}, head)))),
     el('tbody', {}, rows.map((cells) => el('tr', {}, cells.map((cell) => el('td', {}, cell))))));
 }
 
-/** Keeps where somebody has scrolled to, and what he has chosen, if nothing has changed. */
+/** Replaces the children only if they differ, to preserve the scroll position and selection. */
 export function replace(parent, ...children) {
   const next = el('div', {}, ...children);
   if (parent.innerHTML !== next.innerHTML) {
@@ -50,7 +50,7 @@ export function replace(parent, ...children) {
 
 const COMPACT = new Intl.NumberFormat('en', {notation: 'compact', maximumSignificantDigits: 3});
 
-/** Returns a number with three digits, such as 12.3K. */
+/** Formats a number with three significant digits, such as 12.3K. */
 export function count(number) {
   return COMPACT.format(number);
 }
@@ -66,8 +66,8 @@ export function bytes(number) {
   return `${unit === 0 ? left : left.toFixed(left < 10 ? 1 : 0)} ${units[unit]}`;
 }
 
-/** Returns how long something took, such as 1.25 ms. */
-export function took(seconds) {
+/** Formats a latency, such as 1.25 ms. */
+export function latency(seconds) {
   if (seconds === 0) {
     return '–';
   }
@@ -76,8 +76,8 @@ export function took(seconds) {
   return `${number >= 100 ? Math.round(number) : Number(number.toPrecision(3))} ${unit}`;
 }
 
-/** Returns a time that passes, such as 2 min 5 s. */
-export function lasting(seconds) {
+/** Formats a duration, such as 2 min 5 s. */
+export function duration(seconds) {
   let left = Math.max(0, Math.floor(seconds));
   const parts = [];
   for (const [size, unit] of [[86_400, 'd'], [3_600, 'h'], [60, 'min'], [1, 's']]) {
@@ -89,5 +89,5 @@ export function lasting(seconds) {
   return parts.slice(0, 2).join(' ') || '0 s';
 }
 
-/** Returns the time of day, such as 14:05:59. */
+/** Formats the time of day, such as 14:05:59. */
 export const clock = (millis) => new Date(millis).toLocaleTimeString('en', {hourCycle: 'h23'});

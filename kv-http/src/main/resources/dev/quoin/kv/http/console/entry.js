@@ -1,23 +1,23 @@
-import {ask} from './api.js';
+import {callApi} from './api.js';
 import {fromText, shown, toPath} from './bytes.js';
-import {byId, bytes as size, el, lasting} from './dom.js';
+import {byId, bytes as size, el, duration} from './dom.js';
 import {ValueField} from './value.js';
 
-/** What is longer is no pleasure in a field. */
-const LONGEST = 1 << 20;
+/** The largest value that the editor displays. */
+const MAX_VALUE_BYTES = 1 << 20;
 
-/** Where the entry takes the place of the list, with what had the focus. */
+/** On narrow screens the editor replaces the list, so the focus must move to the editor. */
 const NARROW = matchMedia('(max-width: 900px)');
 
 const panel = byId('entry');
 let current = null;
 
-/** One entry that is looked at, or is to be made. */
+/** The editor for an existing or new entry. */
 class Editor {
   /**
-   * @param keyspace its name
-   * @param key its key, or null if that is to be typed
-   * @param changed is called when the entry was written or is gone
+   * @param keyspace the name of the keyspace
+   * @param key the key, or null for a new entry
+   * @param changed called after the entry is written, is deleted or expires
    */
   constructor(keyspace, key, changed) {
     this.keyspace = keyspace;
@@ -25,13 +25,13 @@ class Editor {
     this.changed = changed;
     this.tag = null;
     this.expiresAt = null;
-    this.value = new ValueField((text) => this.say(text, true));
+    this.value = new ValueField((text) => this.showMessage(text, true));
     this.facts = el('p', {class: 'hint facts'});
     this.left = el('p', {class: 'left', role: 'timer'});
     this.message = el('div', {class: 'message', role: 'alert'});
     this.name = el('input', {name: 'key', required: true, autocapitalize: 'none', spellcheck: 'false'});
-    this.ttl = el('input', {name: 'ttl', list: 'times', placeholder: key ? 'as it is' : 'never',
-      pattern: 'never|[0-9]+(ms|s|m|h|d)', title: 'never, or a time such as 90s, 5m, 12h or 7d'});
+    this.ttl = el('input', {name: 'ttl', list: 'times', placeholder: key ? 'unchanged' : 'never',
+      pattern: 'never|[0-9]+(ms|s|m|h|d)', title: 'never, or a duration such as 90s, 5m, 12h or 7d'});
     this.remove = el('button', {type: 'button', onclick: () => this.askToDelete()}, 'Delete');
     this.form = el('form', {onsubmit: (event) => this.submit(event)},
       el('a', {class: 'back', href: `#keys/${encodeURIComponent(keyspace)}`, onclick: close}, 'All keys'),
@@ -54,7 +54,7 @@ class Editor {
     return `/v1/keyspaces/${encodeURIComponent(this.keyspace)}/entries/${toPath(this.key)}`;
   }
 
-  say(text, isBad, ...buttons) {
+  showMessage(text, isBad, ...buttons) {
     this.message.replaceChildren(el('p', {}, text), ...buttons.map(([name, task]) =>
       el('button', {type: 'button', onclick: task}, name)));
     this.message.classList.toggle('bad', isBad);
@@ -62,38 +62,38 @@ class Editor {
 
   async load() {
     if (/^\.\.?$/.test(toPath(this.key))) {
-      this.say("Browsers cannot ask for this key; 'kv get' can.", true);
+      this.showMessage("Browsers cannot request this key. Use 'kv get' instead.", true);
       return;
     }
     try {
-      const response = await ask('GET', this.path);
+      const response = await callApi('GET', this.path);
       const bytes = new Uint8Array(await response.arrayBuffer());
-      this.took(response, bytes, response.headers.get('etag'));
-      this.form.querySelector('[type=submit]').disabled = bytes.length > LONGEST;
-      if (bytes.length > LONGEST) {
-        this.say(`${size(bytes.length)} are too much to be shown here; 'kv get' has them.`, false);
+      this.showMetadata(response, bytes, response.headers.get('etag'));
+      this.form.querySelector('[type=submit]').disabled = bytes.length > MAX_VALUE_BYTES;
+      if (bytes.length > MAX_VALUE_BYTES) {
+        this.showMessage(`This value is too large to display (${size(bytes.length)}). Use 'kv get'.`, false);
       } else {
         this.value.set(bytes);
       }
-    } catch (refusal) {
-      this.lost(refusal, 'There is no such entry. Save makes one.');
+    } catch (failure) {
+      this.showMissing(failure, 'This entry does not exist. Save to create it.');
     }
   }
 
-  /** Shows what an answer says of the entry, and takes the version of the bytes for what was seen. */
-  took(response, bytes, tag) {
+  /** Shows the entry's size, version and expiry, and keeps its ETag for conditional writes. */
+  showMetadata(response, bytes, tag) {
     this.tag = tag;
     const expires = response.headers.get('quoin-expires');
-    // By the clock of the node, as far as its answer tells it.
+    // Correct for the difference between the node's clock and the browser's.
     const ahead = Date.parse(response.headers.get('date')) - Date.now();
     this.expiresAt = expires === null ? null : Date.parse(expires) - ahead;
     this.facts.textContent = `${size(bytes.length)} · version ${tag.replaceAll('"', '')}`;
     this.tick();
   }
 
-  lost(refusal, text) {
-    if (refusal.status !== 404) {
-      this.say(refusal.message, true);
+  showMissing(failure, text) {
+    if (failure.status !== 404) {
+      this.showMessage(failure.message, true);
       return;
     }
     this.tag = null;
@@ -101,10 +101,10 @@ class Editor {
     this.facts.textContent = '';
     this.left.textContent = '';
     this.remove.disabled = true;
-    this.say(text, false);
+    this.showMessage(text, false);
   }
 
-  /** Counts down, and looks whether the entry is gone when its time is up. */
+  /** Updates the expiry countdown and, at zero, checks whether the entry has expired. */
   async tick() {
     clearTimeout(this.timer);
     if (this.expiresAt === null || current !== this) {
@@ -112,13 +112,13 @@ class Editor {
       return;
     }
     const seconds = (this.expiresAt - Date.now()) / 1000;
-    this.left.textContent = `expires in ${lasting(Math.ceil(seconds))}`;
+    this.left.textContent = `expires in ${duration(Math.ceil(seconds))}`;
     if (seconds <= 0) {
       try {
-        await ask('HEAD', this.path);
-      } catch (refusal) {
-        if (refusal.status === 404) {
-          this.lost(refusal, 'This entry has expired. Save makes it again.');
+        await callApi('HEAD', this.path);
+      } catch (failure) {
+        if (failure.status === 404) {
+          this.showMissing(failure, 'This entry has expired. Save to recreate it.');
           this.changed();
           return;
         }
@@ -133,7 +133,7 @@ class Editor {
     try {
       bytes = this.value.read();
     } catch (error) {
-      this.say(error.message, true);
+      this.showMessage(error.message, true);
       return;
     }
     if (this.key === null) {
@@ -148,46 +148,46 @@ class Editor {
     }
   }
 
-  /** Writes only over what was seen; returns whether it did. */
+  /** Saves the value unless the entry has changed since it was loaded; returns whether it saved. */
   async save(bytes) {
     const condition = this.tag === null ? {'if-none-match': '*'} : {'if-match': this.tag};
     const ttl = this.ttl.value || (this.tag === null ? 'never' : 'keep');
     let written;
     try {
-      written = await ask('PUT', `${this.path}?ttl=${ttl}`, condition, bytes);
-    } catch (refusal) {
-      if (refusal.status === 412) {
+      written = await callApi('PUT', `${this.path}?ttl=${ttl}`, condition, bytes);
+    } catch (failure) {
+      if (failure.status === 412) {
         this.conflict(bytes);
       } else {
-        this.say(refusal.message, true);
+        this.showMessage(failure.message, true);
       }
       return false;
     }
     this.ttl.value = '';
     this.remove.disabled = false;
     this.value.set(bytes);
-    this.say('Saved.', false);
+    this.showMessage('Saved.', false);
     this.changed();
     try {
-      this.took(await ask('HEAD', this.path), bytes, written.headers.get('etag'));
-    } catch (refusal) {
-      this.lost(refusal, 'Saved, and gone already.');
+      this.showMetadata(await callApi('HEAD', this.path), bytes, written.headers.get('etag'));
+    } catch (failure) {
+      this.showMissing(failure, 'Saved, but the entry has since expired or been deleted.');
     }
     return true;
   }
 
   conflict(bytes) {
     if (this.key !== null && this.name.isConnected) {
-      this.say('There is an entry with this key already.', true);
+      this.showMessage('An entry with this key already exists.', true);
       return;
     }
-    this.say('Somebody else has changed this entry meanwhile. Nothing was saved.', true,
-      ['Show theirs', () => show(this.keyspace, this.key, this.changed)],
-      ['Save mine over it', async () => {
+    this.showMessage('Another client has changed this entry. Your changes were not saved.', true,
+      ['Reload', () => show(this.keyspace, this.key, this.changed)],
+      ['Overwrite', async () => {
         try {
-          this.tag = (await ask('HEAD', this.path)).headers.get('etag');
-        } catch (refusal) {
-          this.lost(refusal, '');
+          this.tag = (await callApi('HEAD', this.path)).headers.get('etag');
+        } catch (failure) {
+          this.showMissing(failure, '');
         }
         await this.save(bytes);
       }]);
@@ -195,28 +195,28 @@ class Editor {
 
   askToDelete() {
     const dialog = el('dialog', {onclose: () => dialog.remove()},
-      el('p', {}, `Delete ${shown(this.key)}? That cannot be undone.`),
+      el('p', {}, `Delete ${shown(this.key)}? This cannot be undone.`),
       el('p', {class: 'row'},
         el('button', {type: 'button', class: 'danger', onclick: () => {
           dialog.close();
           this.delete();
         }}, 'Delete'),
-        el('button', {type: 'button', autofocus: true, onclick: () => dialog.close()}, 'Keep')));
+        el('button', {type: 'button', autofocus: true, onclick: () => dialog.close()}, 'Cancel')));
     document.body.append(dialog);
     dialog.showModal();
   }
 
   async delete() {
     try {
-      await ask('DELETE', this.path, {'if-match': this.tag});
-      this.lost({status: 404}, 'Deleted. Save makes it again.');
+      await callApi('DELETE', this.path, {'if-match': this.tag});
+      this.showMissing({status: 404}, 'Deleted. Save to recreate it.');
       this.changed();
-    } catch (refusal) {
-      if (refusal.status === 412) {
-        this.say('Somebody else has changed this entry meanwhile. It was not deleted.', true,
-          ['Show theirs', () => show(this.keyspace, this.key, this.changed)]);
+    } catch (failure) {
+      if (failure.status === 412) {
+        this.showMessage('Another client has changed this entry. It was not deleted.', true,
+          ['Reload', () => show(this.keyspace, this.key, this.changed)]);
       } else {
-        this.lost(refusal, 'Somebody else has deleted it already.');
+        this.showMissing(failure, 'This entry no longer exists.');
       }
     }
   }
@@ -230,5 +230,5 @@ export function show(keyspace, key, changed) {
 
 export function close() {
   current = null;
-  panel.replaceChildren(el('p', {class: 'hint'}, 'Choose a key to see its value.'));
+  panel.replaceChildren(el('p', {class: 'hint'}, 'Select a key to see its value.'));
 }

@@ -9,7 +9,7 @@ const TYPING_MILLIS = 200;
 
 const {keyspace: choice, prefix} = byId('filter').elements;
 
-/** The pages from the first to the one that is shown. */
+/** The URLs of the visited pages; the last one is displayed. */
 let pages = [];
 let keyspace = '';
 let opened = '';
@@ -18,7 +18,7 @@ let typing = 0;
 const path = (name) => `/v1/keyspaces/${encodeURIComponent(name)}/entries`;
 const link = (name, key) => `#keys/${encodeURIComponent(name)}/${key}`;
 
-/** Shows a keyspace, and one of its entries if its key stands in the address as well. */
+/** Shows a keyspace, and opens an entry if the URL also contains a key. */
 export async function open(name, key) {
   opened = key ?? '';
   if (key) {
@@ -38,8 +38,8 @@ export async function open(name, key) {
     }
     byId('new-entry').disabled = false;
     mark();
-  } catch (refusal) {
-    byId('entries').replaceChildren(el('p', {class: 'message bad'}, refusal.message));
+  } catch (failure) {
+    byId('entries').replaceChildren(el('p', {class: 'message bad'}, failure.message));
   }
 }
 
@@ -48,7 +48,7 @@ function first() {
   return list();
 }
 
-/** Shows the last of the pages, as it is now. */
+/** Loads and displays the current page. */
 async function list() {
   const entries = byId('entries');
   const wanted = pages.at(-1);
@@ -58,7 +58,7 @@ async function list() {
       return;
     }
     entries.replaceChildren(page.entries.length === 0
-      ? el('p', {class: 'hint'}, 'No such keys.')
+      ? el('p', {class: 'hint'}, 'No matching keys.')
       : table(['key', 'value', 'size'], page.entries.map(row)));
     byId('page').textContent = pages.length > 1 || page.next ? `page ${pages.length}` : '';
     byId('previous').disabled = pages.length === 1;
@@ -68,8 +68,8 @@ async function list() {
       list();
     };
     mark();
-  } catch (refusal) {
-    entries.replaceChildren(el('p', {class: 'message bad'}, refusal.message));
+  } catch (failure) {
+    entries.replaceChildren(el('p', {class: 'message bad'}, failure.message));
   }
 }
 

@@ -1,7 +1,7 @@
 import {fromHex, fromText, indented, toHex, toText} from './bytes.js';
 import {el} from './dom.js';
 
-/** A field for text knows one end of a line only. */
+/** Normalizes line endings to \n for a textarea; returns null if that would lose information. */
 function lines(bytes) {
   const text = toText(bytes);
   if (text === null) {
@@ -20,22 +20,22 @@ function json(bytes) {
   }
 }
 
-/** Each returns null for bytes that it cannot show without losing some. */
+/** The display formats. Each returns null for bytes that it cannot show without loss. */
 const FORMS = {
   Text: (bytes) => lines(bytes)?.plain ?? null,
   JSON: json,
   Hex: toHex,
 };
 
-/** A value that is looked at and edited as text, JSON or bytes. What is not touched stays as it is. */
+/** Edits a value as text, JSON or hex. An unedited value keeps its exact bytes. */
 export class ValueField {
-  constructor(complain) {
-    this.complain = complain;
+  constructor(onError) {
+    this.onError = onError;
     this.area = el('textarea', {name: 'value', rows: 12, spellcheck: 'false', 'aria-label': 'Value'});
     this.radios = Object.keys(FORMS).map((form) =>
-      el('input', {type: 'radio', name: 'form', value: form, onchange: () => this.turnTo(form)}));
+      el('input', {type: 'radio', name: 'form', value: form, onchange: () => this.switchTo(form)}));
     this.element = el('div', {class: 'value'},
-      el('fieldset', {class: 'forms'}, el('legend', {}, 'Value as'),
+      el('fieldset', {class: 'forms'}, el('legend', {}, 'Format'),
         this.radios.map((radio) => el('label', {}, radio, radio.value))),
       this.area);
     this.set(new Uint8Array());
@@ -61,7 +61,7 @@ export class ValueField {
     });
   }
 
-  /** Returns the bytes, or throws an Error that says what is wrong with them. */
+  /** Returns the edited bytes, or throws an Error if the input is invalid. */
   read() {
     const typed = this.area.value;
     if (typed === this.drawn) {
@@ -74,19 +74,19 @@ export class ValueField {
       try {
         JSON.parse(typed);
       } catch (error) {
-        throw new Error(`Not JSON: ${error.message}`);
+        throw new Error(`Invalid JSON: ${error.message}`);
       }
     }
     return fromText(typed.replaceAll('\n', lines(this.bytes)?.end ?? '\n'));
   }
 
-  turnTo(form) {
+  switchTo(form) {
     try {
       this.bytes = this.read();
       this.show(FORMS[form](this.bytes) === null ? 'Hex' : form);
     } catch (error) {
       this.choose();
-      this.complain(error.message);
+      this.onError(error.message);
     }
   }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a request by their names: {@code {"key":"user:1","value":"Alice"}}. */
+/** The parsed fields of a request, such as {@code {"key":"user:1","value":"Alice"}}. */
 public final class JsonFields {
   public static final String KEYSPACE = "keyspace";
   public static final String LIMIT = "limit";
@@ -25,7 +25,7 @@ public final class JsonFields {
   static final String VERSION = "version";
   static final String ABSENT = "absent";
 
-  private final String verb;
+  private final String operation;
   private final Map<String, Bytes> bytes = new LinkedHashMap<>();
   private @Nullable String keyspace;
   private long limit = Long.MAX_VALUE;
@@ -35,32 +35,33 @@ public final class JsonFields {
   private @Nullable Acknowledgement acknowledgement;
   private boolean absent;
 
-  private JsonFields(String verb) {
-    this.verb = verb;
+  private JsonFields(String operation) {
+    this.operation = operation;
   }
 
   /**
-   * Reads the object that the parser is at.
+   * Reads the object at the parser's current token.
    *
-   * @param verb whose fields they are, for messages
-   * @param allowed which there may be; each holds bytes, but for those that have a name here
+   * @param operation the name of the operation, for error messages
+   * @param allowed the permitted field names; fields without a constant in this class are read as
+   *     bytes
    */
-  public static JsonFields read(JsonParser json, String verb, List<String> allowed)
+  public static JsonFields read(JsonParser json, String operation, List<String> allowed)
       throws IOException, JsonRefusal {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw new JsonRefusal(
-          "what \"" + verb + "\" holds is no object (expected: fields " + allowed + ")");
+          "the value of \"" + operation + "\" must be an object with fields from " + allowed);
     }
-    JsonFields fields = new JsonFields(verb);
+    JsonFields fields = new JsonFields(operation);
     Set<String> seen = new HashSet<>();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       if (!allowed.contains(name)) {
         throw new JsonRefusal(
-            "unknown field \"" + name + "\" of " + verb + " (expected: " + allowed + ")");
+            "unknown field \"" + name + "\" in " + operation + "; the valid fields are " + allowed);
       }
       if (!seen.add(name)) {
-        throw new JsonRefusal("field \"" + name + "\" twice (expected: once)");
+        throw new JsonRefusal("duplicate field \"" + name + "\"");
       }
       json.nextToken();
       fields.read(json, name);
@@ -79,7 +80,7 @@ public final class JsonFields {
             json.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER
                 && json.getLongValue() >= 0;
-        expect(isCount, name, "a number >= 0");
+        expect(isCount, name, "an integer >= 0");
         limit = json.getLongValue();
       }
       case TTL -> {
@@ -89,7 +90,7 @@ public final class JsonFields {
       }
       case ACK -> {
         boolean isStrong = "strong".equals(json.getText());
-        expect(isStrong || "fast".equals(json.getText()), name, "fast or strong");
+        expect(isStrong || "fast".equals(json.getText()), name, "\"fast\" or \"strong\"");
         acknowledgement = isStrong ? Acknowledgement.STRONG : Acknowledgement.FAST;
       }
       case VERSION -> {
@@ -104,7 +105,7 @@ public final class JsonFields {
         boolean isNumber =
             json.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        expect(isNumber, name, "a number of 64 bits");
+        expect(isNumber, name, "a 64-bit integer");
         by = json.getLongValue();
       }
       default -> bytes.put(name, bytes(json, name));
@@ -119,28 +120,28 @@ public final class JsonFields {
         json.currentToken() == JsonToken.START_OBJECT
             && JsonText.BASE64.equals(json.nextFieldName())
             && json.nextToken() == JsonToken.VALUE_STRING;
-    expect(isBase64, name, "a string, or {\"base64\":\"…\"}");
+    expect(isBase64, name, "a string or {\"base64\":\"…\"}");
     Bytes decoded = JsonText.base64(name, json.getText());
-    expect(json.nextToken() == JsonToken.END_OBJECT, name, "a string, or {\"base64\":\"…\"}");
+    expect(json.nextToken() == JsonToken.END_OBJECT, name, "a string or {\"base64\":\"…\"}");
     return decoded;
   }
 
   private static void expect(boolean holds, String name, String what) throws JsonRefusal {
     if (!holds) {
-      throw new JsonRefusal("field \"" + name + "\" is something else (expected: " + what + ")");
+      throw new JsonRefusal("field \"" + name + "\" must be " + what);
     }
   }
 
-  /** Returns the bytes of a field that there has to be. */
+  /** Returns the value of a required bytes field. */
   public Bytes bytes(String name) throws JsonRefusal {
     Bytes found = bytes.get(name);
     if (found == null) {
-      throw new JsonRefusal("no field \"" + name + "\" (expected in " + verb + ")");
+      throw new JsonRefusal("missing field \"" + name + "\" in " + operation);
     }
     return found;
   }
 
-  /** Returns the bytes of a field, or none if it is not there. */
+  /** Returns the value of an optional bytes field, or empty bytes if it is absent. */
   public Bytes bytesOrNone(String name) {
     return bytes.getOrDefault(name, Bytes.EMPTY);
   }
@@ -149,32 +150,32 @@ public final class JsonFields {
     return keyspace == null ? otherwise : keyspace;
   }
 
-  /** Returns when the entry is to expire: never unless told otherwise. */
+  /** Returns the expiry given by {@code ttl}; the default is never. */
   public Expiry expiry() {
     return expiry;
   }
 
-  /** Returns who must have the write, or null if that is not said. */
+  /** Returns the acknowledgement level given by {@code ack}, or null if it is absent. */
   public @Nullable Acknowledgement acknowledgement() {
     return acknowledgement;
   }
 
-  /** Returns what is to be added: 1 unless told otherwise. */
+  /** Returns the increment given by {@code by} or {@code delta}; the default is 1. */
   public long by() {
     return by;
   }
 
-  /** Returns the version that an entry must have, or null if that is not asked for. */
+  /** Returns the version that the entry must have, or null if none was given. */
   @Nullable String version() {
     return version;
   }
 
-  /** Returns whether there must be no entry. */
+  /** Returns whether the entry is required to be absent. */
   boolean isAbsent() {
     return absent;
   }
 
-  /** Returns the limit, or as many as there can be. */
+  /** Returns the limit, or {@link Long#MAX_VALUE} if none was given. */
   public long limit() {
     return limit;
   }

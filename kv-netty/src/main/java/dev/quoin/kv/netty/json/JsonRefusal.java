@@ -1,10 +1,10 @@
 package dev.quoin.kv.netty.json;
 
-/** A line that is JSON but no request: it is answered with an error, and the connection goes on. */
+/** Thrown when JSON input is not a valid request. The connection stays open. */
 public final class JsonRefusal extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Makes one without a stack trace: what is at fault is at the other end. */
+  /** Creates an exception without a stack trace, since the cause is the client's input. */
   public JsonRefusal(String message) {
     super(message, null, false, false);
   }

@@ -20,20 +20,20 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How bytes stand in JSON: as a string where they are UTF-8, else as {@code {"base64":"…"}}.
- * Nothing is replaced or lost either way.
+ * Converts bytes to and from JSON without loss: as a string if they are valid UTF-8, and otherwise
+ * as {@code {"base64":"…"}}.
  */
 public final class JsonText {
-  /** The name that stands before bytes that are no text. */
+  /** The name of the field that holds Base64-encoded bytes. */
   static final String BASE64 = "base64";
 
-  /** What an entry has that a transaction has read after it has written it itself. */
-  private static final Version UNDECIDED = new Version(0, 0);
+  /** The placeholder version of an entry that a transaction reads after writing it. */
+  private static final Version UNASSIGNED = new Version(0, 0);
 
-  /** How deep a request goes, with some to spare. */
-  private static final int DEEPEST = 16;
+  /** The maximum nesting depth, well above that of any valid request. */
+  private static final int MAX_DEPTH = 16;
 
-  /** The length of a line is limited already; names are not kept, as anybody can make them up. */
+  /** Callers limit the input size. Field names are not interned, as clients control them. */
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -41,7 +41,7 @@ public final class JsonText {
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .streamReadConstraints(
               StreamReadConstraints.builder()
-                  .maxNestingDepth(DEEPEST)
+                  .maxNestingDepth(MAX_DEPTH)
                   .maxStringLength(Integer.MAX_VALUE)
                   .build())
           .build()
@@ -69,14 +69,14 @@ public final class JsonText {
     }
   }
 
-  /** Writes an entry as an object. */
+  /** Writes an entry as an object with its key, value and, if known, version. */
   public static void write(JsonGenerator json, Entry entry) throws IOException {
     json.writeStartObject();
     json.writeFieldName("key");
     write(json, entry.key());
     json.writeFieldName("value");
     write(json, entry.value());
-    if (!entry.version().equals(UNDECIDED)) {
+    if (!entry.version().equals(UNASSIGNED)) {
       json.writeStringField("version", entry.version().toString());
     }
     json.writeEndObject();
@@ -94,7 +94,7 @@ public final class JsonText {
     }
   }
 
-  /** Returns the UTF-8 form of a text; a half of a surrogate pair has none. */
+  /** Encodes a string as UTF-8, rejecting unpaired surrogates. */
   static Bytes utf8(String field, String text) throws JsonRefusal {
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -102,7 +102,9 @@ public final class JsonText {
           encoded.array(), encoded.arrayOffset() + encoded.position(), encoded.remaining());
     } catch (CharacterCodingException e) {
       throw new JsonRefusal(
-          "\"" + field + "\": half of a surrogate pair (expected: text, or {\"base64\":\"…\"})");
+          "field \""
+              + field
+              + "\" contains an unpaired surrogate; send binary data as {\"base64\":\"…\"}");
     }
   }
 
@@ -110,7 +112,7 @@ public final class JsonText {
     try {
       return UnsafeBytes.wrap(Base64.getDecoder().decode(text));
     } catch (IllegalArgumentException e) {
-      throw new JsonRefusal("\"" + field + "\": " + e.getMessage() + " (expected: base64)");
+      throw new JsonRefusal("field \"" + field + "\" is not valid base64: " + e.getMessage());
     }
   }
 }

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction in JSON, and what became of it. Immutable. Each increment is followed by a get of
- * the same entry, as only that tells the sum.
+ * A transaction parsed from JSON, which can also write its result as JSON. Each increment is
+ * followed by a hidden get of the same key, which supplies the new value. Immutable.
  */
 public final class JsonTransaction {
   private final TransactionRequest request;
@@ -26,31 +26,31 @@ public final class JsonTransaction {
   }
 
   /**
-   * Reads a transaction.
+   * Parses a transaction.
    *
-   * @param keyspace the keyspace of what names none
-   * @throws JsonRefusal with what is wrong with it
+   * @param keyspace the keyspace for comparisons and operations that do not specify one
+   * @throws JsonRefusal if the input is not a valid transaction
    */
   public static JsonTransaction read(byte[] utf8, String keyspace) throws JsonRefusal {
-    // The parser takes longer forms of a character for the character: two requests, one key.
+    // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
     if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(utf8), StandardCharsets.UTF_8)) {
-      throw new JsonRefusal("bytes that are no UTF-8 (expected: {\"base64\":…} for them)");
+      throw new JsonRefusal("the input is not valid UTF-8; send binary data as {\"base64\":…}");
     }
     try (JsonParser json = JsonText.parser(utf8)) {
       return new JsonTransaction(new JsonTransactionReader(json, keyspace).read());
     } catch (JsonProcessingException e) {
-      throw new JsonRefusal("not JSON: " + e.getOriginalMessage());
+      throw new JsonRefusal("invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      throw new JsonRefusal("not JSON: " + e.getMessage());
+      throw new JsonRefusal("invalid JSON: " + e.getMessage());
     }
   }
 
-  /** Returns what is to be carried out. */
+  /** Returns the request to execute. */
   public TransactionRequest request() {
     return request;
   }
 
-  /** Writes the fields that tell what became of it. */
+  /** Writes the {@code succeeded} and {@code results} fields of the result. */
   public void write(JsonGenerator json, TransactionResult result) throws IOException {
     json.writeBooleanField("succeeded", result.succeeded());
     json.writeArrayFieldStart("results");

@@ -15,10 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads {@code {"if":[…],"then":[…],"else":[…]}}, each of which may be left out.
+ * Parses {@code {"if":[…],"then":[…],"else":[…]}}, in which every field is optional.
  *
- * @param json at the beginning
- * @param keyspace the keyspace of what names none
+ * @param json a parser positioned before the first token
+ * @param keyspace the keyspace for comparisons and operations that do not specify one
  */
 record JsonTransactionReader(JsonParser json, String keyspace) {
   private static final String FORM =
@@ -29,14 +29,14 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
   private static final Pattern VERSION = Pattern.compile("([0-9]{1,20})\\.([0-9]{1,10})");
 
   TransactionRequest read() throws IOException, JsonRefusal {
-    expect(json.nextToken() == JsonToken.START_OBJECT, "no object");
+    expect(json.nextToken() == JsonToken.START_OBJECT, "a transaction must be a JSON object");
     TransactionRequest.Builder request = TransactionRequest.builder();
     Set<String> seen = new HashSet<>();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       expect(Set.of("if", "then", "else").contains(name), "unknown field \"" + name + "\"");
-      expect(seen.add(name), "field \"" + name + "\" twice");
-      expect(json.nextToken() == JsonToken.START_ARRAY, "no list in \"" + name + "\"");
+      expect(seen.add(name), "duplicate field \"" + name + "\"");
+      expect(json.nextToken() == JsonToken.START_ARRAY, "field \"" + name + "\" must be an array");
       while (json.nextToken() != JsonToken.END_ARRAY) {
         switch (name) {
           case "if" -> addComparison(request);
@@ -45,7 +45,7 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
         }
       }
     }
-    expect(json.nextToken() == null, "something after the object");
+    expect(json.nextToken() == null, "unexpected input after the transaction");
     return request.build();
   }
 
@@ -54,7 +54,7 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     String version = fields.version();
     expect(
         fields.isAbsent() == (version == null),
-        "a comparison with neither or both of \"version\" and \"absent\":true");
+        "a comparison must have exactly one of \"version\" and \"absent\":true");
     if (version == null) {
       request.ifAbsent(fields.keyspace(keyspace), fields.bytes(KEY));
     } else {
@@ -70,35 +70,35 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
             Long.parseUnsignedLong(parts.group(1)), Integer.parseUnsignedInt(parts.group(2)));
       }
     } catch (NumberFormatException e) {
-      // Larger than any that there is.
+      // The number is out of range; report it below.
     }
     throw new JsonRefusal(
-        "version \"" + text + "\" (expected: the one that an entry was read with, as \"17.0\")");
+        "invalid version \"" + text + "\"; use the version returned by a read, such as \"17.0\"");
   }
 
   private Operation[] operation() throws IOException, JsonRefusal {
-    expect(json.currentToken() == JsonToken.START_OBJECT, "something else than an operation");
-    String verb = String.valueOf(json.nextFieldName());
+    expect(json.currentToken() == JsonToken.START_OBJECT, "an operation must be a JSON object");
+    String kind = String.valueOf(json.nextFieldName());
     json.nextToken();
-    Operation[] read = operation(verb);
-    expect(json.nextToken() == JsonToken.END_OBJECT, "several operations in one object");
+    Operation[] read = operation(kind);
+    expect(json.nextToken() == JsonToken.END_OBJECT, "each operation must be a separate object");
     return read;
   }
 
-  private Operation[] operation(String verb) throws IOException, JsonRefusal {
+  private Operation[] operation(String kind) throws IOException, JsonRefusal {
     JsonFields fields =
-        switch (verb) {
-          case "get", "delete" -> fields(verb);
-          case "put" -> fields(verb, VALUE, JsonFields.TTL);
-          case "increment" -> fields(verb, JsonFields.DELTA);
+        switch (kind) {
+          case "get", "delete" -> fields(kind);
+          case "put" -> fields(kind, VALUE, JsonFields.TTL);
+          case "increment" -> fields(kind, JsonFields.DELTA);
           default ->
               throw new JsonRefusal(
-                  "unknown operation \"" + verb + "\" (expected: get, put, delete or increment)");
+                  "unknown operation \"" + kind + "\" (expected: get, put, delete or increment)");
         };
     String in = fields.keyspace(keyspace);
     Bytes key = fields.bytes(KEY);
     Operation get = Operation.get(in, key);
-    return switch (verb) {
+    return switch (kind) {
       case "get" -> new Operation[] {get};
       case "delete" -> new Operation[] {Operation.delete(in, key)};
       case "increment" -> new Operation[] {Operation.increment(in, key, fields.by()), get};
@@ -109,15 +109,15 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     };
   }
 
-  private JsonFields fields(String verb, String... more) throws IOException, JsonRefusal {
+  private JsonFields fields(String kind, String... more) throws IOException, JsonRefusal {
     List<String> allowed = new ArrayList<>(List.of(JsonFields.KEYSPACE, KEY));
     allowed.addAll(List.of(more));
-    return JsonFields.read(json, verb, allowed);
+    return JsonFields.read(json, kind, allowed);
   }
 
   private static void expect(boolean holds, String found) throws JsonRefusal {
     if (!holds) {
-      throw new JsonRefusal(found + " (expected: " + FORM + ")");
+      throw new JsonRefusal(found + "; the format is " + FORM);
     }
   }
 }

@@ -8,16 +8,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How long an entry is to live: a number of seconds, or a text such as {@code "5m"}. */
+/** Parses a time to live, given as a number of seconds or as a string such as {@code "5m"}. */
 public final class JsonTtl {
   static final String EXPECTED =
-      "seconds, or a time such as \"500ms\", \"30s\", \"5m\", \"2h\", \"7d\"";
+      "a positive number of seconds or a duration such as \"500ms\", \"30s\", \"5m\", \"2h\" or"
+          + " \"7d\"";
 
   private static final Pattern TIME = Pattern.compile("([0-9]{1,12})(ms|s|m|h|d)");
 
   private JsonTtl() {}
 
-  /** Reads the value that the parser is at; returns null if it is no time, or none above 0. */
+  /** Reads the parser's current value; returns null unless it is a positive duration. */
   static @Nullable Duration read(JsonParser json) throws IOException {
     Duration time = null;
     if (json.currentToken() == JsonToken.VALUE_STRING) {
@@ -29,7 +30,7 @@ public final class JsonTtl {
     return time == null || time.isNegative() || time.isZero() ? null : time;
   }
 
-  /** Returns the time that a text such as {@code "5m"} says, or null if it says none. */
+  /** Parses a duration such as {@code "5m"}; returns null if it is malformed. */
   public static @Nullable Duration parse(String text) {
     Matcher parts = TIME.matcher(text);
     if (!parts.matches()) {

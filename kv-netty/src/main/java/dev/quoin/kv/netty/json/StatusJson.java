@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 
-/** How the groups of a cluster are doing, as {@code kv status} and HTTP tell it alike. */
+/** Writes cluster status in the JSON format shared by {@code kv status} and the HTTP API. */
 public final class StatusJson {
   private StatusJson() {}
 
-  /** Writes the fields {@code groups} and {@code alarms} of an object. */
+  /** Writes the {@code groups} and {@code alarms} fields into the current object. */
   public static void write(JsonGenerator json, ClusterStatus status) throws IOException {
     json.writeArrayFieldStart("groups");
     for (Group group : status.groups().values()) {

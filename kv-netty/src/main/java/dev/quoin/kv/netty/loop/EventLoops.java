@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** A number of event loops, each a daemon thread that starts when it is first used. Thread-safe. */
+/** A group of event loops, each a daemon thread that starts on first use. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
   private final EventLoopGroup group;
   private final boolean epoll;
@@ -29,13 +29,13 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /**
-   * Makes event loops.
+   * Creates the event loops.
    *
-   * @param name what their threads are called, with a number behind it
-   * @param epollWanted whether native epoll is used where there is one
+   * @param name the prefix of the thread names
+   * @param epollWanted whether to use native epoll where it is available
    */
   @SuppressWarnings(
-      "deprecation") // Their successors do not exist in Netty 4.1, which Spring Boot 3 selects.
+      "deprecation") // The replacements do not exist in Netty 4.1, which Spring Boot 3 uses.
   public static EventLoops open(String name, int threads, boolean epollWanted) {
     boolean epoll = epollWanted && Epoll.isAvailable();
     ThreadFactory factory = new DefaultThreadFactory(name, true);
@@ -44,12 +44,12 @@ public final class EventLoops implements AutoCloseable {
         epoll);
   }
 
-  /** Returns them as Netty has them. */
+  /** Returns the underlying Netty group. */
   public EventLoopGroup group() {
     return group;
   }
 
-  /** Returns each of them. */
+  /** Returns the individual event loops. */
   public List<EventLoop> all() {
     List<EventLoop> loops = new ArrayList<>();
     for (EventExecutor executor : group) {
@@ -58,20 +58,17 @@ public final class EventLoops implements AutoCloseable {
     return loops;
   }
 
-  /** Returns the kind of socket that goes with them. */
+  /** Returns the socket channel class that matches these event loops. */
   public Class<? extends Channel> socket() {
     return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  /** Returns the kind of listening socket that goes with them. */
+  /** Returns the server socket channel class that matches these event loops. */
   public Class<? extends ServerChannel> serverSocket() {
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /**
-   * Ends the threads. Returns when they have ended, unless one of them is the caller. May be called
-   * twice.
-   */
+  /** Stops the threads and waits for them to exit, unless called from one of them. Idempotent. */
   @Override
   public void close() {
     group.shutdownGracefully(0, 1, TimeUnit.SECONDS);

@@ -9,22 +9,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What threads from outside have for an event loop: letters, delivered on the loop in the order in
- * which they were posted. However many are posted before the loop gets to them, it is woken once,
- * and what they cause to be written is flushed once.
+ * A queue of tasks that other threads post to an event loop. Tasks run on the loop in posting
+ * order. A burst of tasks wakes the loop once and causes one flush.
  *
- * <p>The letters are linked to each other, the newest first, so that posting makes no object and
- * takes no lock; {@link #deliverAll} turns the chain around.
+ * <p>The tasks form an intrusive linked list, newest first, so posting neither allocates nor locks.
+ * {@link #deliverAll} reverses the list.
  */
 public final class Mailbox implements Runnable {
-  /** Something to be done on the loop; is posted once at most. */
+  /** A task to run on the event loop. An instance may be posted only once. */
   public abstract static class Task {
     private @Nullable Task older;
 
-    /** Makes a letter that is in no mailbox. */
+    /** Creates a task that has not been posted. */
     protected Task() {}
 
-    /** Does it, on the loop. Throws nothing. */
+    /** Runs the task on the event loop. Must not throw. */
     protected abstract void deliver();
   }
 
@@ -32,46 +31,46 @@ public final class Mailbox implements Runnable {
 
   private final AtomicReference<@Nullable Task> newest = new AtomicReference<>();
 
-  /** How many threads have letters held until they have posted all of theirs. */
-  private final AtomicInteger holders = new AtomicInteger();
+  /** The number of threads inside {@link #together}, which defers waking the loop. */
+  private final AtomicInteger batchingThreads = new AtomicInteger();
 
   private final Executor loop;
-  private final Runnable afterwards;
+  private final Runnable afterBatch;
 
   /**
-   * Makes an empty mailbox.
+   * Creates an empty mailbox.
    *
-   * @param afterwards is run on the loop behind the letters that it was woken for
+   * @param afterBatch runs on the event loop after each batch of tasks
    */
-  public Mailbox(Executor loop, Runnable afterwards) {
+  public Mailbox(Executor loop, Runnable afterBatch) {
     this.loop = loop;
-    this.afterwards = afterwards;
+    this.afterBatch = afterBatch;
   }
 
   /**
-   * Puts a letter in, from any thread.
+   * Queues a task. May be called from any thread.
    *
-   * @return false if the loop has ended: the letter, and any that were posted at the same time, may
-   *     never be delivered
+   * @return false if the event loop has shut down; this task and tasks posted concurrently may then
+   *     never run
    */
-  public boolean post(Task letter) {
+  public boolean post(Task task) {
     Task before = newest.get();
-    letter.older = before;
-    while (!newest.compareAndSet(before, letter)) {
+    task.older = before;
+    while (!newest.compareAndSet(before, task)) {
       before = newest.get();
-      letter.older = before;
+      task.older = before;
     }
-    // Whoever made the box not empty, or ends holding it, wakes the loop.
-    return before != null || holders.get() > 0 || wake();
+    // The loop is woken by the thread that made the queue non-empty, or at the end of together().
+    return before != null || batchingThreads.get() > 0 || wake();
   }
 
-  /** Runs a task on the calling thread, and wakes the loop only behind it for what it posts. */
+  /** Runs {@code task} on the calling thread, then wakes the loop once for everything it posted. */
   public void together(Runnable task) {
-    holders.incrementAndGet();
+    batchingThreads.incrementAndGet();
     try {
       task.run();
     } finally {
-      holders.decrementAndGet();
+      batchingThreads.decrementAndGet();
       if (newest.get() != null) {
         wake();
       }
@@ -87,20 +86,20 @@ public final class Mailbox implements Runnable {
     }
   }
 
-  /** Delivers what there is, and does what is to be done afterwards; the loop calls this. */
+  /** Runs the queued tasks and then the after-batch callback. Called by the event loop. */
   @Override
   public void run() {
     deliverAll();
-    afterwards.run();
+    afterBatch.run();
   }
 
-  /** Delivers a letter of the loop's own: at once, behind what there is. */
-  public void deliver(Task letter) {
+  /** Runs the queued tasks and then {@code task}. Must be called on the event loop. */
+  public void deliver(Task task) {
     deliverAll();
-    letter.deliver();
+    task.deliver();
   }
 
-  /** Delivers what there is, on the loop, or on any one thread once the loop has ended. */
+  /** Runs the queued tasks. Call on the loop or, after its shutdown, from one thread at a time. */
   public void deliverAll() {
     if (newest.get() == null) {
       return;
@@ -114,14 +113,14 @@ public final class Mailbox implements Runnable {
       rest = next;
     }
     while (oldest != null) {
-      Task letter = oldest;
-      oldest = letter.older;
-      letter.older = null;
+      Task task = oldest;
+      oldest = task.older;
+      task.older = null;
       try {
-        letter.deliver();
+        task.deliver();
       } catch (RuntimeException | Error e) {
-        // Such as no memory for a buffer: the letters behind this one are not lost with it.
-        LOG.log(Level.ERROR, "a letter to the event loop was not delivered", e);
+        // For example, a buffer allocation failed. The remaining tasks must still run.
+        LOG.log(Level.ERROR, "an event loop task failed", e);
       }
     }
   }

@@ -21,77 +21,78 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a listener, as its protocol sees it: what it serves, and the count of what is
- * under way, by which the connection is read on or not. Not thread-safe: for the event loop of the
- * connection only.
+ * A protocol's view of one server connection: the request handler, the client's identity, and the
+ * accounting of in-flight requests that drives backpressure. Not thread-safe: use it only on the
+ * connection's event loop.
  *
- * <p>A connection is paused while its requests under way hold more than {@link #MAX_BYTES}, or
- * while the peer leaves too much unread of what it was sent. It is then not read; but a receive
- * buffer that was read before may hold thousands of small requests with large answers. So a
- * protocol asks {@link #isPaused} between two requests, and if so flushes, keeps the rest of the
- * buffer, and goes on when it is handed a {@link ReadOnEvent}.
+ * <p>The connection is paused while its in-flight requests exceed {@link #MAX_BYTES}, or while the
+ * client has too many unread responses. Pausing stops socket reads, but a buffer that was already
+ * read may hold thousands of small requests with large responses. A protocol must therefore check
+ * {@link #isPaused} between requests. If paused, it flushes, keeps the rest of the buffer, and
+ * continues when it receives a {@link ResumeEvent}.
  *
- * <p>What is held beside that is counted in the {@link Memory} of the listener: what has arrived of
- * a request that is not whole, or waits for its turn, and what was sent and not read.
+ * <p>Incomplete requests, pipelined requests and unsent responses are charged to the listener's
+ * {@link MemoryBudget}.
  */
 public final class ConnectionContext {
-  /** How many bytes of requests may be under way before the connection is read no further. */
+  /** The total size of in-flight requests above which reading from the connection is paused. */
   public static final long MAX_BYTES = 8 << 20;
 
-  /** What a request is taken to hold beside its own bytes. */
+  /** The estimated memory overhead of a request, in bytes. */
   private static final int REQUEST_OVERHEAD = 256;
 
   private final Channel channel;
-  private final Service service;
-  private final Turn turn;
-  private final InboundBudget arriving;
+  private final ListenerContext service;
+  private final ArrivalEstimator arrivals;
+  private final InboundBudget inbound;
   private final MemoryReservation unread;
   private final MemoryReservation queued;
   private final MemoryReservation subscribed;
   private long bytes;
   private int requests;
   private boolean paused;
-  private boolean shortOfMemory;
+  private boolean pausedForMemory;
   private boolean established;
   private boolean draining;
-  private boolean readsNoMore;
+  private boolean readingStopped;
   private boolean closing;
   private volatile String wire = "";
   private volatile @Nullable Identity identity;
   private Runnable onDrained = () -> {};
 
-  /** Makes the context of a connection of which nobody tells when something is read. */
-  public ConnectionContext(Channel channel, Service service) {
-    this(channel, service, new Turn(channel.eventLoop(), service.clock()));
+  /** Creates a context that does not share its arrival estimator with other connections. */
+  public ConnectionContext(Channel channel, ListenerContext service) {
+    this(channel, service, new ArrivalEstimator(channel.eventLoop(), service.clock()));
   }
 
-  /** Makes the context of a connection that was just taken. */
-  ConnectionContext(Channel channel, Service service, Turn turn) {
+  /** Creates the context of a newly accepted connection. */
+  ConnectionContext(Channel channel, ListenerContext service, ArrivalEstimator arrivals) {
     this.channel = channel;
     this.service = service;
-    this.turn = turn;
-    this.arriving = new InboundBudget(service);
+    this.arrivals = arrivals;
+    this.inbound = new InboundBudget(service);
     this.unread = new MemoryReservation(service.memory());
     this.queued = new MemoryReservation(service.memory());
     this.subscribed = new MemoryReservation(service.memory());
   }
 
-  /** Returns who answers requests. */
+  /** Returns the handler that executes requests. */
   public RequestHandler handler() {
     return service.handler();
   }
 
   /**
-   * Finds out who is at the other end, and makes his requests his from then on.
+   * Authenticates the client. Later requests on this connection use the resulting identity.
    *
-   * @return who it is, or a {@link KvException}, as {@link RequestHandler#identify}
+   * @return a future of the identity, which fails with a {@link KvException} as described in {@link
+   *     RequestHandler#identify}
    */
   public CompletableFuture<Identity> identify(Credentials credentials) {
     if (credentials.isNone()) {
-      Identity certified = certified();
-      if (certified != Identity.NOBODY) {
-        identity = certified;
-        return CompletableFuture.completedFuture(certified);
+      Identity certificateIdentity = certificateIdentity();
+      if (certificateIdentity != Identity.NOBODY) {
+        identity = certificateIdentity;
+        return CompletableFuture.completedFuture(certificateIdentity);
       }
     }
     return handler()
@@ -103,33 +104,33 @@ public final class ConnectionContext {
             });
   }
 
-  /** Returns who is at the other end: whom his certificate names until he says more. */
+  /** Returns the client's identity: that of its last login, or else that of its TLS certificate. */
   public Identity identity() {
     Identity known = identity;
     if (known == null) {
-      known = certified();
+      known = certificateIdentity();
       identity = known;
     }
     return known;
   }
 
-  /** Forgets what the peer has said of who he is. */
+  /** Discards the identity of the last login. */
   public void forgetIdentity() {
     identity = null;
   }
 
-  private Identity certified() {
+  private Identity certificateIdentity() {
     SslHandler tls = handler().asksForIdentity() ? channel.pipeline().get(SslHandler.class) : null;
-    X509Certificate shown = tls == null ? null : Tls.certificate(tls.engine().getSession());
-    return shown == null ? Identity.NOBODY : handler().identifyCertificate(shown, client());
+    X509Certificate presented = tls == null ? null : Tls.certificate(tls.engine().getSession());
+    return presented == null ? Identity.NOBODY : handler().identifyCertificate(presented, client());
   }
 
-  /** Returns whether nothing is done for him before he has said who he is. */
-  public boolean isStranger() {
+  /** Returns whether the client must authenticate before it can send requests. */
+  public boolean needsAuthentication() {
     return identity() == Identity.NOBODY && handler().asksForIdentity();
   }
 
-  /** Returns why the peer may not make one of some requests, or null if it may make them all. */
+  /** Returns the error for the first request that the client may not make, or null if none. */
   public @Nullable KvException authorize(List<Request> all) {
     for (Request request : all) {
       KvException why = handler().authorize(identity(), client(), request);
@@ -140,120 +141,117 @@ public final class ConnectionContext {
     return null;
   }
 
-  /** Returns the address from which the connection comes, or an empty text. For any thread. */
+  /** Returns the client's address, or an empty string if unknown. May be called from any thread. */
   public String client() {
     return channel.remoteAddress() instanceof InetSocketAddress host ? host.getHostString() : "";
   }
 
-  /** Returns the name of the protocol, or an empty text until it is known. For any thread. */
+  /** Returns the protocol name, or an empty string before detection. Thread-safe. */
   public String wire() {
     return wire;
   }
 
-  void speaks(WireProtocol protocol) {
+  void setProtocol(WireProtocol protocol) {
     wire = protocol.name();
   }
 
-  /** Returns the limits. */
+  /** Returns the options of the listener. */
   public ListenOptions options() {
     return service.options();
   }
 
-  /**
-   * Returns whom the client's certificate names, which an authority of the listener has vouched
-   * for; null if it has shown none.
-   */
+  /** Returns the subject of the client's verified certificate, or null if it presented none. */
   public @Nullable String subject() {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     return tls == null ? null : Tls.subject(tls.engine().getSession());
   }
 
-  /** Returns the clock of deadlines. */
+  /** Returns the clock used for deadlines. */
   public Clock clock() {
     return service.clock();
   }
 
-  /** Returns since when what is being read may have waited for that, on {@link #clock}. */
+  /** Returns the earliest {@link #clock} time at which the data being read may have arrived. */
   public long arrivedNanos() {
-    return turn.arrivedNanos();
+    return arrivals.arrivedNanos();
   }
 
-  /** Returns the keyspace of a request that names none. */
+  /** Returns the keyspace for requests that do not specify one. */
   public String defaultKeyspace() {
     return service.defaultKeyspace();
   }
 
-  /** Says that the peer has shown that it speaks its protocol, if not by a request. */
-  public void establish() {
+  /** Records that the client has completed the protocol's handshake. */
+  public void markEstablished() {
     established = true;
-    arriving.whole();
+    inbound.clearInbound();
   }
 
-  /** Says that nothing is held of requests: the time of the next one begins with its first byte. */
-  public void whole() {
-    arriving.whole();
-    readOnIfShort(false);
+  /** Records that no request bytes are buffered, and stops the receive timeout. */
+  public void clearInbound() {
+    inbound.clearInbound();
+    setMemoryPause(false);
   }
 
   /**
-   * Says how many bytes are to be held of a request that has not arrived whole. Its time runs until
-   * {@link #whole}.
+   * Sets the memory reserved for an incomplete request. Its receive timeout runs until {@link
+   * #clearInbound}.
    *
-   * @return whether there is room for them; if not, they are not counted, and the request is to be
-   *     refused with {@link #noRoom}
+   * @return false if the budget is exhausted; the reservation is then unchanged, and the caller
+   *     must reject the request with {@link #overloaded}
    */
-  public boolean holdPart(int partBytes) {
-    boolean hasRoom = arriving.holdPart(partBytes);
-    readOnIfShort(false);
+  public boolean reservePartial(int partBytes) {
+    boolean hasRoom = inbound.reservePartial(partBytes);
+    setMemoryPause(false);
     return hasRoom;
   }
 
   /**
-   * Says how many bytes are held of requests that wait for their turn. If that is more than there
-   * is room for, the connection is read no further until it holds less.
+   * Sets the memory used by pipelined requests that have not been started. If this exceeds the
+   * budget, reading is paused until the connection uses less.
    */
-  public void holdWaiting(int waitingBytes) {
-    readOnIfShort(!arriving.holdWaiting(waitingBytes));
+  public void trackPipelined(int waitingBytes) {
+    setMemoryPause(!inbound.trackPipelined(waitingBytes));
   }
 
   /**
-   * Says how many bytes are held of requests that are whole and wait for a word of the peer.
+   * Sets the memory reserved for commands that the client has queued in a transaction.
    *
-   * @return whether there is room for them; if not, they are not counted, and the last request is
-   *     to be refused with {@link #noRoom}
+   * @return false if the budget is exhausted; the reservation is then unchanged, and the caller
+   *     must reject the last command with {@link #overloaded}
    */
-  public boolean holdQueued(long queuedBytes) {
+  public boolean reserveQueued(long queuedBytes) {
     return queued.resize(queuedBytes);
   }
 
-  /** Says how many bytes are held of what the peer listens to, as {@link #holdQueued}. */
-  public boolean holdSubscribed(long subscribedBytes) {
+  /** Sets the memory reserved for subscriptions, in the same way as {@link #reserveQueued}. */
+  public boolean reserveSubscriptions(long subscribedBytes) {
     return subscribed.resize(subscribedBytes);
   }
 
-  private void readOnIfShort(boolean isShort) {
-    if (isShort != shortOfMemory) {
-      shortOfMemory = isShort;
+  private void setMemoryPause(boolean isLow) {
+    if (isLow != pausedForMemory) {
+      pausedForMemory = isLow;
       updateReading();
     }
   }
 
-  /** Returns an answer, or in its place a failure if there is no room for it at the moment. */
-  public Response within(Response answer) {
-    return AnswerRoom.within(service.memory(), answer, this::noRoom);
+  /** Returns the response if it fits in the memory budget, or else a failure to send instead. */
+  public Response admit(Response answer) {
+    return ResponseBudget.admit(service.memory(), answer, this::overloaded);
   }
 
-  /** Returns the failure of a request for which there is no room. */
-  public KvException noRoom() {
+  /** Returns the error for a request that does not fit in the memory budget. */
+  public KvException overloaded() {
     return KvException.notApplied(
         ErrorCode.OVERLOADED,
-        "connections hold too much of what is not whole or not read (expected: <= "
+        "incomplete requests and unread responses have used up the listener's "
             + service.memory().limitBytes()
-            + " bytes together)");
+            + " bytes of buffer memory; retry later");
   }
 
-  /** Counts a request that is handed on; it also shows that the peer speaks its protocol. */
-  public void accepted(int requestBytes) {
+  /** Records the start of a request, and marks the connection as established. */
+  public void requestStarted(int requestBytes) {
     established = true;
     requests++;
     bytes += requestBytes + REQUEST_OVERHEAD;
@@ -263,42 +261,42 @@ public final class ConnectionContext {
   }
 
   /**
-   * Counts a request out again, once its last answer was written.
+   * Records that the last response to a request has been written.
    *
-   * @param requestBytes as it was given to {@link #accepted}
+   * @param requestBytes the size that was passed to {@link #requestStarted}
    */
-  public void answered(int requestBytes) {
-    abandoned();
-    released(requestBytes);
+  public void requestCompleted(int requestBytes) {
+    requestAbandoned();
+    requestReleased(requestBytes);
   }
 
-  /** Counts out a request whose answer nobody waits for any more; its handler still holds it. */
-  public void abandoned() {
+  /** Records that the client gave up a request. Its bytes count until {@link #requestReleased}. */
+  public void requestAbandoned() {
     requests--;
     if (draining && requests == 0) {
       drained();
     }
   }
 
-  /** Counts out the bytes of a request that was abandoned, once its handler has ended it. */
-  public void released(int requestBytes) {
+  /** Releases the bytes of an abandoned request after the handler has finished with it. */
+  public void requestReleased(int requestBytes) {
     bytes -= requestBytes + REQUEST_OVERHEAD;
     if (paused) {
       updateReading();
     }
   }
 
-  /** Returns how many requests are under way. */
+  /** Returns the number of in-flight requests. */
   public int inFlight() {
     return requests;
   }
 
-  /** Returns whether the listener drains: what arrives from now on may be refused. */
+  /** Returns whether the listener is draining, in which case new requests may be rejected. */
   public boolean isDraining() {
     return draining;
   }
 
-  /** Returns whether the next request is to wait for a {@link ReadOnEvent}. */
+  /** Returns whether the protocol must wait for a {@link ResumeEvent} before the next request. */
   public boolean isPaused() {
     return paused;
   }
@@ -307,33 +305,33 @@ public final class ConnectionContext {
     return established;
   }
 
-  /** Returns whether a request takes too long to arrive. */
+  /** Returns whether an incomplete request has exceeded its receive timeout. */
   boolean isOverdue(long now) {
-    return !paused && arriving.isOverdue(now);
+    return !paused && inbound.isOverdue(now);
   }
 
-  /** Returns whether there is so little memory that whoever does not read has to go soon. */
-  boolean isShortOfMemory() {
-    return service.memory().isShort();
+  /** Returns whether memory is low, in which case slow clients are disconnected sooner. */
+  boolean isMemoryLow() {
+    return service.memory().isLow();
   }
 
-  /** Counts what the peer has not read. */
+  /** Charges the bytes that are waiting to be sent to the memory budget. */
   void countUnread() {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
     unread.record(waiting == null ? 0 : waiting.totalPendingWriteBytes());
   }
 
-  /** Gives back all memory: the connection has ended. */
+  /** Releases all reservations of a closed connection. */
   void release() {
-    arriving.whole();
+    inbound.clearInbound();
     unread.record(0);
     queued.record(0);
     subscribed.record(0);
   }
 
-  /** Pauses or reads on, as the counts and the peer's own reading allow. */
+  /** Pauses or resumes reading, based on in-flight bytes, the memory budget and writability. */
   void updateReading() {
-    boolean pause = bytes > MAX_BYTES || shortOfMemory || !channel.isWritable();
+    boolean pause = bytes > MAX_BYTES || pausedForMemory || !channel.isWritable();
     if (pause == paused) {
       return;
     }
@@ -341,32 +339,32 @@ public final class ConnectionContext {
     if (pause) {
       channel.config().setAutoRead(false);
     } else {
-      // Later, and not within the answer or the flush that made room: that would be a recursion.
-      channel.eventLoop().execute(this::readOn);
+      // Resume in a separate task, to avoid reentering the write or flush that freed the space.
+      channel.eventLoop().execute(this::resume);
     }
   }
 
-  private void readOn() {
+  private void resume() {
     if (!paused && channel.isActive()) {
-      arriving.readOn();
-      channel.pipeline().fireUserEventTriggered(ReadOnEvent.INSTANCE);
-      if (!paused && !readsNoMore) {
+      inbound.resume();
+      channel.pipeline().fireUserEventTriggered(ResumeEvent.INSTANCE);
+      if (!paused && !readingStopped) {
         channel.config().setAutoRead(true);
       }
     }
   }
 
   /**
-   * Begins to drain.
+   * Starts draining the connection.
    *
-   * @param announced whether the handlers tell the peer, so that it closes the connection
-   * @param whenDrained is run once nothing is under way and all answers have left
+   * @param announced whether the protocol asks the client to disconnect; if not, reading stops now
+   * @param whenDrained runs once no request is in flight and all responses have been sent
    */
   void drain(boolean announced, Runnable whenDrained) {
     draining = true;
     onDrained = whenDrained;
     if (!announced) {
-      readsNoMore = true;
+      readingStopped = true;
       channel.config().setAutoRead(false);
     }
     channel.pipeline().fireUserEventTriggered(DrainEvent.INSTANCE);
@@ -376,17 +374,17 @@ public final class ConnectionContext {
   }
 
   /**
-   * Sends the last words of a connection, removes the protocol's handlers, and closes it in a way
-   * that lets the peer read them. Does nothing the second time.
+   * Removes the protocol's handlers, sends a final message, and closes the connection so that the
+   * client can still read the message. Later calls only release their argument.
    *
-   * @param lastWords are released
+   * @param finalMessage the bytes to send; this method takes ownership
    */
-  public void close(ByteBuf lastWords) {
+  public void close(ByteBuf finalMessage) {
     if (closing) {
-      lastWords.release();
+      finalMessage.release();
     } else {
       closing = true;
-      GracefulClose.say(channel, lastWords);
+      GracefulClose.begin(channel, finalMessage);
     }
   }
 
@@ -395,7 +393,7 @@ public final class ConnectionContext {
   }
 
   private void drained() {
-    // Behind whatever the protocol has written and not flushed yet.
+    // Queue an empty write after the protocol's unflushed writes to learn when they are sent.
     channel
         .eventLoop()
         .execute(

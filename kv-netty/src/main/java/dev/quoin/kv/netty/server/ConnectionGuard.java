@@ -13,37 +13,38 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first handler of every connection: keeps it within its limits of time, and pauses it when its
- * peer does not read. Not thread-safe: for the connection's event loop.
+ * The first handler of every connection. Enforces the connection's timeouts and pauses reading when
+ * the client does not read its responses. Not thread-safe: runs on the event loop.
  */
 final class ConnectionGuard extends ChannelInboundHandlerAdapter {
-  /** How long somebody who is one too many may take to show in which form he can be told so. */
+  /** How long to wait for an excess connection's first bytes, to reject it in its own protocol. */
   private static final long REFUSAL_TIMEOUT_MILLIS = 200;
 
-  /** How long a peer may leave unread what it was sent while memory is short. */
-  private static final long STALL_IF_SHORT_NANOS = 2_000_000_000;
+  /** The maximum write stall timeout while memory is low. */
+  private static final long LOW_MEMORY_STALL_NANOS = 2_000_000_000;
 
-  /** What Redis says, which everybody can show. */
+  /** The rejection for clients of unknown protocol: Redis's error, which is readable as text. */
   private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
 
   private final Channel channel;
   private final ConnectionContext context;
   private final ListenerLoop connections;
   private final boolean counted;
-  private final long takenAt;
+  private final long acceptedAt;
   private @Nullable WireProtocol protocol;
   private @Nullable Runnable whenDrained;
 
-  /** What was next to be sent, and how much of it had left, when that last changed. */
+  /** The identity hash and progress of the first pending write, and when either last changed. */
   private int stalledHead;
 
   private long stalledProgress;
   private long stalledSince;
 
   /**
-   * Makes the guard of a connection that was just taken.
+   * Creates the guard of a newly accepted connection.
    *
-   * @param counted whether it is one of the connections there may be; otherwise it is one too many
+   * @param counted true if the connection is within the connection limit, false if it will be
+   *     rejected
    */
   ConnectionGuard(
       Channel channel, ConnectionContext context, ListenerLoop connections, boolean counted) {
@@ -51,7 +52,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     this.context = context;
     this.connections = connections;
     this.counted = counted;
-    this.takenAt = context.clock().nanos();
+    this.acceptedAt = context.clock().nanos();
   }
 
   Channel channel() {
@@ -62,20 +63,21 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     return counted;
   }
 
-  /** Is told which protocol the peer speaks. */
-  void recognised(WireProtocol itsProtocol) {
-    protocol = itsProtocol;
+  /** Records the detected protocol. */
+  void onProtocolDetected(WireProtocol detected) {
+    protocol = detected;
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     connections.add(this);
     if (!counted) {
-      ctx.executor().schedule(this::refuseSilent, REFUSAL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      ctx.executor()
+          .schedule(this::rejectUndetected, REFUSAL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void refuseSilent() {
+  private void rejectUndetected() {
     if (protocol == null) {
       refuse(ByteBufUtil.writeUtf8(channel.alloc(), TOO_MANY));
     }
@@ -99,7 +101,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (!channel.isWritable()) {
-      // What the socket takes at once is no reason to pause.
+      // Flush first: there is no need to pause if the socket accepts the data immediately.
       channel.flush();
     }
     context.countUnread();
@@ -108,8 +110,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Closes the connection if it took too long over something. One that has never said anything may
-   * stay, but not when its place is needed.
+   * Closes the connection if a timeout has expired. A connection that has never sent a request is
+   * closed only when the listener is at its connection limit.
    */
   void check(long now) {
     context.countUnread();
@@ -122,16 +124,18 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     }
     long timeout = context.options().handshakeTimeout().toNanos();
     if (context.isOverdue(now)) {
-      refuse(context.isShortOfMemory() ? context.noRoom() : tooSlow());
-    } else if (!context.isEstablished() && now - takenAt >= timeout && connections.isFull()) {
-      refuseSilent();
+      refuse(context.isMemoryLow() ? context.overloaded() : tooSlow());
+    } else if (!context.isEstablished() && now - acceptedAt >= timeout && connections.isFull()) {
+      rejectUndetected();
     }
   }
 
   private KvException tooSlow() {
     return KvException.notApplied(
         ErrorCode.DEADLINE_EXCEEDED,
-        "no whole request within " + context.options().handshakeTimeout().toMillis() + " ms");
+        "no complete request was received within "
+            + context.options().handshakeTimeout().toMillis()
+            + " ms");
   }
 
   private boolean isStalled(long now) {
@@ -141,19 +145,19 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       stalledHead = 0;
       return false;
     }
-    int itsHead = System.identityHashCode(head);
-    long itsProgress = waiting.currentProgress();
-    if (itsHead != stalledHead || itsProgress != stalledProgress) {
-      stalledHead = itsHead;
-      stalledProgress = itsProgress;
+    int headHash = System.identityHashCode(head);
+    long progress = waiting.currentProgress();
+    if (headHash != stalledHead || progress != stalledProgress) {
+      stalledHead = headHash;
+      stalledProgress = progress;
       stalledSince = now;
     }
     long timeout = context.options().writeStallTimeout().toNanos();
     return now - stalledSince
-        >= (context.isShortOfMemory() ? Math.min(timeout, STALL_IF_SHORT_NANOS) : timeout);
+        >= (context.isMemoryLow() ? Math.min(timeout, LOW_MEMORY_STALL_NANOS) : timeout);
   }
 
-  /** Tells the peer why, in a form that it can show, and closes the connection. */
+  /** Sends an error in the client's protocol, if known, and closes the connection. */
   void refuse(KvException why) {
     if (protocol != null) {
       refuse(protocol.refusal(channel.alloc(), why));
@@ -162,21 +166,21 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Closes the connection, whatever is owed on it. */
+  /** Closes the connection without waiting for in-flight requests. */
   void abandon() {
-    channel.pipeline().fireUserEventTriggered(AbandonEvent.INSTANCE);
+    channel.pipeline().fireUserEventTriggered(ForceCloseEvent.INSTANCE);
     channel.close();
   }
 
-  /** Sends the last words and closes the connection. */
-  void refuse(ByteBuf lastWords) {
-    context.close(lastWords);
+  /** Sends a final message and closes the connection. */
+  void refuse(ByteBuf finalMessage) {
+    context.close(finalMessage);
   }
 
   /**
-   * Begins to drain.
+   * Starts draining the connection.
    *
-   * @param whenDone is run once nothing is under way any more
+   * @param whenDone runs once no request is in flight
    */
   void drain(Runnable whenDone) {
     whenDrained = whenDone;
@@ -186,7 +190,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       return;
     }
     if (context.isClosing()) {
-      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(lastWordsLeft -> channel.close());
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> channel.close());
       return;
     }
     boolean announced = spoken.announcesDrain();

@@ -1,7 +1,6 @@
 package dev.quoin.kv.netty.server;
 
-/** Goes through the pipeline of each connection, as a user event, when the listener drains. */
+/** The user event fired on every connection when the listener starts draining. */
 public enum DrainEvent {
-  /** The one there needs to be. */
   INSTANCE
 }

@@ -10,9 +10,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
 /**
- * The last handler of every connection: ends it when a protocol threw something. A failure is told
- * to the peer, a broken connection is told to nobody, and anything else is a defect of ours and
- * logged. One object serves all connections.
+ * The last handler of every connection, which closes it when a protocol handler throws. A {@link
+ * KvException} is sent to the client, an I/O error is ignored, and any other exception is logged as
+ * a bug. One instance serves all connections.
  */
 @Sharable
 final class ExceptionHandler extends ChannelInboundHandlerAdapter {
@@ -32,7 +32,10 @@ final class ExceptionHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     if (!(why instanceof IOException)) {
-      LOG.log(Level.WARNING, "connection " + ctx.channel() + " is closed", why);
+      LOG.log(
+          Level.WARNING,
+          "closing connection " + ctx.channel() + " after an unexpected exception",
+          why);
     }
     ctx.close();
   }

@@ -5,9 +5,12 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Somebody who speaks what this port does not: who it is, and an answer that he can show. */
+/**
+ * Protocols that clients may send to the wrong port, each with a way to detect it and an error that
+ * such a client can display.
+ */
 enum ForeignProtocol {
-  /** Begins with a TLS handshake record. */
+  /** A connection that starts with a TLS handshake record. */
   TLS {
     @Override
     Match recognise(ByteBuf first) {
@@ -16,12 +19,12 @@ enum ForeignProtocol {
 
     @Override
     void write(ByteBuf out, String why) {
-      // An alert record: fatal, handshake failure. It has no room for words.
+      // A fatal handshake_failure alert. TLS alerts cannot carry a message.
       out.writeBytes(new byte[] {0x15, 0x03, 0x03, 0x00, 0x02, 0x02, 0x28});
     }
   },
 
-  /** Begins with the preface of HTTP/2, as gRPC does. */
+  /** A connection that starts with the HTTP/2 preface, such as one from a gRPC client. */
   HTTP_2 {
     @Override
     Match recognise(ByteBuf first) {
@@ -31,20 +34,20 @@ enum ForeignProtocol {
     @Override
     void write(ByteBuf out, String why) {
       byte[] words = why.getBytes(StandardCharsets.UTF_8);
-      // Empty SETTINGS, then GOAWAY of stream 0 with HTTP_1_1_REQUIRED and the words.
+      // An empty SETTINGS frame, then GOAWAY with HTTP_1_1_REQUIRED and the message as debug data.
       out.writeBytes(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
       out.writeMedium(8 + words.length).writeByte(7).writeByte(0).writeInt(0);
       out.writeInt(0).writeInt(0xD).writeBytes(words);
     }
   },
 
-  /** Begins with a request line of HTTP. */
+  /** A connection that starts with an HTTP/1 request line. */
   HTTP {
     @Override
     Match recognise(ByteBuf first) {
       Match found = Match.NO;
-      for (String verb : VERBS) {
-        Match match = startsWith(first, ascii(verb + " /"));
+      for (String method : METHODS) {
+        Match match = startsWith(first, ascii(method + " /"));
         if (match == Match.YES) {
           return versionInLine(first);
         }
@@ -66,7 +69,7 @@ enum ForeignProtocol {
     }
   },
 
-  /** Begins with nothing that is known. */
+  /** Any other connection. */
   UNKNOWN {
     @Override
     Match recognise(ByteBuf first) {
@@ -79,18 +82,18 @@ enum ForeignProtocol {
     }
   };
 
-  private static final List<String> VERBS =
+  private static final List<String> METHODS =
       List.of("GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS", "PATCH", "TRACE", "CONNECT");
 
-  private static final int LONGEST_LINE = 512;
+  private static final int MAX_LINE_BYTES = 512;
 
-  /** Returns whether a connection that begins with these bytes, at least one, is his. */
+  /** Returns whether a connection's first bytes, at least one, belong to this protocol. */
   abstract Match recognise(ByteBuf first);
 
-  /** Writes what he is told. */
+  /** Writes an error in this protocol's format. */
   abstract void write(ByteBuf out, String why);
 
-  /** Returns what he is told, so that he can show it. */
+  /** Returns a new buffer with an error in this protocol's format. */
   ByteBuf answer(ByteBufAllocator allocator, String why) {
     ByteBuf out = allocator.buffer(256);
     write(out, why);
@@ -112,11 +115,11 @@ enum ForeignProtocol {
   }
 
   private static Match versionInLine(ByteBuf first) {
-    int length = Math.min(LONGEST_LINE, first.readableBytes());
+    int length = Math.min(MAX_LINE_BYTES, first.readableBytes());
     String line = first.toString(first.readerIndex(), length, StandardCharsets.US_ASCII);
     int end = line.indexOf('\n');
     if (end < 0) {
-      return length < LONGEST_LINE ? Match.MORE : Match.NO;
+      return length < MAX_LINE_BYTES ? Match.MORE : Match.NO;
     }
     return line.lastIndexOf(" HTTP/1.", end) >= 0 ? Match.YES : Match.NO;
   }

@@ -13,9 +13,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The end of a connection: says the last words and closes in a way that lets the peer read them. To
- * close a socket with something unread makes the peer lose what it was sent, so what still arrives
- * is read for a while and dropped.
+ * Sends a final message and closes the connection so that the client can still read it. Closing a
+ * socket with unread input resets the connection and may discard the message, so this handler first
+ * reads and drops input for a short time.
  */
 final class GracefulClose extends ChannelInboundHandlerAdapter {
   private static final long TIMEOUT_MILLIS = 1_000;
@@ -23,12 +23,12 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
   private GracefulClose() {}
 
   /**
-   * Replaces all handlers but that of TLS and the guard, which sees to it that the peer takes its
-   * last words.
+   * Replaces all handlers except TLS and the guard, which enforces the write stall timeout, and
+   * starts the close.
    *
-   * @param lastWords are released
+   * @param finalMessage the bytes to send; this method takes ownership
    */
-  static void say(Channel channel, ByteBuf lastWords) {
+  static void begin(Channel channel, ByteBuf finalMessage) {
     ChannelPipeline pipeline = channel.pipeline();
     for (ChannelHandler handler = pipeline.last();
         !(handler == null || handler instanceof ConnectionGuard || handler instanceof SslHandler);
@@ -38,7 +38,7 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
     pipeline.addLast(new GracefulClose());
     channel.config().setAutoRead(true);
     channel
-        .writeAndFlush(lastWords)
+        .writeAndFlush(finalMessage)
         .addListener(
             sent -> {
               if (sent.isSuccess()
@@ -54,13 +54,13 @@ final class GracefulClose extends ChannelInboundHandlerAdapter {
             });
   }
 
-  /** With TLS the peer is told first, as it could not tell it from an attack. */
+  /** Half-closes the socket. TLS needs close_notify first, or the client suspects truncation. */
   private static void shutDownOutput(DuplexChannel socket) {
     SslHandler tls = socket.pipeline().get(SslHandler.class);
     if (tls == null) {
       socket.shutdownOutput();
     } else {
-      tls.closeOutbound().addListener(told -> socket.shutdownOutput());
+      tls.closeOutbound().addListener(notified -> socket.shutdownOutput());
     }
   }
 

@@ -1,54 +1,54 @@
 package dev.quoin.kv.netty.server;
 
 /**
- * What has arrived on a connection and was not handed on: a part of a request, or requests that
- * wait for their turn. A part has a time limit from its first byte, so that nobody holds memory by
- * saying half of something. Not thread-safe: for the event loop of the connection.
+ * Accounts for the bytes that a connection has received but not yet dispatched: an incomplete
+ * request or pipelined requests. An incomplete request has a timeout from its first byte, so a
+ * client cannot pin memory by never finishing it. Not thread-safe: used on the event loop.
  */
 final class InboundBudget {
-  /** What a peer has to send in a second for its request to be waited for. */
-  private static final long LEAST_BYTES_PER_SECOND = 64 << 10;
+  /** The minimum rate at which a client must send a request. */
+  private static final long MIN_BYTES_PER_SECOND = 64 << 10;
 
-  /** The same, and the time there is for any request, while memory is short. */
-  private static final long LEAST_BYTES_PER_SECOND_IF_SHORT = 1 << 20;
+  /** The stricter minimum rate and base timeout that apply while memory is low. */
+  private static final long LOW_MEMORY_MIN_BYTES_PER_SECOND = 1 << 20;
 
-  private static final long PATIENCE_IF_SHORT_NANOS = 1_000_000_000;
+  private static final long LOW_MEMORY_TIMEOUT_NANOS = 1_000_000_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  private final Service service;
-  private final MemoryReservation share;
+  private final ListenerContext service;
+  private final MemoryReservation reservation;
   private boolean incomplete;
   private long beganNanos;
 
-  InboundBudget(Service service) {
+  InboundBudget(ListenerContext service) {
     this.service = service;
-    this.share = new MemoryReservation(service.memory());
+    this.reservation = new MemoryReservation(service.memory());
   }
 
-  /** Nothing is held any more. */
-  void whole() {
+  /** Records that no bytes are buffered. */
+  void clearInbound() {
     incomplete = false;
-    share.record(0);
+    reservation.record(0);
   }
 
-  /** Holds a part of a request, unless there is no room for it. */
-  boolean holdPart(int bytes) {
+  /** Reserves memory for an incomplete request; returns false if the budget is exhausted. */
+  boolean reservePartial(int bytes) {
     if (!incomplete) {
       incomplete = true;
       beganNanos = service.clock().nanos();
     }
-    return share.resize(bytes);
+    return reservation.resize(bytes);
   }
 
-  /** Holds requests that wait; false if that is more than there should be. */
-  boolean holdWaiting(int bytes) {
+  /** Records the size of pipelined requests; returns false if the budget is exceeded. */
+  boolean trackPipelined(int bytes) {
     incomplete = false;
-    share.record(bytes);
-    return bytes <= Memory.SMALL_BYTES || service.memory().hasRoom(0);
+    reservation.record(bytes);
+    return bytes <= MemoryBudget.SMALL_BYTES || service.memory().hasRoom(0);
   }
 
-  /** Gives a part its time anew: it could not arrive, as nobody read it. */
-  void readOn() {
+  /** Restarts the receive timeout after a pause, during which the request could not arrive. */
+  void resume() {
     beganNanos = service.clock().nanos();
   }
 
@@ -56,10 +56,10 @@ final class InboundBudget {
     if (!incomplete) {
       return false;
     }
-    boolean isShort = service.memory().isShort();
-    long patience = service.options().handshakeTimeout().toNanos();
-    long rate = isShort ? LEAST_BYTES_PER_SECOND_IF_SHORT : LEAST_BYTES_PER_SECOND;
-    long base = isShort ? Math.min(patience, PATIENCE_IF_SHORT_NANOS) : patience;
-    return now - beganNanos >= base + share.bytes() * NANOS_PER_SECOND / rate;
+    boolean isLow = service.memory().isLow();
+    long timeout = service.options().handshakeTimeout().toNanos();
+    long rate = isLow ? LOW_MEMORY_MIN_BYTES_PER_SECOND : MIN_BYTES_PER_SECOND;
+    long base = isLow ? Math.min(timeout, LOW_MEMORY_TIMEOUT_NANOS) : timeout;
+    return now - beganNanos >= base + reservation.bytes() * NANOS_PER_SECOND / rate;
   }
 }

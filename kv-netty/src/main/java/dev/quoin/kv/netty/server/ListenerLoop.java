@@ -13,33 +13,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one listener on one event loop, looked at from time to time: one timer for all
- * of them instead of one each. Not thread-safe: for that loop only, but for {@link #forEach}.
+ * The connections of one listener on one event loop. A single periodic timer checks the timeouts of
+ * all of them. Except for {@link #forEach}, methods must be called on that loop.
  */
 final class ListenerLoop {
-  private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
-  private static final long SHORTEST_PAUSE_NANOS = 5_000_000;
+  private static final long MAX_CHECK_INTERVAL_NANOS = 1_000_000_000;
+  private static final long MIN_CHECK_INTERVAL_NANOS = 5_000_000;
 
-  /** How many connections that are too many may wait to be told so, each with a descriptor. */
+  /** The maximum number of connections awaiting rejection, each of which uses a file descriptor. */
   private static final int MAX_REFUSED = 16;
 
   private final EventLoop loop;
-  private final Service service;
-  private final Turn turn;
+  private final ListenerContext service;
+  private final ArrivalEstimator arrivals;
   private final AtomicInteger open;
   private final Set<ConnectionGuard> guards = new HashSet<>();
   private int refused;
   private @Nullable Future<?> sweep;
 
   /**
-   * Makes the place for the connections of a loop.
+   * Creates an empty set of connections.
    *
-   * @param open counts those of all loops
+   * @param open the listener's connection count, shared by all its loops
    */
-  ListenerLoop(EventLoop loop, Service service, AtomicInteger open) {
+  ListenerLoop(EventLoop loop, ListenerContext service, AtomicInteger open) {
     this.loop = loop;
     this.service = service;
-    this.turn = new Turn(loop, service.clock());
+    this.arrivals = new ArrivalEstimator(loop, service.clock());
     this.open = open;
   }
 
@@ -47,24 +47,24 @@ final class ListenerLoop {
     return loop;
   }
 
-  Turn turn() {
-    return turn;
+  ArrivalEstimator arrivals() {
+    return arrivals;
   }
 
   /**
-   * Returns whether too many wait here to be told that they are too many: fewer where few may be
-   * connected, as descriptors are scarce then.
+   * Returns whether too many connections are awaiting rejection. The bound shrinks with the
+   * connection limit, since a low limit suggests that file descriptors are scarce.
    */
-  boolean isCrowded() {
+  boolean hasTooManyRejections() {
     return refused >= Math.min(MAX_REFUSED, 4 + service.options().maxConnections() / 16);
   }
 
-  /** Returns whether there are as many connections as there may be. */
+  /** Returns whether the listener has reached its connection limit. */
   boolean isFull() {
     return open.get() >= service.options().maxConnections();
   }
 
-  /** Returns whether one more may be taken, and counts it if so. */
+  /** Counts a new connection; returns false if it would exceed the limit. */
   boolean tryCount() {
     if (open.incrementAndGet() <= service.options().maxConnections()) {
       return true;
@@ -77,7 +77,7 @@ final class ListenerLoop {
     guards.add(guard);
     refused += guard.isCounted() ? 0 : 1;
     if (sweep == null) {
-      long pause = pauseNanos(service.options());
+      long pause = checkIntervalNanos(service.options());
       sweep = loop.scheduleWithFixedDelay(this::check, pause, pause, TimeUnit.NANOSECONDS);
     }
   }
@@ -96,7 +96,7 @@ final class ListenerLoop {
     }
   }
 
-  /** Has something done with each connection, on the loop; from any thread. */
+  /** Runs {@code task} for each connection on the event loop. May be called from any thread. */
   void forEach(Consumer<ConnectionGuard> task, Runnable afterwards) {
     loop.execute(
         () -> {
@@ -112,9 +112,9 @@ final class ListenerLoop {
     }
   }
 
-  private static long pauseNanos(ListenOptions options) {
+  private static long checkIntervalNanos(ListenOptions options) {
     long shortest =
         Math.min(options.handshakeTimeout().toNanos(), options.writeStallTimeout().toNanos());
-    return Math.max(SHORTEST_PAUSE_NANOS, Math.min(LONGEST_PAUSE_NANOS, shortest / 8));
+    return Math.max(MIN_CHECK_INTERVAL_NANOS, Math.min(MAX_CHECK_INTERVAL_NANOS, shortest / 8));
   }
 }

@@ -1,11 +1,11 @@
 package dev.quoin.kv.netty.server;
 
-/** Whether the first bytes of a connection are those of a protocol. */
+/** The result of matching the first bytes of a connection against a protocol. */
 public enum Match {
-  /** They are. */
+  /** The bytes belong to the protocol. */
   YES,
-  /** They are not, whatever follows. */
+  /** The bytes do not belong to the protocol, whatever follows. */
   NO,
-  /** They may be: more of them will tell. */
+  /** More bytes are needed to decide. */
   MORE
 }

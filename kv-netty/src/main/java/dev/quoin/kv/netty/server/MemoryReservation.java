@@ -1,14 +1,14 @@
 package dev.quoin.kv.netty.server;
 
 /**
- * What one connection holds of the {@link Memory} of its listener, for one purpose. Not
- * thread-safe: for its event loop.
+ * The part of the {@link MemoryBudget} that one connection uses for one purpose. Not thread-safe:
+ * used on the connection's event loop.
  */
 final class MemoryReservation {
-  private final Memory memory;
+  private final MemoryBudget memory;
   private long bytes;
 
-  MemoryReservation(Memory memory) {
+  MemoryReservation(MemoryBudget memory) {
     this.memory = memory;
   }
 
@@ -16,13 +16,11 @@ final class MemoryReservation {
     return bytes;
   }
 
-  /**
-   * Holds so much from now on instead of what it held; false, and no change, if that is too much.
-   */
+  /** Resizes the reservation; returns false, with no change, if the budget is exhausted. */
   boolean resize(long now) {
     long more = now - bytes;
-    if (more > 0 && now > Memory.SMALL_BYTES) {
-      if (!memory.tryTake(more)) {
+    if (more > 0 && now > MemoryBudget.SMALL_BYTES) {
+      if (!memory.tryReserve(more)) {
         return false;
       }
     } else if (more != 0) {
@@ -32,7 +30,7 @@ final class MemoryReservation {
     return true;
   }
 
-  /** Holds so much from now on, as it does already. */
+  /** Sets the size regardless of the limit, for memory that is already allocated. */
   void record(long now) {
     if (now != bytes) {
       memory.add(now - bytes);

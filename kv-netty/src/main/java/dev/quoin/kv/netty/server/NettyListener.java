@@ -17,15 +17,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A bound socket with its connections and their event loops. Thread-safe. */
+/** A bound server socket with its connections and event loops. Thread-safe. */
 final class NettyListener implements Listener {
-  /** How long a peer that was told to go may take to do so when it has all its answers. */
+  /** How long to wait for connections to close during shutdown, once their responses are sent. */
   private static final long GRACE_NANOS = 500_000_000;
 
   private final Endpoint endpoint;
   private final Channel socket;
   private final EventLoops loops;
-  private final List<ListenerLoop> places;
+  private final List<ListenerLoop> listenerLoops;
   private final AtomicInteger open;
   private final Clock clock;
 
@@ -33,14 +33,14 @@ final class NettyListener implements Listener {
       Endpoint wanted,
       Channel socket,
       EventLoops loops,
-      List<ListenerLoop> places,
+      List<ListenerLoop> listenerLoops,
       AtomicInteger open,
       Clock clock) {
     this.endpoint =
         new Endpoint(wanted.host(), ((InetSocketAddress) socket.localAddress()).getPort());
     this.socket = socket;
     this.loops = loops;
-    this.places = places;
+    this.listenerLoops = listenerLoops;
     this.open = open;
     this.clock = clock;
   }
@@ -58,35 +58,37 @@ final class NettyListener implements Listener {
   @Override
   public boolean drain(Duration timeout) {
     socket.close().awaitUninterruptibly();
-    Queue<CompletableFuture<?>> answered = new ConcurrentLinkedQueue<>();
-    Queue<CompletableFuture<?>> gone = new ConcurrentLinkedQueue<>();
-    CompletableFuture<?>[] told =
-        places.stream()
-            .map(place -> tell(place, answered, gone))
+    Queue<CompletableFuture<?>> drains = new ConcurrentLinkedQueue<>();
+    Queue<CompletableFuture<?>> closes = new ConcurrentLinkedQueue<>();
+    CompletableFuture<?>[] started =
+        listenerLoops.stream()
+            .map(listenerLoop -> startDrain(listenerLoop, drains, closes))
             .toArray(CompletableFuture<?>[]::new);
     long deadline = clock.nanos() + timeout.toNanos();
-    boolean all = await(CompletableFuture.allOf(told), deadline) && await(all(answered), deadline);
+    boolean all = await(CompletableFuture.allOf(started), deadline) && await(all(drains), deadline);
     if (all) {
-      await(all(gone), Math.min(deadline, clock.nanos() + GRACE_NANOS));
+      await(all(closes), Math.min(deadline, clock.nanos() + GRACE_NANOS));
     }
     close();
     return all;
   }
 
-  private static CompletableFuture<?> tell(
-      ListenerLoop place, Queue<CompletableFuture<?>> answered, Queue<CompletableFuture<?>> gone) {
-    CompletableFuture<?> told = new CompletableFuture<>();
-    place.forEach(
+  private static CompletableFuture<?> startDrain(
+      ListenerLoop listenerLoop,
+      Queue<CompletableFuture<?>> drains,
+      Queue<CompletableFuture<?>> closes) {
+    CompletableFuture<?> started = new CompletableFuture<>();
+    listenerLoop.forEach(
         guard -> {
           CompletableFuture<?> drained = new CompletableFuture<>();
           CompletableFuture<?> closed = new CompletableFuture<>();
-          answered.add(drained);
-          gone.add(closed);
+          drains.add(drained);
+          closes.add(closed);
           guard.channel().closeFuture().addListener(future -> closed.complete(null));
           guard.drain(() -> drained.complete(null));
         },
-        () -> told.complete(null));
-    return told;
+        () -> started.complete(null));
+    return started;
   }
 
   private static CompletableFuture<?> all(Queue<CompletableFuture<?>> futures) {
@@ -103,27 +105,28 @@ final class NettyListener implements Listener {
       Thread.currentThread().interrupt();
       return false;
     } catch (ExecutionException e) {
-      throw new IllegalStateException("is only ever completed", e);
+      throw new IllegalStateException("a shutdown future failed unexpectedly", e);
     }
   }
 
   @Override
   public void close() {
     ChannelFuture unbound = socket.close();
-    boolean mayWait = places.stream().noneMatch(place -> place.loop().inEventLoop());
+    boolean mayWait =
+        listenerLoops.stream().noneMatch(listenerLoop -> listenerLoop.loop().inEventLoop());
     if (mayWait) {
       unbound.awaitUninterruptibly();
     }
     Queue<CompletableFuture<?>> abandoned = new ConcurrentLinkedQueue<>();
-    for (ListenerLoop place : places) {
-      if (!place.loop().isShuttingDown()) {
+    for (ListenerLoop listenerLoop : listenerLoops) {
+      if (!listenerLoop.loop().isShuttingDown()) {
         CompletableFuture<?> done = new CompletableFuture<>();
         abandoned.add(done);
-        place.forEach(ConnectionGuard::abandon, () -> done.complete(null));
+        listenerLoop.forEach(ConnectionGuard::abandon, () -> done.complete(null));
       }
     }
     if (mayWait) {
-      // A loop that is told to end closes its connections before it runs what waits.
+      // Wait first, because a loop that shuts down closes its channels before it runs queued tasks.
       await(all(abandoned), clock.nanos() + GRACE_NANOS);
     }
     loops.close();

@@ -22,33 +22,33 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Takes connections for a number of protocols. Thread-safe. */
+/** Creates listeners that serve several protocols on one port. Thread-safe. */
 public final class NettyServer {
   private static final int BACKLOG = 1_024;
 
-  /** Beyond the upper one a connection is paused, below the lower one it is read on. */
+  /** Reading pauses when unsent bytes exceed the high mark, and resumes below the low mark. */
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(64 << 10, 128 << 10);
 
   private final List<WireProtocol> protocols;
 
   /**
-   * Makes a server, which listens nowhere yet.
+   * Creates a server.
    *
-   * @param protocols what it understands; where several recognise a connection, the first has it
+   * @param protocols the protocols to serve; a connection uses the first one that matches
    */
   public NettyServer(List<WireProtocol> protocols) {
     this.protocols = List.copyOf(protocols);
   }
 
   /**
-   * Begins to listen.
+   * Binds a listener.
    *
-   * @param loops belong to the listener from now on
-   * @throws KvException IN_USE, INVALID_ARGUMENT or IO_ERROR, as {@link
-   *     dev.quoin.kv.spi.transport.ServerTransport#listen} says; the loops are closed
+   * @param loops the event loops, which the listener takes ownership of
+   * @throws KvException IN_USE, INVALID_ARGUMENT or IO_ERROR, as described in {@link
+   *     dev.quoin.kv.spi.transport.ServerTransport#listen}; the loops are then closed
    */
-  public Listener listen(EventLoops loops, Service service) {
+  public Listener listen(EventLoops loops, ListenerContext service) {
     try {
       return bind(loops, service);
     } catch (RuntimeException e) {
@@ -57,24 +57,24 @@ public final class NettyServer {
     }
   }
 
-  // Netty 4.1, which Spring Boot 3 selects, has only the old name of RCVBUF_ALLOCATOR.
+  // Netty 4.1, which Spring Boot 3 uses, has only the deprecated name RCVBUF_ALLOCATOR.
   @SuppressWarnings("deprecation")
-  private Listener bind(EventLoops loops, Service service) {
+  private Listener bind(EventLoops loops, ListenerContext service) {
     ListenOptions options = service.options();
     Endpoint wanted = options.endpoint();
     InetSocketAddress address = new InetSocketAddress(wanted.host(), wanted.port());
     if (address.isUnresolved()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "cannot listen at " + wanted + ": unknown host (expected: an address of this machine)");
+          "cannot listen at " + wanted + ": unknown host; use an address of this machine");
     }
     AtomicInteger open = new AtomicInteger();
-    Map<EventLoop, ListenerLoop> places = new HashMap<>();
+    Map<EventLoop, ListenerLoop> listenerLoops = new HashMap<>();
     List<ListenerLoop> all = new ArrayList<>();
     for (EventLoop loop : loops.all()) {
-      ListenerLoop place = new ListenerLoop(loop, service, open);
-      places.put(loop, place);
-      all.add(place);
+      ListenerLoop listenerLoop = new ListenerLoop(loop, service, open);
+      listenerLoops.put(loop, listenerLoop);
+      all.add(listenerLoop);
     }
     ChannelFuture bound =
         new ServerBootstrap()
@@ -88,14 +88,15 @@ public final class NettyServer {
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             .childOption(
                 ChannelOption.RCVBUF_ALLOCATOR,
-                // One buffer a turn: whoever sends much takes turns with those who send little.
+                // Read one buffer per loop iteration, so that a busy client cannot starve others.
                 new AdaptiveRecvByteBufAllocator(64, 1 << 10, 64 << 10).maxMessagesPerRead(1))
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    ListenerLoop place = Objects.requireNonNull(places.get(channel.eventLoop()));
-                    take(channel, place, service);
+                    ListenerLoop listenerLoop =
+                        Objects.requireNonNull(listenerLoops.get(channel.eventLoop()));
+                    accept(channel, listenerLoop, service);
                   }
                 })
             .bind(address)
@@ -106,14 +107,14 @@ public final class NettyServer {
     return new NettyListener(wanted, bound.channel(), loops, all, open, service.clock());
   }
 
-  void take(Channel channel, ListenerLoop place, Service service) {
-    boolean counted = place.tryCount();
-    if (!counted && place.isCrowded()) {
+  void accept(Channel channel, ListenerLoop listenerLoop, ListenerContext service) {
+    boolean counted = listenerLoop.tryCount();
+    if (!counted && listenerLoop.hasTooManyRejections()) {
       var unused = channel.close();
       return;
     }
-    ConnectionContext context = new ConnectionContext(channel, service, place.turn());
-    ConnectionGuard guard = new ConnectionGuard(channel, context, place, counted);
+    ConnectionContext context = new ConnectionContext(channel, service, listenerLoop.arrivals());
+    ConnectionGuard guard = new ConnectionGuard(channel, context, listenerLoop, counted);
     channel.pipeline().addLast(guard, new ProtocolDetector(protocols, context, guard));
   }
 

@@ -13,27 +13,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the first bytes of a connection, and replaces itself by the handlers of the protocol
- * that they belong to. Where TLS is spoken it first puts that before itself, and tells those who
- * begin with anything else.
+ * Detects a connection's protocol from its first bytes and replaces itself with that protocol's
+ * handlers. On a TLS port it first installs the TLS handler, and rejects plaintext clients with an
+ * error.
  */
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {
-  /** Within so many bytes every protocol has shown itself. */
-  private static final int ENOUGH_BYTES = 1 << 10;
+  /** The maximum number of bytes needed to detect any protocol. */
+  private static final int MAX_DETECTION_BYTES = 1 << 10;
 
   private final List<WireProtocol> protocols;
   private final ConnectionContext context;
   private final ConnectionGuard guard;
   private @Nullable ByteBuf first;
 
-  /** What is to be spoken before anything else, until it is. */
-  private @Nullable Tls awaited;
+  /** The TLS configuration until the handshake starts; null afterwards and on plaintext ports. */
+  private @Nullable Tls pendingTls;
 
   ProtocolDetector(List<WireProtocol> protocols, ConnectionContext context, ConnectionGuard guard) {
     this.protocols = protocols;
     this.context = context;
     this.guard = guard;
-    this.awaited = context.options().tls();
+    this.pendingTls = context.options().tls();
   }
 
   @Override
@@ -47,7 +47,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     first = bytes;
     skipBlanks(bytes);
     if (bytes.isReadable()) {
-      context.holdPart(bytes.readableBytes());
+      context.reservePartial(bytes.readableBytes());
       decide(ctx, bytes);
     } else {
       first = null;
@@ -55,7 +55,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Empty lines and spaces mean nothing in protocols of text, and others begin with neither. */
+  /** Skips leading whitespace: text protocols ignore it and binary ones never start with it. */
   private static void skipBlanks(ByteBuf bytes) {
     int blanks = 0;
     while (blanks < bytes.readableBytes() && isBlank(bytes.getByte(bytes.readerIndex() + blanks))) {
@@ -69,62 +69,62 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   }
 
   private void decide(ChannelHandlerContext ctx, ByteBuf bytes) {
-    Tls tls = awaited;
+    Tls tls = pendingTls;
     if (tls != null && TlsHandshake.beginsWith(bytes)) {
-      awaited = null;
+      pendingTls = null;
       first = null;
-      context.whole();
+      context.clearInbound();
       TlsHandshake.begin(ctx, tls, context.options().handshakeTimeout(), bytes);
       return;
     }
     boolean undecided = false;
-    for (ForeignProtocol stranger : ForeignProtocol.values()) {
-      Match match = isSpokenOrUnknown(stranger) ? Match.NO : stranger.recognise(bytes);
+    for (ForeignProtocol foreign : ForeignProtocol.values()) {
+      Match match = isServedOrUnknown(foreign) ? Match.NO : foreign.recognise(bytes);
       if (match == Match.YES) {
-        turnAway(ctx, stranger);
+        rejectForeign(ctx, foreign);
         return;
       }
       undecided |= match == Match.MORE;
     }
-    if (undecided && bytes.readableBytes() < ENOUGH_BYTES) {
+    if (undecided && bytes.readableBytes() < MAX_DETECTION_BYTES) {
       return;
     }
     for (WireProtocol protocol : protocols) {
       Match match = protocol.recognise(bytes);
       if (match == Match.YES) {
-        become(ctx, protocol, bytes);
+        installProtocol(ctx, protocol, bytes);
         return;
       }
       undecided |= match == Match.MORE;
     }
-    if (!undecided || bytes.readableBytes() >= ENOUGH_BYTES) {
-      turnAway(ctx, ForeignProtocol.UNKNOWN);
+    if (!undecided || bytes.readableBytes() >= MAX_DETECTION_BYTES) {
+      rejectForeign(ctx, ForeignProtocol.UNKNOWN);
     }
   }
 
-  private boolean isSpokenOrUnknown(ForeignProtocol stranger) {
-    return stranger == ForeignProtocol.UNKNOWN
-        || protocols.stream().anyMatch(spoken -> spoken.name().equalsIgnoreCase(stranger.name()));
+  private boolean isServedOrUnknown(ForeignProtocol foreign) {
+    return foreign == ForeignProtocol.UNKNOWN
+        || protocols.stream().anyMatch(spoken -> spoken.name().equalsIgnoreCase(foreign.name()));
   }
 
-  private void become(ChannelHandlerContext ctx, WireProtocol protocol, ByteBuf bytes) {
-    guard.recognised(protocol);
-    if (awaited != null) {
+  private void installProtocol(ChannelHandlerContext ctx, WireProtocol protocol, ByteBuf bytes) {
+    guard.onProtocolDetected(protocol);
+    if (pendingTls != null) {
       guard.refuse(
           KvException.notApplied(
               ErrorCode.UNSUPPORTED,
-              "this port speaks TLS (expected: a client that does, and knows its authority)"));
+              "this port requires TLS; enable TLS in the client and configure the CA certificate"));
       return;
     }
     if (!guard.isCounted()) {
       guard.refuse(
           KvException.notApplied(
               ErrorCode.OVERLOADED,
-              "too many connections (expected: <= " + context.options().maxConnections() + ")"));
+              "too many connections (the limit is " + context.options().maxConnections() + ")"));
       return;
     }
     first = null;
-    context.speaks(protocol);
+    context.setProtocol(protocol);
     protocol.install(ctx.pipeline(), context);
     ctx.pipeline().addLast(ExceptionHandler.INSTANCE);
     ctx.fireChannelRead(bytes);
@@ -133,14 +133,14 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void turnAway(ChannelHandlerContext ctx, ForeignProtocol stranger) {
+  private void rejectForeign(ChannelHandlerContext ctx, ForeignProtocol foreign) {
     String spoken =
-        awaited != null
+        pendingTls != null
             ? "TLS"
             : protocols.stream().map(WireProtocol::name).collect(Collectors.joining(", "));
-    String what = stranger == ForeignProtocol.UNKNOWN ? "something else" : stranger.name();
+    String what = foreign == ForeignProtocol.UNKNOWN ? "an unknown protocol" : foreign.name();
     guard.refuse(
-        stranger.answer(ctx.alloc(), "this port speaks " + spoken + " and was sent " + what));
+        foreign.answer(ctx.alloc(), "this port expects " + spoken + " but received " + what));
   }
 
   @Override

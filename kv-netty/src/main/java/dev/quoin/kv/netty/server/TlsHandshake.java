@@ -14,9 +14,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands before the handler of TLS until the handshake is over. One that fails ends with an alert
- * that says why, and a client who has sent more by then would lose it if the socket were closed at
- * once: so what he sends is read for a while and dropped.
+ * Delays closing the socket after a failed TLS handshake. Closing with unread input would reset the
+ * connection, and the client would miss the alert that explains the failure, so this handler first
+ * reads and drops input for a short time. It sits before the TLS handler until the handshake
+ * succeeds.
  */
 final class TlsHandshake extends ChannelDuplexHandler {
   private static final int HANDSHAKE_RECORD = 0x16;
@@ -26,15 +27,15 @@ final class TlsHandshake extends ChannelDuplexHandler {
 
   private TlsHandshake() {}
 
-  /** Returns whether a connection that begins with these bytes, at least one, speaks TLS. */
+  /** Returns whether a connection's first bytes, at least one, start a TLS handshake. */
   static boolean beginsWith(ByteBuf first) {
     return first.getByte(first.readerIndex()) == HANDSHAKE_RECORD;
   }
 
   /**
-   * Puts TLS before a handler.
+   * Inserts the TLS handlers before the given handler and starts the handshake.
    *
-   * @param first what has arrived
+   * @param first the bytes received so far
    */
   static void begin(ChannelHandlerContext before, Tls tls, Duration timeout, ByteBuf first) {
     ChannelPipeline pipeline = before.pipeline();
@@ -50,10 +51,10 @@ final class TlsHandshake extends ChannelDuplexHandler {
                 pipeline.remove(handshake);
               }
             });
-    handshake.handOn(pipeline, first);
+    handshake.replay(pipeline, first);
   }
 
-  private void handOn(ChannelPipeline pipeline, ByteBuf first) {
+  private void replay(ChannelPipeline pipeline, ByteBuf first) {
     pipeline.context(this).fireChannelRead(first);
   }
 

@@ -6,41 +6,40 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
 
 /**
- * A protocol that a listener understands, beside others on the same port. Thread-safe: one object
- * serves all connections, from several event loops.
+ * A protocol that a listener serves, possibly on the same port as others. Implementations must be
+ * thread-safe: one instance serves all connections on several event loops.
  */
 public interface WireProtocol {
-  /** Returns the name of the protocol, for people: lower case, no spaces. */
+  /** Returns the display name of the protocol, in lower case and without spaces. */
   String name();
 
   /**
-   * Returns whether a connection that begins with these bytes speaks this protocol.
+   * Returns whether a connection that starts with these bytes uses this protocol.
    *
-   * @param firstBytes at least one byte; the reader index is left where it is
+   * @param firstBytes at least one byte; the reader index must not be changed
    */
   Match recognise(ByteBuf firstBytes);
 
   /**
-   * Adds the protocol's handlers at the end of a connection's pipeline. On return they are handed,
-   * as if just read, the first bytes that were looked at. What they throw, or let pass, ends the
-   * connection.
+   * Appends the protocol's handlers to a connection's pipeline. The handlers then receive the bytes
+   * that were used for detection. An exception that they throw or propagate closes the connection.
    *
-   * <p>A handler may be handed a {@link DrainEvent} or, as the peer may close its half of the
-   * connection, a {@link io.netty.channel.socket.ChannelInputShutdownEvent}: without an answer to
-   * the latter the connection stays open.
+   * <p>The handlers may receive a {@link DrainEvent}, and a {@link
+   * io.netty.channel.socket.ChannelInputShutdownEvent} when the client half-closes. After a
+   * half-close the connection stays open until a handler closes it.
    */
   void install(ChannelPipeline pipeline, ConnectionContext context);
 
   /**
-   * Returns {@code why} in a form that a peer of this protocol can show, to be sent instead of any
-   * answer before the connection is closed: for a connection that is one too many.
+   * Encodes {@code why} as an error of this protocol, to be sent just before the connection is
+   * closed, for example because the connection limit was reached.
    */
   ByteBuf refusal(ByteBufAllocator allocator, KvException why);
 
   /**
-   * Returns whether the handlers of this protocol tell the peer of a {@link DrainEvent}, so that it
-   * sends no more and closes the connection. Otherwise the server reads no more requests, and
-   * closes as soon as those it has are answered.
+   * Returns whether the handlers respond to a {@link DrainEvent} by asking the client to stop
+   * sending and disconnect. If not, the server stops reading and closes the connection once its
+   * in-flight requests have completed.
    */
   default boolean announcesDrain() {
     return false;

@@ -15,36 +15,38 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of one pipeline that travel to the node together, as {@link Request.Many}. Its parts are
- * carried out in any order, so no two of them may have the same key: what follows on a key sees
- * what came before.
+ * Pipelined commands that are sent to the node as one {@link Request.Many}. The node may execute
+ * the parts in any order, so they must have distinct keys for each command to see the effects of
+ * earlier ones.
  */
-final class CommandBatch implements Step.Ask {
-  private final List<Step.Ask> parts = new ArrayList<>();
+final class CommandBatch implements Step.Call {
+  private final List<Step.Call> parts = new ArrayList<>();
   private final Set<Bytes> keys = new HashSet<>();
   private final int limit;
   private List<Response> responses = List.of();
   private @Nullable Request request;
   private int done;
 
-  /** Begins with one part, for which {@link #canTravel} holds. */
-  CommandBatch(Step.Ask first, int limit) {
+  /** Creates a batch with one command, which must satisfy {@link #isBatchable}. */
+  CommandBatch(Step.Call first, int limit) {
     this.limit = limit;
     add(first);
   }
 
-  /** Returns whether a step may be a part of this kind of step. */
-  static boolean canTravel(Step step) {
-    return step instanceof Step.Ask ask && !ask.isAlone() && keyOf(ask.request()) != null;
+  /** Returns whether a step can be part of a batch. */
+  static boolean isBatchable(Step step) {
+    return step instanceof Step.Call callStep
+        && !callStep.isExclusive()
+        && keyOf(callStep.request()) != null;
   }
 
-  /** Adds a step, unless it must wait until the parts so far are done. */
+  /** Adds a step; returns false if it must wait until this batch has completed. */
   boolean add(Step step) {
-    if (parts.size() == limit || !(step instanceof Step.Ask ask) || ask.isAlone()) {
+    if (parts.size() == limit || !(step instanceof Step.Call callStep) || callStep.isExclusive()) {
       return false;
     }
-    Bytes key = keyOf(ask.request());
-    return key != null && keys.add(key) && parts.add(ask);
+    Bytes key = keyOf(callStep.request());
+    return key != null && keys.add(key) && parts.add(callStep);
   }
 
   boolean isFull() {
@@ -65,13 +67,13 @@ final class CommandBatch implements Step.Ask {
       request =
           parts.size() == 1
               ? parts.get(0).request()
-              : new Request.Many(parts.stream().map(Step.Ask::request).toList());
+              : new Request.Many(parts.stream().map(Step.Call::request).toList());
     }
     return request;
   }
 
   @Override
-  public @Nullable Step answered(Response response, ByteBuf out) {
+  public @Nullable Step onResponse(Response response, ByteBuf out) {
     responses =
         response instanceof Response.Many many
             ? many.responses()
@@ -79,15 +81,13 @@ final class CommandBatch implements Step.Ask {
     return rest(out);
   }
 
-  /**
-   * Replies to the parts in their order; one that has a further step is finished before the next.
-   */
+  /** Writes the replies in order. A command that needs another step is finished before the next. */
   private @Nullable Step rest(ByteBuf out) {
     while (done < parts.size()) {
-      Step next = parts.get(done).answered(responses.get(done), out);
+      Step next = parts.get(done).onResponse(responses.get(done), out);
       done++;
-      if (next instanceof Step.Ask ask) {
-        return new Before(ask, this);
+      if (next instanceof Step.Call callStep) {
+        return new FollowUp(callStep, this);
       }
       if (next instanceof Step.Reply reply) {
         reply.writeTo(out);
@@ -98,41 +98,41 @@ final class CommandBatch implements Step.Ask {
     return null;
   }
 
-  /** What one part still has to ask before the rest of them is replied to. */
-  private record Before(Step.Ask ask, CommandBatch gathered) implements Step.Ask {
+  /** A follow-up call of one command, after which the batch's remaining replies are written. */
+  private record FollowUp(Step.Call callStep, CommandBatch batch) implements Step.Call {
     @Override
     public Request request() {
-      return ask.request();
+      return callStep.request();
     }
 
     @Override
-    public boolean isForNode() {
-      return ask.isForNode();
+    public boolean isDirect() {
+      return callStep.isDirect();
     }
 
-    /** Others of the rest may have further steps as well, on keys of their own. */
+    /** Never batched, since the remaining commands may have follow-up calls on other keys. */
     @Override
-    public boolean isAlone() {
+    public boolean isExclusive() {
       return true;
     }
 
     @Override
-    public void handOn(RequestHandler node, RequestContext context, Responder responder) {
-      ask.handOn(node, context, responder);
+    public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
+      callStep.dispatch(node, context, responder);
     }
 
     @Override
-    public @Nullable Step answered(Response response, ByteBuf out) {
-      Step next = ask.answered(response, out);
-      if (next instanceof Step.Ask further) {
-        return new Before(further, gathered);
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
+      Step next = callStep.onResponse(response, out);
+      if (next instanceof Step.Call further) {
+        return new FollowUp(further, batch);
       }
       if (next instanceof Step.Reply reply) {
         reply.writeTo(out);
       } else if (next != null) {
         return next;
       }
-      return gathered.rest(out);
+      return batch.rest(out);
     }
   }
 }

@@ -3,27 +3,27 @@ package dev.quoin.kv.netty.text;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** The grammar of one connection, with what it remembers between reads. For its event loop only. */
+/** The parser of a text protocol, with the state of one connection. Used only on its event loop. */
 public interface Dialect {
   /**
-   * Takes the next command off the front of what has arrived. It is handed the same bytes again,
-   * and more behind them, until it has taken them: what it found out about the part of a command it
-   * may remember by distance from the reader index.
+   * Parses and consumes the next command. Until the command is complete, each call receives the
+   * same bytes followed by new ones, so an implementation may remember its progress as an offset
+   * from the reader index.
    *
-   * @param in what has arrived and was not taken; belongs to the caller
-   * @param ended whether nothing will follow
-   * @return what is to be done for it, or null if no command is whole yet
+   * @param in the unconsumed input, owned by the caller
+   * @param ended whether the client has closed its side of the connection
+   * @return the first step of the command, or null if the command is incomplete
    */
   @Nullable Step next(ByteBuf in, boolean ended);
 
   /**
-   * Returns whether there is something to say that nobody has asked for. It is said between two
-   * replies; if nothing else goes on, on a {@link NewsEvent}.
+   * Returns whether a push message is pending. Push messages are written between replies or, on an
+   * idle connection, after a {@link PushEvent}.
    */
-  default boolean hasNews() {
+  default boolean hasPush() {
     return false;
   }
 
-  /** Says a part of that: what follows waits until the peer reads. */
-  default void tellNews(ByteBuf out) {}
+  /** Writes the next pending push message. Called only while the connection is writable. */
+  default void writePush(ByteBuf out) {}
 }

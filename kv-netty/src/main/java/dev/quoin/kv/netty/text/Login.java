@@ -14,32 +14,33 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody says who he is. The commands behind that are his, and not even read before.
+ * A step that authenticates the client. Later commands are not parsed until it completes, and run
+ * under the new identity.
  *
  * @param context the connection
- * @param credentials what he says
- * @param reply writes the reply: to {@link Response.Done}, or to a failure
+ * @param credentials the credentials that the client sent
+ * @param reply writes the reply for {@link Response.Done} or a failure
  */
 public record Login(
     ConnectionContext context, Credentials credentials, BiConsumer<Response, ByteBuf> reply)
-    implements Step.Ask {
+    implements Step.Call {
   @Override
   public Request request() {
     return new Request.Ping();
   }
 
   @Override
-  public boolean isAlone() {
+  public boolean isExclusive() {
     return true;
   }
 
   @Override
-  public void handOn(RequestHandler node, RequestContext until, Responder responder) {
+  public void dispatch(RequestHandler node, RequestContext until, Responder responder) {
     var unused =
         context
             .identify(credentials)
             .whenComplete(
-                (who, failure) -> {
+                (identity, failure) -> {
                   if (failure == null) {
                     responder.answer(Response.Done.INSTANCE, true);
                   } else {
@@ -50,7 +51,7 @@ public record Login(
   }
 
   @Override
-  public @Nullable Step answered(Response response, ByteBuf out) {
+  public @Nullable Step onResponse(Response response, ByteBuf out) {
     reply.accept(response, out);
     return null;
   }

@@ -9,69 +9,70 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done next for a command. Most commands are one step; those that read before they
- * write, or reply in parts, are several. Used on the event loop of their connection only.
+ * The next action in executing a command. Most commands have one step; those that read before
+ * writing, or reply in parts, have several. Used only on the connection's event loop.
  */
 public sealed interface Step {
-  /** The reply is known without asking the node. */
+  /** A reply that needs no request to the node. */
   @FunctionalInterface
   non-sealed interface Reply extends Step {
-    /** Writes the reply behind those of earlier commands. */
+    /** Appends the reply to {@code out}. */
     void writeTo(ByteBuf out);
   }
 
-  /** The reply is the last one: the connection ends with it. */
+  /** A reply after which the connection is closed. */
   @FunctionalInterface
-  non-sealed interface Farewell extends Step {
-    /** Writes the reply behind those of earlier commands. */
+  non-sealed interface FinalReply extends Step {
+    /** Appends the reply to {@code out}. */
     void writeTo(ByteBuf out);
   }
 
-  /** The node has to be asked. */
-  non-sealed interface Ask extends Step {
-    /** Returns what to ask; the same each time. */
+  /** A request to the node, and the handling of its response. */
+  non-sealed interface Call extends Step {
+    /** Returns the request to send. Every call returns an equal request. */
     Request request();
 
-    /** Returns whether it is the node that is asked. */
-    default boolean isForNode() {
+    /** Returns whether {@link #request} goes straight to the node, not to an intermediary. */
+    default boolean isDirect() {
       return true;
     }
 
     /**
-     * Returns whether later commands have to wait until this one is whole, as it goes on to keys
-     * that its request does not name.
+     * Returns whether this step must not be batched with other commands, for example because it
+     * goes on to access keys that are not in its request.
      */
-    default boolean isAlone() {
-      return !isForNode();
+    default boolean isExclusive() {
+      return !isDirect();
     }
 
     /**
-     * Returns whether the reply has no end of its own: the connection ends with it, once the peer
-     * has said his last word or the listener drains.
+     * Returns whether the reply is an unbounded stream, which ends together with the connection
+     * when the client half-closes or the listener drains.
      */
-    default boolean isEndless() {
+    default boolean isStreaming() {
       return false;
     }
 
     /**
-     * Returns a step for this and the next one of a pipeline, or null if that one has to wait.
-     * Where the node is asked, others are put together without this.
+     * Returns a step that runs both this step and the next pipelined one, or null if the next one
+     * must wait. Called only for steps that are not {@linkplain #isDirect direct}; direct steps are
+     * combined in a {@link CommandBatch}.
      */
-    default @Nullable Ask with(Step next) {
+    default @Nullable Call combine(Step next) {
       return null;
     }
 
-    /** Asks; the answer may come at any time, on any thread. */
-    default void handOn(RequestHandler node, RequestContext context, Responder responder) {
+    /** Sends the request. The response may arrive at any time, on any thread. */
+    default void dispatch(RequestHandler node, RequestContext context, Responder responder) {
       node.handle(context, request(), responder);
     }
 
     /**
-     * Goes on with what the node answered: writes the reply, or a part of it.
+     * Handles the node's response, writing all, part or none of the reply.
      *
-     * @param response the answer, or {@link Response.Failed}
-     * @return what is to be done next, or null if the reply is whole
+     * @param response the response, which may be {@link Response.Failed}
+     * @return the next step, or null if the reply is complete
      */
-    @Nullable Step answered(Response response, ByteBuf out);
+    @Nullable Step onResponse(Response response, ByteBuf out);
   }
 }

@@ -11,29 +11,29 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that was handed on, and the way back for its answer. Text protocols ask for no streams,
- * so that there is room for the one answer always.
+ * An in-flight request of a text connection and the responder for it. Text protocols never request
+ * a stream of responses, so the responder is always ready.
  */
 final class TextCall implements Responder, Runnable {
   private final TextConnection connection;
-  private final Step.Ask step;
+  private final Step.Call step;
   private final long arrivedNanos;
   private final long deadlineNanos;
   private @Nullable Response response;
   private boolean ended;
 
-  TextCall(TextConnection connection, Step.Ask step, long arrivedNanos, long deadlineNanos) {
+  TextCall(TextConnection connection, Step.Call step, long arrivedNanos, long deadlineNanos) {
     this.connection = connection;
     this.step = step;
     this.arrivedNanos = arrivedNanos;
     this.deadlineNanos = deadlineNanos;
   }
 
-  Step.Ask step() {
+  Step.Call step() {
     return step;
   }
 
-  /** Returns the answer; for whoever was told that there is one. */
+  /** Returns the response. Valid only after the call has completed. */
   Response response() {
     return Objects.requireNonNull(response);
   }
@@ -61,10 +61,10 @@ final class TextCall implements Responder, Runnable {
 
   private void end() {
     ended = true;
-    connection.answered(this);
+    connection.callCompleted(this);
   }
 
-  /** Goes on with the connection, on its event loop. */
+  /** Resumes the connection on its event loop. */
   @Override
   public void run() {
     connection.resume(this);
@@ -77,7 +77,7 @@ final class TextCall implements Responder, Runnable {
 
   @Override
   public void onReady(Runnable task) {
-    // It is ready from the beginning to the end, so it never turns ready.
+    // Always ready, so there is no transition to report.
   }
 
   @Override
@@ -102,7 +102,7 @@ final class TextCall implements Responder, Runnable {
 
   @Override
   public boolean beginsTrace() {
-    return !step.isEndless();
+    return !step.isStreaming();
   }
 
   @Override
@@ -111,17 +111,17 @@ final class TextCall implements Responder, Runnable {
   }
 
   /**
-   * Says that what became of it is not known: clients send again by themselves what was not
-   * answered when a connection ends.
+   * Writes an error reply for a call that is cut off by shutdown. Without a reply, clients would
+   * automatically resend the command, even though it may have been applied.
    */
   void abandon(ByteBuf out) {
-    Step.Ask ask = step();
-    boolean isRead = ask.isForNode() && !ask.request().isWrite();
-    ask.answered(
+    Step.Call callStep = step();
+    boolean isRead = callStep.isDirect() && !callStep.request().isWrite();
+    callStep.onResponse(
         new Response.Failed(
             ErrorCode.UNAVAILABLE,
             isRead ? Outcome.NOT_APPLIED : Outcome.IN_DOUBT,
-            "the node has stopped before there was an answer"),
+            "the node shut down before the request completed"),
         out);
   }
 }

@@ -1,8 +1,8 @@
 package dev.quoin.kv.netty.text;
 
-import dev.quoin.kv.netty.server.AbandonEvent;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.DrainEvent;
+import dev.quoin.kv.netty.server.ForceCloseEvent;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Arrival;
 import io.netty.buffer.ByteBuf;
@@ -16,69 +16,69 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that speaks a text protocol. The handler of requests may answer in any order and on
- * any thread; a text protocol has no request ids, so its replies leave in the order of its
- * commands, and a command sees the effect of those before it.
+ * The handler of a connection that uses a text protocol. The request handler may respond in any
+ * order and on any thread, but text protocols have no request IDs. Replies must therefore be sent
+ * in command order, and each command must see the effects of earlier ones.
  *
- * <p>Both follow from one rule: <b>nothing is handed on while an answer is owed</b>. A handler that
- * answers at once, on the event loop, is handed command after command of a read, and their replies
- * leave in one buffer. One that answers later would be given one command of a pipeline at a time;
- * so, once it has been seen to do that, commands that arrived together and have different keys are
- * handed on together, as {@link CommandBatch}. Writes always are: stores take many at once.
+ * <p>One rule ensures both: <b>no request is dispatched while a response is outstanding</b>. If the
+ * handler responds synchronously, all commands from one read run back to back and their replies
+ * share a buffer. An asynchronous handler would get only one command at a time. So once a response
+ * has been asynchronous, pipelined commands with distinct keys are dispatched as a {@link
+ * CommandBatch}. Pipelined writes are always batched, because stores apply batches efficiently.
  *
- * <p>While the peer does not read its replies no command is begun, and while much is held that is
- * not replied to, the connection is not read: see {@link HeldBytes}. For its event loop only, but
- * for {@link #answered} and {@link #isGone}.
+ * <p>No command starts while the client is not reading its replies, and reading pauses while too
+ * much input is pending; see {@link InFlightBytes}. Except for {@link #callCompleted} and {@link
+ * #isGone}, methods must be called on the event loop.
  */
 public final class TextConnection extends ChannelInboundHandlerAdapter {
-  /** How long a command may take unless told otherwise. */
+  /** The default timeout of a command. */
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final Dialect dialect;
   private final ConnectionContext context;
   private final long timeoutNanos;
-  private final Replies replies = new Replies();
-  private final HeldBytes holding;
-  private final GatherLimit gatherLimit = new GatherLimit();
+  private final ReplyBuffer replies = new ReplyBuffer();
+  private final InFlightBytes inFlight;
+  private final BatchLimit batchLimit = new BatchLimit();
 
-  /** What has arrived and was not taken. */
+  /** Input that has not been parsed yet. */
   private ByteBuf in = Unpooled.EMPTY_BUFFER;
 
-  /** The request whose answer is owed. */
+  /** The call whose response is outstanding, or null. */
   private @Nullable TextCall call;
 
-  /** What remains to be done of the command that was begun. */
+  /** The next step of the current command, or null. */
   private @Nullable Step rest;
 
-  /** The command after it, if it has been taken already. */
-  private @Nullable Step ahead;
+  /** The first step of the following command, if it has already been parsed. */
+  private @Nullable Step lookahead;
 
-  /** How long was what {@link #call} was made of. */
+  /** The number of input bytes from which {@link #call} was parsed. */
   private int callBytes;
 
-  private boolean handing;
-  private boolean answeredAtOnce = true;
+  private boolean dispatching;
+  private boolean respondedInline = true;
   private boolean pumping;
 
-  /** Whether what has arrived is the beginning of a command and no more. */
-  private boolean isPart;
+  /** Whether the buffered input is just an incomplete command. */
+  private boolean hasPartialCommand;
 
   private boolean inputEnded;
   private volatile boolean gone;
   private @Nullable ChannelHandlerContext channel;
 
   /**
-   * Makes the handler of a connection.
+   * Creates the handler of a connection.
    *
-   * @param dialect what the connection speaks; belongs to this
-   * @param context who answers, and within which limits
-   * @param timeout how long a command may take
+   * @param dialect the parser, which must not be shared with other connections
+   * @param context the connection's request handler and limits
+   * @param timeout the timeout of each command
    */
   public TextConnection(Dialect dialect, ConnectionContext context, Duration timeout) {
     this.dialect = dialect;
     this.context = context;
     this.timeoutNanos = timeout.toNanos();
-    this.holding = new HeldBytes(context);
+    this.inFlight = new InFlightBytes(context);
   }
 
   @Override
@@ -93,9 +93,9 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       read.release();
       return;
     }
-    if (isPart && !context.holdPart(in.readableBytes() + read.readableBytes())) {
+    if (hasPartialCommand && !context.reservePartial(in.readableBytes() + read.readableBytes())) {
       read.release();
-      refusePart(ctx);
+      rejectPartial(ctx);
     }
     in.discardSomeReadBytes();
     in = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), in, read);
@@ -104,7 +104,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    settle(ctx);
+    flush(ctx);
     ctx.fireChannelReadComplete();
   }
 
@@ -112,42 +112,44 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (ctx.channel().isWritable() && !pumping) {
       pump(ctx);
-      settle(ctx);
+      flush(ctx);
     }
     ctx.fireChannelWritabilityChanged();
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof ChannelInputShutdownEvent || event == NewsEvent.INSTANCE) {
+    if (event instanceof ChannelInputShutdownEvent || event == PushEvent.INSTANCE) {
       inputEnded |= event instanceof ChannelInputShutdownEvent;
       endStream();
       pump(ctx);
-      settle(ctx);
+      flush(ctx);
     } else if (event == DrainEvent.INSTANCE) {
       endStream();
-    } else if (event == AbandonEvent.INSTANCE) {
+    } else if (event == ForceCloseEvent.INSTANCE) {
       abandon(ctx);
     }
     ctx.fireUserEventTriggered(event);
   }
 
-  /** Ends a reply that would go on for as long as the connection does. */
+  /** Closes the connection if it is streaming a reply that must now end. */
   private void endStream() {
-    if (isOver(call == null ? rest : call.step())) {
-      leave();
+    if (mustEndStream(call == null ? rest : call.step())) {
+      closeAfterReplies();
     }
   }
 
-  private boolean isOver(@Nullable Step step) {
-    return step instanceof Step.Ask ask && ask.isEndless() && (inputEnded || context.isDraining());
+  private boolean mustEndStream(@Nullable Step step) {
+    return step instanceof Step.Call callStep
+        && callStep.isStreaming()
+        && (inputEnded || context.isDraining());
   }
 
   private void abandon(ChannelHandlerContext ctx) {
-    TextCall owed = call;
-    if (owed != null && !gone) {
+    TextCall outstanding = call;
+    if (outstanding != null && !gone) {
       call = null;
-      owed.abandon(replies.buffer(ctx));
+      outstanding.abandon(replies.buffer(ctx));
       replies.send(ctx);
     }
   }
@@ -167,69 +169,69 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     gone = true;
     call = null;
     rest = null;
-    ahead = null;
+    lookahead = null;
     dropInput();
     replies.release();
-    holding.end();
-    context.whole();
+    inFlight.end();
+    context.clearInbound();
   }
 
-  /** Does what can be done now. */
+  /** Runs commands until one must wait for a response, more input or a writable channel. */
   private void pump(ChannelHandlerContext ctx) {
     if (pumping) {
       return;
     }
     pumping = true;
-    isPart = false;
+    hasPartialCommand = false;
     boolean hasBegun = false;
     try {
       RequestContext until = RequestContext.until(nanos() + timeoutNanos);
       while (call == null && !gone && replies.hasRoom(ctx)) {
-        if (rest == null && dialect.hasNews()) {
-          dialect.tellNews(replies.buffer(ctx));
+        if (rest == null && dialect.hasPush()) {
+          dialect.writePush(replies.buffer(ctx));
           continue;
         }
         int had = in.readableBytes();
         Step step = nextStep();
         if (step == null) {
-          isPart = in.isReadable();
+          hasPartialCommand = in.isReadable();
           if (inputEnded) {
-            leave();
+            closeAfterReplies();
           }
           break;
         }
         hasBegun = true;
-        holding.begin();
-        take(ctx, step, until);
+        inFlight.begin();
+        runStep(ctx, step, until);
         callBytes = had - in.readableBytes();
       }
     } finally {
       pumping = false;
     }
     if (isWaiting()) {
-      holding.update(callBytes + in.readableBytes());
+      inFlight.update(callBytes + in.readableBytes());
     }
     if (gone) {
       return;
     }
-    if (isPart) {
+    if (hasPartialCommand) {
       if (hasBegun) {
-        context.whole();
+        context.clearInbound();
       }
-      keepPart(ctx);
+      keepPartial(ctx);
     } else if (in.isReadable()) {
-      context.holdWaiting(in.readableBytes());
+      context.trackPipelined(in.readableBytes());
     } else {
       dropInput();
-      context.whole();
+      context.clearInbound();
     }
   }
 
-  /** Keeps the beginning of a command, in no more memory than it needs. */
-  private void keepPart(ChannelHandlerContext ctx) {
+  /** Reserves memory for an incomplete command, and shrinks the buffer if it is mostly empty. */
+  private void keepPartial(ChannelHandlerContext ctx) {
     int bytes = in.readableBytes();
-    if (!context.holdPart(bytes)) {
-      refusePart(ctx);
+    if (!context.reservePartial(bytes)) {
+      rejectPartial(ctx);
     }
     if (bytes < in.capacity() / 4) {
       ByteBuf small = ctx.alloc().buffer(bytes).writeBytes(in);
@@ -238,9 +240,9 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void refusePart(ChannelHandlerContext ctx) {
+  private void rejectPartial(ChannelHandlerContext ctx) {
     replies.send(ctx);
-    throw context.noRoom();
+    throw context.overloaded();
   }
 
   private @Nullable Step nextStep() {
@@ -249,54 +251,59 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
       rest = null;
       return step;
     }
-    step = ahead;
+    step = lookahead;
     if (step != null) {
-      ahead = null;
+      lookahead = null;
       return step;
     }
     return dialect.next(in, inputEnded);
   }
 
-  private void take(ChannelHandlerContext ctx, Step step, RequestContext until) {
-    if (isOver(step)) {
-      leave();
-    } else if (step instanceof Step.Ask ask) {
-      boolean together = !answeredAtOnce || (in.isReadable() && ask.request().isWrite());
-      ask(ctx, together && CommandBatch.canTravel(ask) ? gather(ask) : join(ask), until);
+  private void runStep(ChannelHandlerContext ctx, Step step, RequestContext until) {
+    if (mustEndStream(step)) {
+      closeAfterReplies();
+    } else if (step instanceof Step.Call callStep) {
+      boolean batching = !respondedInline || (in.isReadable() && callStep.request().isWrite());
+      startCall(
+          ctx,
+          batching && CommandBatch.isBatchable(callStep)
+              ? collectBatch(callStep)
+              : combineSteps(callStep),
+          until);
     } else if (step instanceof Step.Reply reply) {
       reply.writeTo(replies.buffer(ctx));
-    } else if (step instanceof Step.Farewell farewell) {
-      farewell.writeTo(replies.buffer(ctx));
-      leave();
+    } else if (step instanceof Step.FinalReply finalReply) {
+      finalReply.writeTo(replies.buffer(ctx));
+      closeAfterReplies();
     }
   }
 
-  /** Adds to a step those behind it that may travel with it. */
-  private Step.Ask gather(Step.Ask first) {
-    CommandBatch gathered = new CommandBatch(first, gatherLimit.parts());
-    while (ahead == null && rest == null && !gathered.isFull()) {
+  /** Batches a step with as many of the following pipelined commands as possible. */
+  private Step.Call collectBatch(Step.Call first) {
+    CommandBatch batch = new CommandBatch(first, batchLimit.parts());
+    while (lookahead == null && rest == null && !batch.isFull()) {
       Step step = dialect.next(in, inputEnded);
       if (step == null) {
         break;
       }
-      if (!gathered.add(step)) {
-        ahead = step;
+      if (!batch.add(step)) {
+        lookahead = step;
       }
     }
-    return gathered;
+    return batch;
   }
 
-  /** Adds to a step that is not for the node alone those behind it that it takes. */
-  private Step.Ask join(Step.Ask first) {
-    Step.Ask joined = first;
-    while (!first.isForNode() && ahead == null && rest == null) {
+  /** Combines an indirect step with the following steps that it accepts. */
+  private Step.Call combineSteps(Step.Call first) {
+    Step.Call joined = first;
+    while (!first.isDirect() && lookahead == null && rest == null) {
       Step step = dialect.next(in, inputEnded);
       if (step == null) {
         break;
       }
-      Step.Ask more = joined.with(step);
+      Step.Call more = joined.combine(step);
       if (more == null) {
-        ahead = step;
+        lookahead = step;
       } else {
         joined = more;
       }
@@ -304,42 +311,42 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     return joined;
   }
 
-  private void ask(ChannelHandlerContext ctx, Step.Ask ask, RequestContext until) {
-    TextCall made = new TextCall(this, ask, context.arrivedNanos(), until.deadlineNanos());
-    call = made;
-    answeredAtOnce = false;
-    handing = true;
+  private void startCall(ChannelHandlerContext ctx, Step.Call callStep, RequestContext until) {
+    TextCall started = new TextCall(this, callStep, context.arrivedNanos(), until.deadlineNanos());
+    call = started;
+    respondedInline = false;
+    dispatching = true;
     try {
-      ask.handOn(context.handler(), until, made);
+      callStep.dispatch(context.handler(), until, started);
     } catch (RuntimeException e) {
-      new Arrival(until, ask.request(), made).fail(e);
+      new Arrival(until, callStep.request(), started).fail(e);
     } finally {
-      handing = false;
+      dispatching = false;
     }
-    if (answeredAtOnce) {
-      proceed(ctx, made);
+    if (respondedInline) {
+      proceed(ctx, started);
     }
   }
 
-  /** Is told by a call, on whatever thread, that it has ended. */
-  void answered(TextCall ended) {
+  /** Notifies the connection that a call has completed. May be called from any thread. */
+  void callCompleted(TextCall ended) {
     ChannelHandlerContext ctx = channel;
     if (ctx == null) {
       return;
     }
-    if (ctx.executor().inEventLoop() && handing && ended == call) {
-      answeredAtOnce = true;
+    if (ctx.executor().inEventLoop() && dispatching && ended == call) {
+      respondedInline = true;
       return;
     }
     try {
       ctx.executor().execute(ended);
     } catch (RejectedExecutionException e) {
-      // The event loop has ended, and with it this connection: nobody waits any more.
+      // The event loop has shut down, so the connection is already closed.
       gone = true;
     }
   }
 
-  /** Goes on after an answer that was owed. */
+  /** Continues processing after an asynchronous response. */
   void resume(TextCall ended) {
     ChannelHandlerContext ctx = channel;
     if (ctx == null || ended != call) {
@@ -348,7 +355,7 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     try {
       proceed(ctx, ended);
       pump(ctx);
-      settle(ctx);
+      flush(ctx);
     } catch (RuntimeException e) {
       ctx.fireExceptionCaught(e);
     }
@@ -358,22 +365,22 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     call = null;
     ByteBuf buffer = replies.buffer(ctx);
     int before = buffer.readableBytes();
-    rest = ended.step().answered(context.within(ended.response()), buffer);
-    if (ended.step() instanceof CommandBatch gathered) {
-      gatherLimit.learn(gathered.size(), buffer.readableBytes() - before);
+    rest = ended.step().onResponse(context.admit(ended.response()), buffer);
+    if (ended.step() instanceof CommandBatch batch) {
+      batchLimit.update(batch.size(), buffer.readableBytes() - before);
     }
   }
 
-  /** Sends what there is, and counts out what was done. */
-  private void settle(ChannelHandlerContext ctx) {
+  /** Flushes the replies and, if no command is pending, ends the in-flight accounting. */
+  private void flush(ChannelHandlerContext ctx) {
     replies.send(ctx);
     if (!isWaiting()) {
-      holding.end();
+      inFlight.end();
     }
   }
 
   private boolean isWaiting() {
-    return call != null || rest != null || ahead != null;
+    return call != null || rest != null || lookahead != null;
   }
 
   private void dropInput() {
@@ -381,8 +388,8 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
     in = Unpooled.EMPTY_BUFFER;
   }
 
-  /** Ends the connection behind its replies; this is removed from it. */
-  private void leave() {
+  /** Sends the buffered replies and closes the connection, which removes this handler. */
+  private void closeAfterReplies() {
     context.close(replies.take());
   }
 

@@ -10,37 +10,37 @@ import org.junit.jupiter.api.Test;
 final class CommandBatchTest {
   @Test
   void fewTravelTogetherWhereRepliesAreLarge() {
-    GatherLimit limit = new GatherLimit();
-    limit.learn(1, 1 << 20);
+    BatchLimit limit = new BatchLimit();
+    limit.update(1, 1 << 20);
     assertThat(limit.parts()).isEqualTo(1);
-    limit.learn(1, 10);
+    limit.update(1, 10);
     assertThat(limit.parts()).isEqualTo(64);
-    limit.learn(4, 4 * (16 << 10));
+    limit.update(4, 4 * (16 << 10));
     assertThat(limit.parts()).isEqualTo(16);
   }
 
   @Test
   void gatheredKeysAreDifferent() {
-    Step.Ask first = asking(Bytes.utf8("a"));
-    CommandBatch gathered = new CommandBatch(first, 3);
-    assertThat(gathered.add(asking(Bytes.utf8("a")))).isFalse();
-    assertThat(gathered.add(asking(Bytes.utf8("b")))).isTrue();
-    assertThat(gathered.add((Step.Reply) out -> {})).isFalse();
-    assertThat(gathered.add(asking(Bytes.utf8("c")))).isTrue();
-    assertThat(gathered.add(asking(Bytes.utf8("d")))).isFalse();
-    assertThat(gathered.size()).isEqualTo(3);
+    Step.Call first = asking(Bytes.utf8("a"));
+    CommandBatch batch = new CommandBatch(first, 3);
+    assertThat(batch.add(asking(Bytes.utf8("a")))).isFalse();
+    assertThat(batch.add(asking(Bytes.utf8("b")))).isTrue();
+    assertThat(batch.add((Step.Reply) out -> {})).isFalse();
+    assertThat(batch.add(asking(Bytes.utf8("c")))).isTrue();
+    assertThat(batch.add(asking(Bytes.utf8("d")))).isFalse();
+    assertThat(batch.size()).isEqualTo(3);
   }
 
-  private static Step.Ask asking(Bytes key) {
+  private static Step.Call asking(Bytes key) {
     Request request = new Request.Get("default", key, dev.quoin.kv.ReadOptions.DEFAULT);
-    return new Step.Ask() {
+    return new Step.Call() {
       @Override
       public Request request() {
         return request;
       }
 
       @Override
-      public Step answered(Response response, io.netty.buffer.ByteBuf out) {
+      public Step onResponse(Response response, io.netty.buffer.ByteBuf out) {
         return null;
       }
     };

@@ -4,10 +4,10 @@ import dev.quoin.kv.Bytes;
 import java.util.Arrays;
 
 /**
- * A pattern as of {@code SCAN MATCH}: {@code *} stands for any bytes, {@code ?} for one, {@code
- * [a-z]} and {@code [^a-z]} for one of a class, and {@code \} takes the next byte as it is. Bytes
- * are compared, not letters. Matching goes back to the last {@code *} only, so its time is at most
- * the product of the two lengths.
+ * A Redis glob pattern, as in {@code SCAN MATCH}: {@code *} matches any bytes, {@code ?} one byte,
+ * {@code [a-z]} and {@code [^a-z]} one byte of a class, and {@code \} escapes the next byte.
+ * Patterns match bytes, not characters. Matching backtracks only to the last {@code *}, so its time
+ * is bounded by the product of the pattern and text lengths.
  */
 public final class Glob {
   private final byte[] pattern;
@@ -16,7 +16,7 @@ public final class Glob {
     this.pattern = pattern.toByteArray();
   }
 
-  /** Returns what everything that matches begins with. */
+  /** Returns the literal prefix that every match starts with. */
   public Bytes literalPrefix() {
     byte[] prefix = new byte[pattern.length];
     int length = 0;
@@ -61,7 +61,10 @@ public final class Glob {
     return at == pattern.length;
   }
 
-  /** Returns where the pattern goes on if what begins at {@code at} stands for {@code b}, or -1. */
+  /**
+   * Matches {@code b} against the pattern element at {@code at}; returns the index of the next
+   * element, or -1 on a mismatch.
+   */
   private int one(int at, byte b) {
     return switch (pattern[at]) {
       case '?' -> at + 1;

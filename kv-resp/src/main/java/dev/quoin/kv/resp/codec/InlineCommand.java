@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * A command that a person typed as a line: words, parted by spaces, in quotes where they hold
- * spaces. Within double quotes {@code \n \r \t \b \a \xHH} stand for bytes and {@code \} before
- * anything else for that; within single quotes only {@code \'} does.
+ * Parses an inline command: a line of words separated by whitespace, with optional quotes. Inside
+ * double quotes, {@code \n \r \t \b \a \xHH} are escape sequences and a backslash before any other
+ * character yields that character. Inside single quotes, only {@code \'} is an escape.
  */
 final class InlineCommand {
   private final byte[] line;
@@ -16,13 +16,13 @@ final class InlineCommand {
 
   private InlineCommand(byte[] line) {
     this.line = line;
-    // No word is longer than what stands for it.
+    // Unescaping never makes a word longer.
     this.words = new byte[line.length];
   }
 
-  /** Adds the words of a line, without its line feed, to {@code arguments}. */
+  /** Adds the words of a line to {@code arguments}. The length excludes the line feed. */
   static void parse(ByteBuf in, int start, int length, RespArguments arguments)
-      throws ProtocolFault {
+      throws RespProtocolException {
     byte[] line = new byte[length];
     in.getBytes(start, line);
     InlineCommand command = new InlineCommand(line);
@@ -30,7 +30,7 @@ final class InlineCommand {
     arguments.locate(Unpooled.wrappedBuffer(command.words), 0);
   }
 
-  private void split(RespArguments arguments) throws ProtocolFault {
+  private void split(RespArguments arguments) throws RespProtocolException {
     while (true) {
       while (at < line.length && isSpace(line[at])) {
         at++;
@@ -44,7 +44,7 @@ final class InlineCommand {
     }
   }
 
-  private void word() throws ProtocolFault {
+  private void word() throws RespProtocolException {
     while (at < line.length && !isSpace(line[at])) {
       byte next = line[at++];
       if (next == '"' || next == '\'') {
@@ -58,7 +58,7 @@ final class InlineCommand {
     }
   }
 
-  private void quoted(byte quote) throws ProtocolFault {
+  private void quoted(byte quote) throws RespProtocolException {
     while (at < line.length) {
       byte next = line[at++];
       if (next == quote) {
@@ -94,7 +94,7 @@ final class InlineCommand {
     return b == ' ' || (b >= '\t' && b <= '\r');
   }
 
-  private static ProtocolFault unbalanced() {
-    return new ProtocolFault("unbalanced quotes in request");
+  private static RespProtocolException unbalanced() {
+    return new RespProtocolException("unbalanced quotes in request");
   }
 }

@@ -11,16 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command and its arguments, in place: where each begins and how long it is within the buffer it
- * arrived in. Nothing is copied but what is asked for as {@link #bytes}. Argument 0 is the name of
- * the command. Valid until the next command is decoded.
+ * The arguments of a command, held as offsets and lengths into the receive buffer and copied only
+ * on request. Argument 0 is the command name. Valid until the next command is decoded.
  */
 public final class RespArguments {
   private static final int FEW = 8;
   private static final int MANY = 1_024;
 
-  /** The longest name of a command. */
-  private static final int LONGEST_NAME = 16;
+  /** The maximum length of a command name. */
+  private static final int MAX_NAME_LENGTH = 16;
 
   private ByteBuf source = Unpooled.EMPTY_BUFFER;
   private int base;
@@ -28,7 +27,6 @@ public final class RespArguments {
   private int[] lengths = new int[FEW];
   private int count;
 
-  /** Forgets all arguments. */
   void clear() {
     count = 0;
     source = Unpooled.EMPTY_BUFFER;
@@ -38,7 +36,7 @@ public final class RespArguments {
     }
   }
 
-  /** Adds an argument that begins so far behind the start of the command. */
+  /** Adds an argument at the given offset from the start of the command. */
   void add(int offset, int length) {
     if (count == offsets.length) {
       offsets = Arrays.copyOf(offsets, count * 2);
@@ -49,13 +47,13 @@ public final class RespArguments {
     count++;
   }
 
-  /** Says where the command starts, once it is whole. */
+  /** Sets the buffer and start index of the command once it is complete. */
   void locate(ByteBuf buffer, int index) {
     source = buffer;
     base = index;
   }
 
-  /** Returns how many there are, with the name of the command. */
+  /** Returns the number of arguments, including the command name. */
   public int count() {
     return count;
   }
@@ -84,18 +82,18 @@ public final class RespArguments {
     return copies;
   }
 
-  /** Returns one argument as text. */
+  /** Returns an argument as a UTF-8 string. */
   public String text(int index) {
     return text(index, lengths[index]);
   }
 
-  /** Returns at most the first {@code most} bytes of an argument as text. */
-  public String text(int index, int most) {
+  /** Returns the first {@code maxBytes} bytes of an argument as a UTF-8 string. */
+  public String text(int index, int maxBytes) {
     return source.toString(
-        base + offsets[index], Math.min(most, lengths[index]), StandardCharsets.UTF_8);
+        base + offsets[index], Math.min(maxBytes, lengths[index]), StandardCharsets.UTF_8);
   }
 
-  /** Returns whether an argument is this word, which is given in upper case. */
+  /** Returns whether an argument equals the upper-case {@code word}, ignoring case. */
   public boolean is(int index, String word) {
     int length = lengths[index];
     if (length != word.length()) {
@@ -109,15 +107,15 @@ public final class RespArguments {
     return true;
   }
 
-  /** Returns an argument as a number, or null if it is none. */
+  /** Returns an argument as an integer, or null if it is not one. */
   public @Nullable Long number(int index) {
-    return lengths[index] > RespNumbers.LONGEST ? null : RespNumbers.parse(text(index));
+    return lengths[index] > RespNumbers.MAX_LENGTH ? null : RespNumbers.parse(text(index));
   }
 
-  /** Returns the name of the command as {@link #pack} would, or 0 if it is too long for that. */
+  /** Returns the command name hashed as by {@link #pack}, or 0 if the name is too long. */
   public long packedName() {
     int length = lengths[0];
-    if (length > LONGEST_NAME) {
+    if (length > MAX_NAME_LENGTH) {
       return 0;
     }
     long packed = 0;
@@ -129,12 +127,9 @@ public final class RespArguments {
     return packed;
   }
 
-  /**
-   * Returns a name of 1 to 16 letters in one number, in which the ninth shares its place with the
-   * first.
-   */
+  /** Hashes a name of 1 to 16 letters into a long. Letters eight positions apart share a byte. */
   public static long pack(String name) {
-    if (name.isEmpty() || name.length() > LONGEST_NAME) {
+    if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       throw new IllegalArgumentException("name: " + name + " (expected: 1 to 16 letters)");
     }
     long packed = 0;

@@ -3,51 +3,50 @@ package dev.quoin.kv.resp.codec;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Finds the commands in what a client sends, without copying them.
+ * Decodes commands in place, without copying them.
  *
  * <pre>
  *   *2\r\n$3\r\nGET\r\n$6\r\nuser:1\r\n      an array of bulk strings
- *   GET user:1\r\n                           an inline command, for people
+ *   GET user:1\r\n                           an inline command
  * </pre>
  *
- * <p>A command that has arrived in part is found again without looking at its first part anew, so
- * that one sent byte by byte costs no more than one sent at once. Lengths are compared with the
- * limit before anything is done about them, and memory grows with what has arrived, never with what
- * was announced.
+ * <p>Decoding of an incomplete command resumes where it stopped, so the cost is linear even if the
+ * command arrives byte by byte. Declared lengths are checked against the limit before use, and
+ * memory grows only with the bytes actually received.
  */
 public final class RespDecoder {
-  /** How many arguments a command may have. */
+  /** The maximum number of arguments of a command. */
   static final int MAX_ARGUMENTS = 1 << 17;
 
-  /** How long an inline command may be, as in Redis. */
-  static final int LONGEST_INLINE_BYTES = 64 << 10;
+  /** The maximum length of an inline command, as in Redis. */
+  static final int MAX_INLINE_BYTES = 64 << 10;
 
   private static final int NOT_KNOWN = -1;
   private static final long INCOMPLETE = Long.MIN_VALUE;
   private static final long NO_NUMBER = Long.MIN_VALUE + 1;
 
-  private final int longestCommandBytes;
+  private final int maxCommandBytes;
   private final RespArguments arguments = new RespArguments();
   private int expected = NOT_KNOWN;
   private int bulkLength = NOT_KNOWN;
 
-  /** How far the command was looked at, from its start. */
+  /** The offset from the start of the command up to which it has been decoded. */
   private int position;
 
-  /** Where the line ended that {@link #number} read last, from the start of the command. */
+  /** The offset from the start of the command just past the line last read by {@link #number}. */
   private int lineEnd;
 
-  public RespDecoder(int longestCommandBytes) {
-    this.longestCommandBytes = longestCommandBytes;
+  public RespDecoder(int maxCommandBytes) {
+    this.maxCommandBytes = maxCommandBytes;
   }
 
   /**
-   * Finds the command that begins at the reader index, which stays where it is.
+   * Decodes the command at the reader index, without moving the index.
    *
-   * @return whether it is whole: then {@link #arguments} are its arguments, of which there may be
-   *     none, until {@link #skip}
+   * @return whether the command is complete; if so, {@link #arguments}, which may be empty, are
+   *     valid until {@link #skip}
    */
-  public boolean decode(ByteBuf in) throws ProtocolFault {
+  public boolean decode(ByteBuf in) throws RespProtocolException {
     if (!in.isReadable()) {
       return false;
     }
@@ -61,7 +60,7 @@ public final class RespDecoder {
     return arguments;
   }
 
-  /** Takes the whole command off the front of the buffer. */
+  /** Consumes the decoded command and resets the decoder. */
   public void skip(ByteBuf in) {
     in.skipBytes(position);
     position = 0;
@@ -70,20 +69,20 @@ public final class RespDecoder {
     arguments.clear();
   }
 
-  private boolean beginArray(ByteBuf in) throws ProtocolFault {
+  private boolean beginArray(ByteBuf in) throws RespProtocolException {
     long count = number(in, 1);
     if (count == INCOMPLETE) {
       return false;
     }
     if (count == NO_NUMBER || count > MAX_ARGUMENTS) {
-      throw new ProtocolFault("invalid multibulk length");
+      throw new RespProtocolException("invalid multibulk length");
     }
     expected = (int) Math.max(0, count);
     position = lineEnd;
     return array(in);
   }
 
-  private boolean array(ByteBuf in) throws ProtocolFault {
+  private boolean array(ByteBuf in) throws RespProtocolException {
     int start = in.readerIndex();
     while (arguments.count() < expected) {
       if (bulkLength == NOT_KNOWN && !beginBulk(in)) {
@@ -94,7 +93,8 @@ public final class RespDecoder {
       }
       int end = position + bulkLength;
       if (in.getByte(start + end) != '\r' || in.getByte(start + end + 1) != '\n') {
-        throw new ProtocolFault("expected CRLF behind a bulk string of " + bulkLength + " bytes");
+        throw new RespProtocolException(
+            "expected CRLF after a bulk string of " + bulkLength + " bytes");
       }
       arguments.add(position, bulkLength);
       position = end + 2;
@@ -104,32 +104,31 @@ public final class RespDecoder {
     return true;
   }
 
-  private boolean beginBulk(ByteBuf in) throws ProtocolFault {
+  private boolean beginBulk(ByteBuf in) throws RespProtocolException {
     if (in.readableBytes() == position) {
       return false;
     }
     byte type = in.getByte(in.readerIndex() + position);
     if (type != '$') {
-      throw new ProtocolFault("expected '$', got '" + shown(type) + "'");
+      throw new RespProtocolException("expected '$', got '" + shown(type) + "'");
     }
     long length = number(in, position + 1);
     if (length == INCOMPLETE) {
       return false;
     }
-    if (length < 0 || length > longestCommandBytes) {
-      throw new ProtocolFault("invalid bulk length");
+    if (length < 0 || length > maxCommandBytes) {
+      throw new RespProtocolException("invalid bulk length");
     }
-    if (lineEnd + length > longestCommandBytes) {
-      throw new ProtocolFault(
-          "too long a command (expected: at most " + longestCommandBytes + " bytes)");
+    if (lineEnd + length > maxCommandBytes) {
+      throw new RespProtocolException("command exceeds the limit of " + maxCommandBytes + " bytes");
     }
     position = lineEnd;
     bulkLength = (int) length;
     return true;
   }
 
-  /** Reads the number that a line holds from {@code from} on, which ends with CRLF. */
-  private long number(ByteBuf in, int from) throws ProtocolFault {
+  /** Parses the CRLF-terminated integer at offset {@code from}. */
+  private long number(ByteBuf in, int from) throws RespProtocolException {
     int start = in.readerIndex();
     int end = in.readableBytes();
     boolean negative = from < end && in.getByte(start + from) == '-';
@@ -142,13 +141,13 @@ public final class RespDecoder {
           return INCOMPLETE;
         }
         lineEnd = at + 2;
-        // As Redis reads numbers: 01 is none.
+        // Like Redis, reject leading zeros.
         boolean isNumber =
             in.getByte(start + at + 1) == '\n'
                 && (in.getByte(start + first) != '0' || at == first + 1);
         return isNumber ? (negative ? -value : value) : NO_NUMBER;
       }
-      if (digit < '0' || digit > '9' || at - first >= RespNumbers.LONGEST - 2) {
+      if (digit < '0' || digit > '9' || at - first >= RespNumbers.MAX_LENGTH - 2) {
         return NO_NUMBER;
       }
       value = value * 10 + (digit - '0');
@@ -156,12 +155,12 @@ public final class RespDecoder {
     return INCOMPLETE;
   }
 
-  private boolean inline(ByteBuf in) throws ProtocolFault {
+  private boolean inline(ByteBuf in) throws RespProtocolException {
     int start = in.readerIndex();
     int newline = in.indexOf(start + position, in.writerIndex(), (byte) '\n');
     int length = newline < 0 ? in.readableBytes() : newline - start;
-    if (length > LONGEST_INLINE_BYTES) {
-      throw new ProtocolFault("too big inline request");
+    if (length > MAX_INLINE_BYTES) {
+      throw new RespProtocolException("too big inline request");
     }
     if (newline < 0) {
       position = length;

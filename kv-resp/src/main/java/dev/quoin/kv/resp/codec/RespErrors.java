@@ -7,13 +7,13 @@ import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.spi.message.Response;
 
 /**
- * Our failures in the words of Redis: the first word of an error is what clients go by. {@code
- * BUSY} and {@code TIMEOUT} may be tried again; {@code (in doubt)} at the end says that a write may
- * have happened all the same.
+ * Maps failures to Redis errors, which clients classify by their first word. {@code BUSY} and
+ * {@code TIMEOUT} may be retried. The suffix {@code (in doubt)} means that a write may have been
+ * applied.
  *
- * <p>Some words make clients send a command again by themselves: {@code CLUSTERDOWN} redis-py,
- * ioredis and Redisson, {@code BUSY} Redisson. They are for what was certainly not done; a failure
- * of unknown outcome is an {@code ERR} instead, which nobody repeats.
+ * <p>Some errors make clients resend a command automatically: {@code CLUSTERDOWN} in redis-py,
+ * ioredis and Redisson, and {@code BUSY} in Redisson. These two are used only if the command was
+ * certainly not applied. Otherwise the error is {@code ERR}, which no client retries.
  */
 public final class RespErrors {
   public static final String SYNTAX = "ERR syntax error";
@@ -30,8 +30,8 @@ public final class RespErrors {
   }
 
   /** Returns a step that rejects a command because the memory budget is exhausted. */
-  public static Step.Reply noRoom(ConnectionContext connection) {
-    return reply(of(Response.Failed.of(connection.noRoom())));
+  public static Step.Reply overloaded(ConnectionContext connection) {
+    return reply(of(Response.Failed.of(connection.overloaded())));
   }
 
   public static String of(Response.Failed failed) {
@@ -44,29 +44,27 @@ public final class RespErrors {
         + (failed.outcome() == Outcome.NOT_APPLIED ? "" : " (in doubt)");
   }
 
-  /**
-   * Returns a failure that came after a part was done, so that nobody takes it for nothing done.
-   */
+  /** Returns the failure with outcome {@code PARTIAL}, for a command that was partly applied. */
   public static Response.Failed partial(String done, Response.Failed failed) {
     return new Response.Failed(failed.code(), Outcome.PARTIAL, done + ": " + failed.message());
   }
 
   private static String word(Response.Failed failed) {
-    boolean undone = failed.outcome() == Outcome.NOT_APPLIED;
+    boolean notApplied = failed.outcome() == Outcome.NOT_APPLIED;
     return switch (failed.code()) {
-      case OVERLOADED -> undone ? "BUSY" : "ERR";
+      case OVERLOADED -> notApplied ? "BUSY" : "ERR";
       case DEADLINE_EXCEEDED -> "TIMEOUT";
       case NO_SPACE -> "OOM";
       case CROSS_SHARD -> "CROSSSLOT";
-      case UNAVAILABLE, CLOSED -> undone ? "CLUSTERDOWN" : "ERR";
+      case UNAVAILABLE, CLOSED -> notApplied ? "CLUSTERDOWN" : "ERR";
       case IO_ERROR -> "MISCONF";
       case FORBIDDEN -> "NOPERM";
       default -> "ERR";
     };
   }
 
-  /** Returns the failure to be told where a node answers what it was not asked. */
+  /** Returns the error text for a response whose type does not match the request. */
   public static String unexpected(Response response) {
-    return "ERR unexpected answer of the node: " + response.getClass().getSimpleName();
+    return "ERR unexpected response type: " + response.getClass().getSimpleName();
   }
 }

@@ -2,16 +2,16 @@ package dev.quoin.kv.resp.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** Numbers as Redis reads them: what a long prints as, and nothing else. */
+/** Parses integers as Redis does, accepting only the canonical decimal form of a long. */
 public final class RespNumbers {
-  /** How long a number can be. */
-  public static final int LONGEST = 20;
+  /** The maximum length of a long in decimal, including the sign. */
+  public static final int MAX_LENGTH = 20;
 
   private RespNumbers() {}
 
-  /** Returns the number a text stands for; null for anything else, such as +1, 01 or a space. */
+  /** Parses an integer; returns null for any non-canonical text, such as +1 or 01. */
   public static @Nullable Long parse(String text) {
-    if (text.isEmpty() || text.length() > LONGEST) {
+    if (text.isEmpty() || text.length() > MAX_LENGTH) {
       return null;
     }
     try {

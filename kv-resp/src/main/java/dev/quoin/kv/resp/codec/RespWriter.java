@@ -6,17 +6,15 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes replies. Where RESP2 and RESP3 differ, the session knows which one the client asked for.
- */
+/** Writes RESP replies. Methods whose encoding differs between RESP2 and RESP3 take the version. */
 public final class RespWriter {
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NULL2 = "$-1\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NO_ARRAY2 = "*-1\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NULL3 = "_\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** A type, a sign, as many digits as a long can have, CRLF. */
-  private static final int LONGEST_HEADER = 23;
+  /** The maximum length of a header: type byte, sign, 19 digits and CRLF. */
+  private static final int MAX_HEADER_BYTES = 23;
 
   private static final int CRLF = '\r' << 8 | '\n';
 
@@ -26,13 +24,13 @@ public final class RespWriter {
     out.writeBytes(OK);
   }
 
-  /** Writes a short text without line breaks. */
+  /** Writes a simple string, which must not contain line breaks. */
   public static void status(ByteBuf out, String text) {
     out.writeByte('+').writeCharSequence(text, StandardCharsets.UTF_8);
     out.writeShort(CRLF);
   }
 
-  /** Writes an error; its line breaks become spaces. */
+  /** Writes an error, replacing line breaks with spaces. */
   public static void error(ByteBuf out, String text) {
     out.writeByte('-')
         .writeCharSequence(text.replace('\r', ' ').replace('\n', ' '), StandardCharsets.UTF_8);
@@ -53,42 +51,42 @@ public final class RespWriter {
   }
 
   private static void bulk(ByteBuf out, byte[] array, int offset, int length) {
-    out.ensureWritable(LONGEST_HEADER + length + 2);
+    out.ensureWritable(MAX_HEADER_BYTES + length + 2);
     header(out, '$', length);
     out.writeBytes(array, offset, length);
     out.writeShort(CRLF);
   }
 
-  /** Writes that there is no value. */
-  public static void nothing(ByteBuf out, RespVersion session) {
+  /** Writes a null bulk string. */
+  public static void nullBulk(ByteBuf out, RespVersion session) {
     out.writeBytes(session.isResp3() ? NULL3 : NULL2);
   }
 
   /** Writes a bulk string, or a null reply if {@code value} is null. */
   public static void bulkOrNull(ByteBuf out, RespVersion session, @Nullable Bytes value) {
     if (value == null) {
-      nothing(out, session);
+      nullBulk(out, session);
     } else {
       bulk(out, value);
     }
   }
 
-  /** Writes that there is no array. */
-  public static void noArray(ByteBuf out, RespVersion session) {
+  /** Writes a null array. */
+  public static void nullArray(ByteBuf out, RespVersion session) {
     out.writeBytes(session.isResp3() ? NULL3 : NO_ARRAY2);
   }
 
-  /** Begins an array of so many elements, which follow. */
+  /** Writes an array header. The caller then writes the elements. */
   public static void array(ByteBuf out, int elements) {
     header(out, '*', elements);
   }
 
-  /** Begins an array that nobody has asked for, as {@link #array}. */
+  /** Writes the header of a push message, which is an array in RESP2. */
   public static void push(ByteBuf out, RespVersion session, int elements) {
     header(out, session.isResp3() ? '>' : '*', elements);
   }
 
-  /** Begins a map of so many pairs, of which names and values follow in turn. */
+  /** Writes a map header. The caller then writes alternating keys and values. */
   public static void map(ByteBuf out, RespVersion session, int pairs) {
     if (session.isResp3()) {
       header(out, '%', pairs);
@@ -97,7 +95,7 @@ public final class RespWriter {
     }
   }
 
-  /** Writes a text for people. */
+  /** Writes human-readable text: a verbatim string in RESP3, a bulk string in RESP2. */
   public static void verbatim(ByteBuf out, RespVersion session, String text) {
     if (!session.isResp3()) {
       bulk(out, text);
@@ -110,7 +108,7 @@ public final class RespWriter {
   }
 
   private static void header(ByteBuf out, char type, long number) {
-    out.ensureWritable(LONGEST_HEADER);
+    out.ensureWritable(MAX_HEADER_BYTES);
     if (number < 0) {
       out.writeByte(type).writeCharSequence(Long.toString(number), StandardCharsets.US_ASCII);
       out.writeShort(CRLF);

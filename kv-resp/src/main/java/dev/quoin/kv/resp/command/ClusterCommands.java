@@ -7,12 +7,12 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
-import dev.quoin.kv.resp.command.Members.Member;
-import dev.quoin.kv.resp.command.Members.Slots;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
+import dev.quoin.kv.resp.command.SlotMap.Member;
+import dev.quoin.kv.resp.command.SlotMap.Slots;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ShardMap;
@@ -21,17 +21,21 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What clients of Redis Cluster ask to find the nodes: CLUSTER, READONLY, READWRITE. */
+/** The commands for Redis Cluster clients: CLUSTER, READONLY and READWRITE. */
 final class ClusterCommands {
   static final List<RespCommand> ALL =
       List.of(
-          of("CLUSTER", -2, "Tells of the nodes of the cluster.", ClusterCommands::cluster),
-          of("READONLY", 1, "Changes nothing: all nodes answer.", ClusterCommands::ok),
-          of("READWRITE", 1, "Changes nothing: all nodes answer.", ClusterCommands::ok));
+          of("CLUSTER", -2, "Returns information about the cluster.", ClusterCommands::cluster),
+          of("READONLY", 1, "Has no effect; every node serves all commands.", ClusterCommands::ok),
+          of(
+              "READWRITE",
+              1,
+              "Has no effect; every node serves all commands.",
+              ClusterCommands::ok));
 
   private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
 
-  /** How far links between nodes are from the port for clients, to those who want to know. */
+  /** The offset from the client port to the bus port that CLUSTER NODES reports, as in Redis. */
   private static final int BUS_OFFSET = 10_000;
 
   private ClusterCommands() {}
@@ -59,71 +63,71 @@ final class ClusterCommands {
           "ERR wrong number of arguments for 'cluster|" + subcommand + "' command");
     }
     return switch (subcommand) {
-      case "slots" -> ask((map, out) -> slots(new Members(map), out));
-      case "shards" -> ask((map, out) -> shards(new Members(map), session, out));
-      case "nodes" -> askAsMyself((map, me, out) -> nodes(map, me, session, out));
+      case "slots" -> replyFromMap((map, out) -> slots(new SlotMap(map), out));
+      case "shards" -> replyFromMap((map, out) -> shards(new SlotMap(map), session, out));
+      case "nodes" -> replyWithSelf((map, me, out) -> nodes(map, me, session, out));
       case "myid" ->
-          askAsMyself(
+          replyWithSelf(
               (map, me, out) ->
-                  new Members(map)
+                  new SlotMap(map)
                       .all().stream()
                           .filter(member -> member.name().equals(me))
                           .findFirst()
                           .ifPresentOrElse(
                               member -> RespWriter.bulk(out, member.id()),
-                              () -> RespWriter.nothing(out, session)));
-      case "info" -> ask((map, out) -> info(map, session, out));
+                              () -> RespWriter.nullBulk(out, session)));
+      case "info" -> replyFromMap((map, out) -> info(map, session, out));
       case "keyslot" -> {
         int slot = KeySlot.of(arguments.bytes(2));
-        yield ask((map, out) -> RespWriter.integer(out, slot));
+        yield replyFromMap((map, out) -> RespWriter.integer(out, slot));
       }
       default -> countKeys(arguments, session);
     };
   }
 
-  /** What follows from a map. */
+  /** Continues a command once the shard map is available. */
   private interface WithMap {
-    @Nullable Step answered(ShardMap map, ByteBuf out);
+    @Nullable Step onResponse(ShardMap map, ByteBuf out);
   }
 
-  /** What is told of a map. */
-  private interface Told {
-    void tell(ShardMap map, ByteBuf out);
+  /** Writes a reply from the shard map. */
+  private interface MapReply {
+    void write(ShardMap map, ByteBuf out);
   }
 
-  /** What is told of a map by a node that knows its name. */
-  private interface ToldByMyself {
-    void tell(ShardMap map, String me, ByteBuf out);
+  /** Writes a reply from the shard map and the name of this node. */
+  private interface SelfReply {
+    void write(ShardMap map, String me, ByteBuf out);
   }
 
-  private static Step ask(Told told) {
+  private static Step replyFromMap(MapReply writer) {
     return map(
         (map, out) -> {
-          told.tell(map, out);
+          writer.write(map, out);
           return null;
         });
   }
 
-  private static Step askAsMyself(ToldByMyself told) {
+  private static Step replyWithSelf(SelfReply writer) {
     return map(
         (map, out) ->
-            new RespAsk<>(
+            new RespCall<>(
                 new Request.Describe(),
                 Response.Described.class,
                 (described, rest) -> {
-                  told.tell(map, described.facts().getOrDefault("node", ""), rest);
+                  writer.write(map, described.facts().getOrDefault("node", ""), rest);
                   return null;
                 }));
   }
 
-  /** Asks for the map; a node that is its own store has none. */
+  /** Requests the shard map. On a standalone node, replies that cluster support is disabled. */
   private static Step map(WithMap then) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.GetShardMap(0),
         Response.class,
         (response, out) -> {
           if (response instanceof Response.Mapped mapped) {
-            return then.answered(mapped.map(), out);
+            return then.onResponse(mapped.map(), out);
           } else if (response instanceof Response.Failed failed
               && failed.code() != ErrorCode.UNSUPPORTED) {
             RespWriter.error(out, RespErrors.of(failed));
@@ -134,7 +138,7 @@ final class ClusterCommands {
         });
   }
 
-  private static void slots(Members members, ByteBuf out) {
+  private static void slots(SlotMap members, ByteBuf out) {
     RespWriter.array(out, members.leaders().size());
     for (Member leader : members.leaders()) {
       List<Member> followers = members.followers(leader);
@@ -160,7 +164,7 @@ final class ClusterCommands {
     RespWriter.array(out, 0);
   }
 
-  private static void shards(Members members, RespSession session, ByteBuf out) {
+  private static void shards(SlotMap members, RespSession session, ByteBuf out) {
     RespWriter.array(out, members.leaders().size());
     for (Member leader : members.leaders()) {
       List<Member> followers = members.followers(leader);
@@ -194,7 +198,7 @@ final class ClusterCommands {
   }
 
   private static void nodes(ShardMap map, String me, RespSession session, ByteBuf out) {
-    Members members = new Members(map);
+    SlotMap members = new SlotMap(map);
     StringBuilder text = new StringBuilder();
     for (Member member : members.all()) {
       Member followed = members.followedBy(member);
@@ -213,7 +217,7 @@ final class ClusterCommands {
   }
 
   private static void info(ShardMap map, RespSession session, ByteBuf out) {
-    Members members = new Members(map);
+    SlotMap members = new SlotMap(map);
     String text =
         """
         cluster_enabled:1
@@ -227,7 +231,7 @@ final class ClusterCommands {
         cluster_current_epoch:%4$s
         cluster_my_epoch:%4$s
         """
-            .formatted(Members.SLOTS, members.all().size(), members.leaders().size(), map.epoch());
+            .formatted(SlotMap.SLOTS, members.all().size(), members.leaders().size(), map.epoch());
     RespWriter.verbatim(out, session, text.replace("\n", "\r\n"));
   }
 
@@ -235,16 +239,16 @@ final class ClusterCommands {
     Long slot = arguments.number(2);
     if (slot == null) {
       return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-    } else if (slot < 0 || slot >= Members.SLOTS) {
+    } else if (slot < 0 || slot >= SlotMap.SLOTS) {
       return RespErrors.reply("ERR Invalid slot");
     }
     String keyspace = session.keyspace();
     return map((map, out) -> countKeys(keyspace, slot, KeyRange.all(), 0));
   }
 
-  /** Looks at all keys, as they are kept by another hash. */
+  /** Counts the keys in a slot with a full scan, because keys are not stored by Redis hash slot. */
   private static Step countKeys(String keyspace, long slot, KeyRange range, long before) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Scan(keyspace, Scan.range(range).keysOnly().limit(ScanCommand.MAX_KEYS), 1),
         Response.Page.class,
         (page, out) -> {

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** {@code COMMAND [COUNT | INFO name… | DOCS name…]}: which commands there are. */
+/** {@code COMMAND [COUNT | INFO name… | DOCS name…]}: describes the supported commands. */
 final class CommandCommand {
   private CommandCommand() {}
 
@@ -43,7 +43,7 @@ final class CommandCommand {
       RespWriter.array(out, commands.size());
       for (RespCommand command : commands) {
         if (command == null) {
-          RespWriter.nothing(out, session);
+          RespWriter.nullBulk(out, session);
         } else {
           info(command, out);
         }

@@ -18,28 +18,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection itself: PING, ECHO, HELLO, AUTH, SELECT, CLIENT, RESET, QUIT. What a command
- * changes about how replies look it changes when it is its turn to reply.
+ * Connection commands: PING, ECHO, HELLO, AUTH, SELECT, CLIENT, RESET and QUIT. A change of
+ * protocol version takes effect when the command's reply is written, not when it is parsed.
  */
 final class ConnectionCommands {
   static final List<RespCommand> ALL =
       List.of(
-          of("PING", -1, "Answers PONG, or what it was given.", ConnectionCommands::ping),
-          of("ECHO", 2, "Answers what it was given.", ConnectionCommands::echo),
-          of("HELLO", -1, "Chooses RESP2 or RESP3.", ConnectionCommands::hello),
-          of("AUTH", -2, "Says who calls.", ConnectionCommands::auth),
-          of("SELECT", 2, "Goes to a keyspace.", ConnectionCommands::select),
-          of("CLIENT", -2, "Names the connection.", ConnectionCommands::client),
-          of("RESET", 1, "Makes the connection as it was at first.", ConnectionCommands::reset),
-          of("QUIT", -1, "Ends the connection.", (a, s) -> (Step.Farewell) RespWriter::ok));
+          of("PING", -1, "Returns PONG or the given message.", ConnectionCommands::ping),
+          of("ECHO", 2, "Returns the given message.", ConnectionCommands::echo),
+          of("HELLO", -1, "Selects RESP2 or RESP3.", ConnectionCommands::hello),
+          of("AUTH", -2, "Authenticates the connection.", ConnectionCommands::auth),
+          of("SELECT", 2, "Selects a keyspace.", ConnectionCommands::select),
+          of(
+              "CLIENT",
+              -2,
+              "Gets or sets properties of the connection.",
+              ConnectionCommands::client),
+          of("RESET", 1, "Resets the connection to its initial state.", ConnectionCommands::reset),
+          of("QUIT", -1, "Closes the connection.", (a, s) -> (Step.FinalReply) RespWriter::ok));
 
-  private static final Set<String> STRANGERS = Set.of("AUTH", "HELLO", "RESET", "QUIT");
+  private static final Set<String> ALLOWED_BEFORE_AUTH = Set.of("AUTH", "HELLO", "RESET", "QUIT");
 
-  /** How long the name of a connection may be: it is held for as long as the connection is. */
-  static final int LONGEST_NAME_BYTES = 256;
+  /** The maximum length of a client name, which stays in memory until the connection closes. */
+  static final int MAX_NAME_BYTES = 256;
 
-  /** Passwords are shorter than that, and tokens that a node takes. */
-  private static final int LONGEST_PASSWORD_BYTES = 16 << 10;
+  /** Longer than any password or token that a node accepts. */
+  private static final int MAX_PASSWORD_BYTES = 16 << 10;
 
   private ConnectionCommands() {}
 
@@ -52,7 +56,7 @@ final class ConnectionCommands {
   }
 
   private static Step ping(RespArguments arguments, RespSession session) {
-    if (session.isListener() && arguments.count() <= 2) {
+    if (session.isSubscriberMode() && arguments.count() <= 2) {
       Bytes text = arguments.count() == 2 ? arguments.bytes(1) : Bytes.EMPTY;
       return (Step.Reply)
           out -> {
@@ -72,18 +76,18 @@ final class ConnectionCommands {
     return bulk(arguments.bytes(1));
   }
 
-  /** Returns whether a command is there for those who have not said who they are. */
-  static boolean isForStrangers(RespCommand command) {
-    return STRANGERS.contains(command.name());
+  /** Returns whether a command is allowed before authentication. */
+  static boolean isAllowedBeforeAuth(RespCommand command) {
+    return ALLOWED_BEFORE_AUTH.contains(command.name());
   }
 
-  /** Returns whether a command ends whatever the connection is in the midst of. */
-  static boolean isEnd(RespCommand command) {
+  /** Returns whether a command is QUIT or RESET, which run immediately even inside MULTI. */
+  static boolean isQuitOrReset(RespCommand command) {
     return command.name().equals("QUIT") || command.name().equals("RESET");
   }
 
   private static Step reset(RespArguments arguments, RespSession session) {
-    session.replies().turn(true);
+    session.replies().setEnabled(true);
     return (Step.Reply)
         out -> {
           session.reset();
@@ -101,22 +105,22 @@ final class ConnectionCommands {
           RespErrors.reply(
               "ERR AUTH <password> called without any password configured for the default user."
                   + " Are you sure your configuration is correct?");
-      case 3 -> isWelcome(arguments, 1) ? (Step.Reply) RespWriter::ok : wrongPassword();
+      case 3 -> isDefaultUser(arguments, 1) ? (Step.Reply) RespWriter::ok : wrongPassword();
       default -> RespErrors.reply(RespErrors.SYNTAX);
     };
   }
 
-  /** Without passwords there is one user, who is let in with any. */
-  private static boolean isWelcome(RespArguments arguments, int user) {
-    return arguments.text(user, LONGEST_NAME_BYTES).equals("default");
+  /** Returns whether the user is "default", who needs no password when authentication is off. */
+  private static boolean isDefaultUser(RespArguments arguments, int user) {
+    return arguments.text(user, MAX_NAME_BYTES).equals("default");
   }
 
   private static Step.Reply wrongPassword() {
     return RespErrors.reply(RespErrors.WRONG_PASSWORD);
   }
 
-  private static Step login(Bytes name, Bytes password, RespSession session, Step.Reply welcome) {
-    if (name.length() > LONGEST_NAME_BYTES || password.length() > LONGEST_PASSWORD_BYTES) {
+  private static Step login(Bytes name, Bytes password, RespSession session, Step.Reply success) {
+    if (name.length() > MAX_NAME_BYTES || password.length() > MAX_PASSWORD_BYTES) {
       return wrongPassword();
     }
     Credentials credentials = new Credentials(name.toUtf8(), password.toUtf8());
@@ -125,7 +129,7 @@ final class ConnectionCommands {
         credentials,
         (response, out) -> {
           if (!(response instanceof Response.Failed failed)) {
-            welcome.writeTo(out);
+            success.writeTo(out);
           } else if (failed.code() == ErrorCode.UNAUTHENTICATED) {
             RespWriter.error(out, RespErrors.WRONG_PASSWORD);
           } else {
@@ -143,12 +147,12 @@ final class ConnectionCommands {
     if (version != null && version != 2 && version != 3) {
       return RespErrors.reply("NOPROTO unsupported protocol version");
     }
-    boolean asks = session.connection.handler().asksForIdentity();
+    boolean requiresAuth = session.connection.handler().asksForIdentity();
     int user = 0;
     Bytes name = null;
     for (int i = 2; i < arguments.count(); i++) {
       if (arguments.is(i, "AUTH") && i + 2 < arguments.count()) {
-        if (!asks && !isWelcome(arguments, i + 1)) {
+        if (!requiresAuth && !isDefaultUser(arguments, i + 1)) {
           return wrongPassword();
         }
         user = i + 1;
@@ -158,32 +162,32 @@ final class ConnectionCommands {
       if (!arguments.is(i, "SETNAME") || i + 1 == arguments.count()) {
         return RespErrors.reply("ERR Syntax error in HELLO option '" + arguments.text(i, 64) + "'");
       }
-      Step.Reply refusal = refusalOfName(arguments, ++i);
+      Step.Reply refusal = checkName(arguments, ++i);
       if (refusal != null) {
         return refusal;
       }
       name = arguments.bytes(i);
     }
     Bytes chosen = name;
-    Step.Reply welcome =
+    Step.Reply success =
         out -> {
           if (version != null) {
-            session.speak(version == 3);
+            session.setResp3(version == 3);
           }
           if (chosen != null) {
             session.name(chosen);
           }
           greet(session, out);
         };
-    if (asks && user != 0) {
-      return login(arguments.bytes(user), arguments.bytes(user + 1), session, welcome);
+    if (requiresAuth && user != 0) {
+      return login(arguments.bytes(user), arguments.bytes(user + 1), session, success);
     }
-    return session.connection.isStranger()
+    return session.connection.needsAuthentication()
         ? RespErrors.reply(
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the"
                 + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client"
                 + " and select the RESP protocol version at the same time")
-        : welcome;
+        : success;
   }
 
   private static void greet(RespSession session, ByteBuf out) {
@@ -204,7 +208,7 @@ final class ConnectionCommands {
     RespWriter.array(out, 0);
   }
 
-  /** Takes effect at once, as it concerns how the commands behind it are read. */
+  /** Takes effect at parse time, because later commands are parsed with the new keyspace. */
   private static Step select(RespArguments arguments, RespSession session) {
     try {
       session.select(session.keyspaceOf(arguments, 1));
@@ -242,7 +246,7 @@ final class ConnectionCommands {
   }
 
   private static Step setName(RespArguments arguments, RespSession session) {
-    Step.Reply refusal = refusalOfName(arguments, 2);
+    Step.Reply refusal = checkName(arguments, 2);
     if (refusal != null) {
       return refusal;
     }
@@ -254,14 +258,14 @@ final class ConnectionCommands {
         };
   }
 
-  /** Takes effect at once, as it concerns the replies to the commands behind it. */
+  /** Takes effect at parse time, because later commands get their reply mode when parsed. */
   private static Step reply(RespArguments arguments, RespSession session) {
     if (arguments.is(2, "ON")) {
-      session.replies().turn(true);
+      session.replies().setEnabled(true);
       return (Step.Reply) RespWriter::ok;
     }
     if (arguments.is(2, "OFF")) {
-      session.replies().turn(false);
+      session.replies().setEnabled(false);
     } else if (arguments.is(2, "SKIP")) {
       session.replies().skipNext();
     } else {
@@ -272,18 +276,22 @@ final class ConnectionCommands {
 
   private static void writeName(RespSession session, ByteBuf out) {
     if (session.name().isEmpty()) {
-      RespWriter.nothing(out, session);
+      RespWriter.nullBulk(out, session);
     } else {
       RespWriter.bulk(out, session.name());
     }
   }
 
-  /** Returns why a connection cannot have a name, or null if it can. */
-  private static Step.@Nullable Reply refusalOfName(RespArguments arguments, int index) {
+  /** Returns an error reply if the argument is not a valid client name, and otherwise null. */
+  private static Step.@Nullable Reply checkName(RespArguments arguments, int index) {
     int length = arguments.length(index);
-    if (length > LONGEST_NAME_BYTES) {
+    if (length > MAX_NAME_BYTES) {
       return RespErrors.reply(
-          "ERR client name: " + length + " bytes (expected: <= " + LONGEST_NAME_BYTES + ")");
+          "ERR client name is too long: "
+              + length
+              + " bytes (the limit is "
+              + MAX_NAME_BYTES
+              + ")");
     }
     Bytes name = arguments.bytes(index);
     for (int i = 0; i < length; i++) {

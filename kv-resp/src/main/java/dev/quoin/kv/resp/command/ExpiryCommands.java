@@ -5,7 +5,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
@@ -16,25 +16,23 @@ import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-/**
- * When keys expire: EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST, TTL, PTTL, EXPIRETIME,
- * PEXPIRETIME.
- */
+/** The commands that set and read a key's expiry: EXPIRE, PERSIST, TTL and their variants. */
 final class ExpiryCommands {
   static final List<RespCommand> ALL =
       List.of(
-          sets("EXPIRE", "Has a key expire after seconds.", ExpiryUnit.EX),
-          sets("PEXPIRE", "Has a key expire after milliseconds.", ExpiryUnit.PX),
-          sets("EXPIREAT", "Has a key expire at a second.", ExpiryUnit.EXAT),
-          sets("PEXPIREAT", "Has a key expire at a millisecond.", ExpiryUnit.PXAT),
-          of("PERSIST", 2, "write", "Has a key stay.", ExpiryCommands::persist),
-          tells("TTL", "Tells in how many seconds a key expires.", false, 1_000),
-          tells("PTTL", "Tells in how many milliseconds a key expires.", false, 1),
-          tells("EXPIRETIME", "Tells at which second a key expires.", true, 1_000),
-          tells("PEXPIRETIME", "Tells at which millisecond a key expires.", true, 1));
+          setter("EXPIRE", "Sets a key's time to live in seconds.", ExpiryUnit.EX),
+          setter("PEXPIRE", "Sets a key's time to live in milliseconds.", ExpiryUnit.PX),
+          setter("EXPIREAT", "Sets a key's expiry as a Unix time in seconds.", ExpiryUnit.EXAT),
+          setter(
+              "PEXPIREAT", "Sets a key's expiry as a Unix time in milliseconds.", ExpiryUnit.PXAT),
+          of("PERSIST", 2, "write", "Removes a key's expiry.", ExpiryCommands::persist),
+          getter("TTL", "Returns a key's time to live in seconds.", false, 1_000),
+          getter("PTTL", "Returns a key's time to live in milliseconds.", false, 1),
+          getter("EXPIRETIME", "Returns a key's expiry as a Unix time in seconds.", true, 1_000),
+          getter("PEXPIRETIME", "Returns a key's expiry as a Unix time in milliseconds.", true, 1));
 
   private static final long NO_KEY = -2;
-  private static final long STAYS = -1;
+  private static final long NO_EXPIRY = -1;
 
   private ExpiryCommands() {}
 
@@ -43,7 +41,7 @@ final class ExpiryCommands {
     return new RespCommand(name, arity, kind, Keys.ONE, "generic", summary, body);
   }
 
-  private static RespCommand sets(String name, String summary, ExpiryUnit unit) {
+  private static RespCommand setter(String name, String summary, ExpiryUnit unit) {
     return of(name, -3, "write", summary, (arguments, session) -> expire(arguments, session, unit));
   }
 
@@ -71,15 +69,15 @@ final class ExpiryCommands {
     } else if (ifLater && ifEarlier) {
       return RespErrors.reply("ERR GT and LT options at the same time are not compatible");
     }
-    Expiry expiry = unit.ofEntry(arguments, 2, session);
+    Expiry expiry = unit.forExpire(arguments, 2, session);
     When when =
         ifLater
             ? When.IF_LATER
             : ifEarlier
                 ? When.IF_EARLIER
                 : ifAny ? When.IF_ANY : ifNone ? When.IF_NONE : When.ALWAYS;
-    Step.Ask changes = change(session.keyspace(), arguments.bytes(1), expiry, when);
-    // A key that stays is later than any, and XX leaves it out.
+    Step.Call changes = change(session.keyspace(), arguments.bytes(1), expiry, when);
+    // LT alone also matches a key without an expiry. XX must exclude such a key, so check first.
     return ifAny && ifEarlier
         ? lifetime(
             session.keyspace(),
@@ -94,8 +92,8 @@ final class ExpiryCommands {
         : changes;
   }
 
-  private static Step.Ask change(String keyspace, Bytes key, Expiry expiry, When when) {
-    return new RespAsk<>(
+  private static Step.Call change(String keyspace, Bytes key, Expiry expiry, When when) {
+    return new RespCall<>(
         new Request.Update(keyspace, key, new Edit.Expire(expiry, when)),
         Response.Updated.class,
         (updated, out) -> {
@@ -108,20 +106,20 @@ final class ExpiryCommands {
     return change(session.keyspace(), arguments.bytes(1), Expiry.NEVER, When.IF_ANY);
   }
 
-  static Step.Ask lifetime(String keyspace, Bytes key, RespAsk.Then<Response.Lifetime> then) {
-    return new RespAsk<>(
+  static Step.Call lifetime(String keyspace, Bytes key, RespCall.Then<Response.Lifetime> then) {
+    return new RespCall<>(
         new Request.GetExpiry(keyspace, key, ReadOptions.DEFAULT), Response.Lifetime.class, then);
   }
 
-  private static RespCommand tells(String name, String summary, boolean moment, long unit) {
+  private static RespCommand getter(String name, String summary, boolean isAbsolute, long unit) {
     return of(
         name,
         2,
         "readonly",
         summary,
         (arguments, session) -> {
-          LongUnaryOperator told =
-              moment
+          LongUnaryOperator convert =
+              isAbsolute
                   ? millis -> millis
                   : millis -> Math.max(0, millis - session.clock.wallMillis());
           return lifetime(
@@ -133,7 +131,9 @@ final class ExpiryCommands {
                     out,
                     !found.exists()
                         ? NO_KEY
-                        : millis == 0 ? STAYS : (told.applyAsLong(millis) + unit / 2) / unit);
+                        : millis == 0
+                            ? NO_EXPIRY
+                            : (convert.applyAsLong(millis) + unit / 2) / unit);
                 return null;
               });
         });

@@ -1,14 +1,14 @@
 package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Expiry;
-import dev.quoin.kv.resp.codec.Refusal;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** In which way a command says when an entry expires; named as the options of SET are. */
+/** The ways in which a command can specify an expiry, named after the options of SET. */
 enum ExpiryUnit {
   EX(1_000, false),
   PX(1, false),
@@ -16,14 +16,14 @@ enum ExpiryUnit {
   PXAT(1, true);
 
   private final long millis;
-  private final boolean isMoment;
+  private final boolean isAbsolute;
 
-  ExpiryUnit(long millis, boolean isMoment) {
+  ExpiryUnit(long millis, boolean isAbsolute) {
     this.millis = millis;
-    this.isMoment = isMoment;
+    this.isAbsolute = isAbsolute;
   }
 
-  /** Returns the unit that an argument names, or null. */
+  /** Returns the unit that an argument names, or null if it is not a unit. */
   static @Nullable ExpiryUnit of(RespArguments arguments, int index) {
     for (ExpiryUnit unit : values()) {
       if (arguments.is(index, unit.name())) {
@@ -33,8 +33,8 @@ enum ExpiryUnit {
     return null;
   }
 
-  /** Returns the expiry of a value that is written: refuses one that is not in the future. */
-  Expiry ofValue(RespArguments arguments, int index, RespSession session) {
+  /** Parses the expiry argument of SET and similar commands, which must be positive. */
+  Expiry forSet(RespArguments arguments, int index, RespSession session) {
     long given = number(arguments, index);
     if (given <= 0 || given > Long.MAX_VALUE / millis) {
       throw invalid(arguments);
@@ -42,8 +42,8 @@ enum ExpiryUnit {
     return expiry(given * millis, arguments, session);
   }
 
-  /** Returns the expiry that an entry is given: one that has passed removes it. */
-  Expiry ofEntry(RespArguments arguments, int index, RespSession session) {
+  /** Parses the expiry of EXPIRE and similar commands. A time in the past deletes the key. */
+  Expiry forExpire(RespArguments arguments, int index, RespSession session) {
     long given = number(arguments, index);
     if (Math.abs(given / 2) > Long.MAX_VALUE / 2 / millis) {
       throw invalid(arguments);
@@ -52,7 +52,7 @@ enum ExpiryUnit {
   }
 
   private Expiry expiry(long time, RespArguments arguments, RespSession session) {
-    if (isMoment) {
+    if (isAbsolute) {
       return Expiry.at(Instant.ofEpochMilli(time));
     }
     long now = session.clock.wallMillis();
@@ -67,13 +67,13 @@ enum ExpiryUnit {
   private static long number(RespArguments arguments, int index) {
     Long given = arguments.number(index);
     if (given == null) {
-      throw new Refusal(RespErrors.NOT_AN_INTEGER);
+      throw new CommandException(RespErrors.NOT_AN_INTEGER);
     }
     return given;
   }
 
-  private static Refusal invalid(RespArguments arguments) {
-    return new Refusal(
+  private static CommandException invalid(RespArguments arguments) {
+    return new CommandException(
         "ERR invalid expire time in '"
             + arguments.text(0).toLowerCase(java.util.Locale.ROOT)
             + "' command");

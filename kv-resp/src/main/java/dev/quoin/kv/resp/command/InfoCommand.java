@@ -3,7 +3,7 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code INFO [section…]}: what monitoring and clients look for, in the words of Redis, and what
- * the node says of itself. For one command.
+ * {@code INFO [section…]}: reports the Redis fields that clients and monitoring tools expect, plus
+ * the node's own facts. An instance serves one command.
  */
 final class InfoCommand {
   private static final List<String> SECTIONS =
@@ -39,11 +39,11 @@ final class InfoCommand {
 
   private static final Set<String> ALL = Set.of("all", "default", "everything");
 
-  /** How long keys are counted at most where nobody has asked for them by name. */
+  /** The time limit for counting a database's keys, unless INFO names the keyspace section. */
   private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final RespSession session;
-  private final Set<String> asked = new TreeSet<>();
+  private final Set<String> sections = new TreeSet<>();
   private final Map<String, String> facts = new LinkedHashMap<>();
   private final List<String> databases = new ArrayList<>();
   private boolean isInCluster;
@@ -55,9 +55,9 @@ final class InfoCommand {
   static Step start(RespArguments arguments, RespSession session) {
     InfoCommand info = new InfoCommand(session);
     for (int i = 1; i < arguments.count(); i++) {
-      info.asked.add(arguments.text(i, 64).toLowerCase(Locale.ROOT));
+      info.sections.add(arguments.text(i, 64).toLowerCase(Locale.ROOT));
     }
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Describe(),
         Response.Described.class,
         (described, out) -> {
@@ -67,11 +67,13 @@ final class InfoCommand {
   }
 
   private boolean shows(String section) {
-    return asked.isEmpty() || asked.contains(section) || asked.stream().anyMatch(ALL::contains);
+    return sections.isEmpty()
+        || sections.contains(section)
+        || sections.stream().anyMatch(ALL::contains);
   }
 
   private Step findCluster() {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.GetShardMap(0),
         Response.class,
         (response, out) -> {
@@ -81,7 +83,7 @@ final class InfoCommand {
   }
 
   private Step findKeyspaces() {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.ListKeyspaces(),
         Response.Names.class,
         (names, out) ->
@@ -90,13 +92,13 @@ final class InfoCommand {
                 0));
   }
 
-  /** Counts the keys of each database from this one on, and then replies. */
+  /** Counts the keys of the databases from index {@code at} onward, then replies. */
   private Step count(List<String> names, int at) {
     return at == names.size() ? reply() : new Count(names, at);
   }
 
-  /** The count of one database, which may take long. */
-  private final class Count implements Step.Ask {
+  /** Counts the keys of one database, which may be slow. */
+  private final class Count implements Step.Call {
     private final List<String> names;
     private final int at;
 
@@ -111,14 +113,14 @@ final class InfoCommand {
     }
 
     @Override
-    public void handOn(RequestHandler node, RequestContext context, Responder responder) {
-      long most = session.clock.nanos() + TIMEOUT_NANOS;
-      boolean hurries = !asked.contains("keyspace") && context.deadlineNanos() - most > 0;
-      node.handle(hurries ? context.withDeadline(most) : context, request(), responder);
+    public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
+      long deadline = session.clock.nanos() + TIMEOUT_NANOS;
+      boolean limitsTime = !sections.contains("keyspace") && context.deadlineNanos() - deadline > 0;
+      node.handle(limitsTime ? context.withDeadline(deadline) : context, request(), responder);
     }
 
     @Override
-    public @Nullable Step answered(Response response, ByteBuf out) {
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
       if (response instanceof Response.Counted counted && counted.count() > 0) {
         databases.add(
             session.databaseOf(names.get(at))

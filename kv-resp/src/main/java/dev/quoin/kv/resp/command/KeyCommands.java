@@ -8,7 +8,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
@@ -20,28 +20,70 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keys whatever their values: DEL, EXISTS, TYPE, KEYS, SCAN, DBSIZE, FLUSHDB, FLUSHALL. */
+/** Generic key commands, such as DEL, EXISTS, TYPE, KEYS, SCAN, DBSIZE, FLUSHDB and FLUSHALL. */
 final class KeyCommands {
-  private static final int DELETES_AT_A_TIME = 128;
+  private static final int DELETE_CHUNK_KEYS = 128;
 
   private static final Keys PAIR = new Keys(1, 2, 1);
 
   static final List<RespCommand> ALL =
       List.of(
-          of("DEL", -2, "write", Keys.ALL, "Removes keys.", KeyCommands::del),
-          of("EXISTS", -2, "readonly", Keys.ALL, "Counts which keys are.", KeyCommands::exists),
-          of("UNLINK", -2, "write", Keys.ALL, "Removes keys.", KeyCommands::del),
-          of("TOUCH", -2, "readonly", Keys.ALL, "Counts which keys are.", KeyCommands::exists),
-          of("TYPE", 2, "readonly", Keys.ONE, "Tells what a key holds.", KeyCommands::type),
-          of("COPY", -3, "write", PAIR, "Copies the value of a key.", MoveCommands::copy),
-          of("RENAME", 3, "write", PAIR, "Gives a key another name.", MoveCommands::rename),
-          of("RENAMENX", 3, "write", PAIR, "Renames a key if it can.", MoveCommands::renameNx),
-          of("RANDOMKEY", 1, "readonly", Keys.NONE, "Returns some key.", RandomKey::start),
-          of("KEYS", 2, "readonly", Keys.NONE, "Lists keys by a pattern.", KeyList::start),
-          of("FLUSHDB", -1, "write", Keys.NONE, "Removes all keys.", KeyCommands::flush),
-          of("FLUSHALL", -1, "write", Keys.NONE, "Empties all keyspaces.", KeyCommands::flushAll),
-          of("DBSIZE", 1, "readonly", Keys.NONE, "Counts all keys.", KeyCommands::dbsize),
-          of("SCAN", -2, "readonly", Keys.NONE, "Goes through the keys.", ScanCommand::start));
+          of("DEL", -2, "write", Keys.ALL, "Deletes keys.", KeyCommands::del),
+          of(
+              "EXISTS",
+              -2,
+              "readonly",
+              Keys.ALL,
+              "Counts the given keys that exist.",
+              KeyCommands::exists),
+          of("UNLINK", -2, "write", Keys.ALL, "Deletes keys.", KeyCommands::del),
+          of(
+              "TOUCH",
+              -2,
+              "readonly",
+              Keys.ALL,
+              "Counts the given keys that exist.",
+              KeyCommands::exists),
+          of("TYPE", 2, "readonly", Keys.ONE, "Returns the type of a key.", KeyCommands::type),
+          of("COPY", -3, "write", PAIR, "Copies a value to another key.", MoveCommands::copy),
+          of("RENAME", 3, "write", PAIR, "Renames a key.", MoveCommands::rename),
+          of(
+              "RENAMENX",
+              3,
+              "write",
+              PAIR,
+              "Renames a key if the new name is unused.",
+              MoveCommands::renameNx),
+          of("RANDOMKEY", 1, "readonly", Keys.NONE, "Returns a random key.", RandomKey::start),
+          of(
+              "KEYS",
+              2,
+              "readonly",
+              Keys.NONE,
+              "Returns the keys that match a pattern.",
+              KeysCommand::start),
+          of(
+              "FLUSHDB",
+              -1,
+              "write",
+              Keys.NONE,
+              "Deletes all keys in this keyspace.",
+              KeyCommands::flush),
+          of(
+              "FLUSHALL",
+              -1,
+              "write",
+              Keys.NONE,
+              "Deletes all keys in all keyspaces.",
+              KeyCommands::flushAll),
+          of(
+              "DBSIZE",
+              1,
+              "readonly",
+              Keys.NONE,
+              "Counts the keys in this keyspace.",
+              KeyCommands::dbsize),
+          of("SCAN", -2, "readonly", Keys.NONE, "Iterates over the keys.", ScanCommand::start));
 
   private KeyCommands() {}
 
@@ -55,7 +97,7 @@ final class KeyCommands {
   }
 
   private static Step counted(Request request) {
-    return new RespAsk<>(
+    return new RespCall<>(
         request,
         Response.Counted.class,
         (counted, out) -> {
@@ -74,15 +116,15 @@ final class KeyCommands {
         : ifAllowed(deletes, session, del(deletes, 0, 0));
   }
 
-  /** Rejects a command of several requests as a whole if the caller may not make one of them. */
+  /** Returns {@code first} if the client may make all the requests, and otherwise an error. */
   private static Step ifAllowed(List<Request> requests, RespSession session, Step first) {
     KvException why = session.connection.authorize(requests);
     return why == null ? first : RespErrors.reply(RespErrors.of(Response.Failed.of(why)));
   }
 
-  private static Step.Ask del(List<Request> deletes, int from, long before) {
-    int to = Math.min(deletes.size(), from + DELETES_AT_A_TIME);
-    return new RespAsk<>(
+  private static Step.Call del(List<Request> deletes, int from, long before) {
+    int to = Math.min(deletes.size(), from + DELETE_CHUNK_KEYS);
+    return new RespCall<>(
         new Request.Many(deletes.subList(from, to)),
         Response.Many.class,
         (many, out) -> {
@@ -110,7 +152,7 @@ final class KeyCommands {
     return response instanceof Response.Failed failed && failed.outcome() != Outcome.NOT_APPLIED;
   }
 
-  /** Tells of a key that was not removed; if others were, nobody may take it for nothing done. */
+  /** Reports a failed delete. If other keys were already deleted, marks the failure as partial. */
   private static @Nullable Step refuse(Response response, long removed, ByteBuf out) {
     if (!(response instanceof Response.Failed failed)) {
       RespWriter.error(out, RespErrors.unexpected(response));
@@ -118,7 +160,8 @@ final class KeyCommands {
       RespWriter.error(out, RespErrors.of(failed));
     } else {
       RespWriter.error(
-          out, RespErrors.of(RespErrors.partial(removed + " keys were removed, then", failed)));
+          out,
+          RespErrors.of(RespErrors.partial("failed after deleting " + removed + " keys", failed)));
     }
     return null;
   }
@@ -143,7 +186,7 @@ final class KeyCommands {
 
   private static Step flushAll(RespArguments arguments, RespSession session) {
     return isFlush(arguments)
-        ? new RespAsk<>(
+        ? new RespCall<>(
             new Request.ListKeyspaces(),
             Response.Names.class,
             (names, out) ->
@@ -161,22 +204,22 @@ final class KeyCommands {
     return ifAllowed(removals, session, flush(removals, 0));
   }
 
-  /** Removes all entries step by step, from one keyspace on; others may write meanwhile. */
+  /** Empties the keyspaces from index {@code at} onward. Other clients can write meanwhile. */
   private static Step flush(List<Request> removals, int at) {
     return at == removals.size()
         ? (Step.Reply) RespWriter::ok
-        : new RespAsk<>(
+        : new RespCall<>(
             removals.get(at),
             Response.Removed.class,
             (removed, out) -> flush(removals, removed.more() ? at : at + 1));
   }
 
   private static Step exists(RespArguments arguments, RespSession session) {
-    return ReadInParts.of(session, arguments.bytes(1, arguments.count()), new Count());
+    return ChunkedRead.of(session, arguments.bytes(1, arguments.count()), new Count());
   }
 
-  /** The reply of an EXISTS. */
-  private static final class Count implements ReadInParts.Reader {
+  /** Builds the reply to EXISTS. */
+  private static final class Count implements ChunkedRead.Reader {
     private long present;
 
     @Override

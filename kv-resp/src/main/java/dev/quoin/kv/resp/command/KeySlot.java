@@ -2,9 +2,9 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
 
-/** The hash slot of a key, as Redis Cluster has it: CRC16 of the key, or of its {tag}. */
+/** Computes the Redis Cluster hash slot of a key: the CRC16 of the key or of its {hash tag}. */
 final class KeySlot {
-  /** x^16 + x^12 + x^5 + 1, as XMODEM has it. */
+  /** The CRC-16/XMODEM polynomial, x^16 + x^12 + x^5 + 1. */
   private static final int POLYNOMIAL = 0x1021;
 
   private KeySlot() {}
@@ -20,7 +20,7 @@ final class KeySlot {
         crc = ((crc << 1) ^ ((crc & 0x8000) == 0 ? 0 : POLYNOMIAL)) & 0xFFFF;
       }
     }
-    return crc % Members.SLOTS;
+    return crc % SlotMap.SLOTS;
   }
 
   private static int indexOf(Bytes key, char wanted, int from) {

@@ -5,7 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Request;
@@ -15,28 +15,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code LCS key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]}: the longest common subsequence
- * of two values. Time and memory grow with the product of their lengths, which is limited as it is
- * worked out on an event loop.
+ * {@code LCS key1 key2 [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]}: finds the longest common
+ * subsequence of two values. Time and memory grow with the product of their lengths, which is
+ * capped because the computation runs on an event loop.
  *
- * @param asksLength whether only the length is asked for
- * @param asksMatches whether it is asked where the matches are
- * @param leastMatch how long a match must be to be told
- * @param withLengths whether each match is told with its length
+ * @param lengthOnly whether to return only the length (LEN)
+ * @param withIndexes whether to return the positions of the matches (IDX)
+ * @param minMatchLength the minimum length of a reported match
+ * @param withLengths whether to report the length of each match
  */
-record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean withLengths) {
+record Lcs(boolean lengthOnly, boolean withIndexes, long minMatchLength, boolean withLengths) {
   private static final long MAX_CELLS = 4 << 20;
 
   static Step start(RespArguments arguments, RespSession session) {
-    boolean asksLength = false;
-    boolean asksMatches = false;
+    boolean lengthOnly = false;
+    boolean withIndexes = false;
     boolean withLengths = false;
-    long least = 0;
+    long minLength = 0;
     for (int i = 3; i < arguments.count(); i++) {
       if (arguments.is(i, "LEN")) {
-        asksLength = true;
+        lengthOnly = true;
       } else if (arguments.is(i, "IDX")) {
-        asksMatches = true;
+        withIndexes = true;
       } else if (arguments.is(i, "WITHMATCHLEN")) {
         withLengths = true;
       } else if (arguments.is(i, "MINMATCHLEN") && i + 1 < arguments.count()) {
@@ -44,17 +44,17 @@ record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean wit
         if (given == null) {
           return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
         }
-        least = Math.max(0, given);
+        minLength = Math.max(0, given);
       } else {
         return RespErrors.reply(RespErrors.SYNTAX);
       }
     }
-    if (asksLength && asksMatches) {
+    if (lengthOnly && withIndexes) {
       return RespErrors.reply("ERR If you want both the length and indexes, please just use IDX.");
     }
-    Lcs lcs = new Lcs(asksLength, asksMatches, least, withLengths);
+    Lcs lcs = new Lcs(lengthOnly, withIndexes, minLength, withLengths);
     List<Bytes> keys = arguments.bytes(1, 3);
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.GetAll(session.keyspace(), keys, ReadOptions.DEFAULT),
         Response.Entries.class,
         (found, out) -> {
@@ -71,7 +71,7 @@ record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean wit
         .orElse(Bytes.EMPTY);
   }
 
-  /** Parts of both values that are the same, both ends included. */
+  /** A run of equal bytes, given by its start in each value and its length. */
   private record Match(int from, int otherFrom, int length) {}
 
   private void reply(Bytes one, Bytes other, RespSession session, ByteBuf out) {
@@ -82,18 +82,18 @@ record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean wit
     }
     int[][] lengths = lengths(one, other);
     int length = lengths[one.length()][other.length()];
-    if (asksLength) {
+    if (lengthOnly) {
       RespWriter.integer(out, length);
       return;
     }
     byte[] common = new byte[length];
     List<Match> matches = new ArrayList<>();
     walk(one, other, lengths, common, matches);
-    if (!asksMatches) {
+    if (!withIndexes) {
       RespWriter.bulk(out, Bytes.copyOf(common));
       return;
     }
-    matches.removeIf(match -> match.length() < leastMatch);
+    matches.removeIf(match -> match.length() < minMatchLength);
     RespWriter.map(out, session, 2);
     RespWriter.bulk(out, "matches");
     RespWriter.array(out, matches.size());
@@ -114,7 +114,7 @@ record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean wit
     }
   }
 
-  /** Returns how long the common subsequence is of the first i and the first j bytes. */
+  /** Returns the table whose cell [i][j] is the LCS length of the first i and the first j bytes. */
   private static int[][] lengths(Bytes one, Bytes other) {
     int[][] lengths = new int[one.length() + 1][other.length() + 1];
     for (int i = 1; i <= one.length(); i++) {
@@ -128,7 +128,7 @@ record Lcs(boolean asksLength, boolean asksMatches, long leastMatch, boolean wit
     return lengths;
   }
 
-  /** Finds the subsequence and its matches, from the end on, as Redis tells them. */
+  /** Backtracks through the table to find the subsequence and its matches, last match first. */
   private static void walk(
       Bytes one, Bytes other, int[][] lengths, byte[] common, List<Match> matches) {
     int i = one.length();

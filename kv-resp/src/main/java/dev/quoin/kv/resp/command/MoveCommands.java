@@ -10,7 +10,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Check;
@@ -22,35 +22,35 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An entry under another key, with its expiry: COPY, RENAME, RENAMENX. */
+/** COPY, RENAME and RENAMENX, which write a value and its expiry under another key. */
 final class MoveCommands {
   private static final Step.Reply NO_KEY = RespErrors.reply("ERR no such key");
 
   private MoveCommands() {}
 
-  /** Where an entry comes from and goes to. */
-  private record Way(String keyspace, Bytes from, String target, Bytes to) {}
+  /** The source and destination of a copy or rename. */
+  private record Move(String keyspace, Bytes from, String target, Bytes to) {}
 
-  /** What is done with an entry and its expiry, once both are known. */
+  /** Continues a command once the source entry and its expiry have been read. */
   @FunctionalInterface
   private interface Then {
     @Nullable Step found(@Nullable Entry entry, Expiry expiry, ByteBuf out);
   }
 
-  private static Step read(Way way, Then then) {
-    return read(way, null, Expiry.NEVER, then);
+  private static Step read(Move move, Then then) {
+    return read(move, null, Expiry.NEVER, then);
   }
 
   /**
-   * Reads an entry. Its expiry is asked for by itself, and only holds if the entry is the same
-   * before and after.
+   * Reads the source entry and its expiry. The expiry needs a separate request, so it is accepted
+   * only if the entry has the same version before and after that request.
    *
-   * @param before the entry as it was when it was asked when it expires, or null
-   * @param expiry what was answered
+   * @param before the entry as read before the expiry, or null on the first attempt
+   * @param expiry the expiry that was read for {@code before}
    */
-  private static Step read(Way way, @Nullable Entry before, Expiry expiry, Then then) {
-    return RespAsk.alone(
-        new Request.Get(way.keyspace(), way.from(), ReadOptions.DEFAULT),
+  private static Step read(Move move, @Nullable Entry before, Expiry expiry, Then then) {
+    return RespCall.exclusive(
+        new Request.Get(move.keyspace(), move.from(), ReadOptions.DEFAULT),
         Response.Found.class,
         (found, out) -> {
           Entry entry = found.entry();
@@ -58,24 +58,24 @@ final class MoveCommands {
               entry != null && before != null && entry.version().equals(before.version());
           return entry == null || same
               ? then.found(entry, expiry, out)
-              : new RespAsk<>(
-                  new Request.GetExpiry(way.keyspace(), way.from(), ReadOptions.DEFAULT),
+              : new RespCall<>(
+                  new Request.GetExpiry(move.keyspace(), move.from(), ReadOptions.DEFAULT),
                   Response.class,
-                  (response, rest) -> expiry(response, way, entry, then, rest));
+                  (response, rest) -> expiry(response, move, entry, then, rest));
         });
   }
 
   private static @Nullable Step expiry(
-      Response response, Way way, Entry entry, Then then, ByteBuf out) {
+      Response response, Move move, Entry entry, Then then, ByteBuf out) {
     if (response instanceof Response.Lifetime lifetime) {
       long millis = lifetime.expiresAtMillis();
       Expiry expiry = millis == 0 ? Expiry.NEVER : Expiry.at(Instant.ofEpochMilli(millis));
       return lifetime.exists()
-          ? read(way, entry, expiry, then)
+          ? read(move, entry, expiry, then)
           : then.found(null, Expiry.NEVER, out);
     } else if (response instanceof Response.Failed failed) {
       if (failed.code() == ErrorCode.UNSUPPORTED) {
-        // Where not all nodes know of expiry, entries stay.
+        // A cluster that does not support expiry yet has no expiring entries.
         return then.found(entry, Expiry.NEVER, out);
       }
       RespWriter.error(out, RespErrors.of(failed));
@@ -102,17 +102,17 @@ final class MoveCommands {
         return RespErrors.reply(RespErrors.SYNTAX);
       }
     }
-    Way way = new Way(session.keyspace(), arguments.bytes(1), target, arguments.bytes(2));
-    if (way.from().equals(way.to()) && target.equals(session.keyspace())) {
+    Move move = new Move(session.keyspace(), arguments.bytes(1), target, arguments.bytes(2));
+    if (move.from().equals(move.to()) && target.equals(session.keyspace())) {
       return RespErrors.reply("ERR source and destination objects are the same");
     }
     PutOptions condition = replaces ? PutOptions.ALWAYS : PutOptions.ifAbsent();
     return read(
-        way,
+        move,
         (entry, expiry, out) -> {
           if (entry != null) {
             return SetCommands.writeIfAbsent(
-                way.target(), way.to(), entry.value(), condition.expires(expiry));
+                move.target(), move.to(), entry.value(), condition.expires(expiry));
           }
           RespWriter.integer(out, 0);
           return null;
@@ -120,66 +120,67 @@ final class MoveCommands {
   }
 
   static Step rename(RespArguments arguments, RespSession session) {
-    return rename(way(arguments, session), PutOptions.ALWAYS, NO_KEY, RespWriter::ok);
+    return rename(move(arguments, session), PutOptions.ALWAYS, NO_KEY, RespWriter::ok);
   }
 
   static Step renameNx(RespArguments arguments, RespSession session) {
     return rename(
-        way(arguments, session), PutOptions.ifAbsent(), NO_KEY, out -> RespWriter.integer(out, 1));
+        move(arguments, session), PutOptions.ifAbsent(), NO_KEY, out -> RespWriter.integer(out, 1));
   }
 
-  private static Way way(RespArguments arguments, RespSession session) {
+  private static Move move(RespArguments arguments, RespSession session) {
     String keyspace = session.keyspace();
-    return new Way(keyspace, arguments.bytes(1), keyspace, arguments.bytes(2));
+    return new Move(keyspace, arguments.bytes(1), keyspace, arguments.bytes(2));
   }
 
   /**
-   * Moves an entry in one transaction, if it is still what was read; if not, reads it again.
+   * Moves an entry in one transaction, retrying if the entry changed after it was read.
    *
-   * @param absent the reply if there is no entry
+   * @param absent the reply if the source key does not exist
    */
-  private static Step rename(Way way, PutOptions condition, Step.Reply absent, Step.Reply reply) {
+  private static Step rename(Move move, PutOptions condition, Step.Reply absent, Step.Reply reply) {
     return read(
-        way,
+        move,
         (entry, expiry, out) -> {
           if (entry == null) {
             return absent;
-          } else if (way.from().equals(way.to())) {
+          } else if (move.from().equals(move.to())) {
             return condition.mustBeAbsent()
                 ? (Step.Reply) rest -> RespWriter.integer(rest, 0)
                 : reply;
           }
           List<Check> checks =
               new ArrayList<>(
-                  List.of(new Check.Unchanged(way.keyspace(), way.from(), entry.version())));
+                  List.of(new Check.Unchanged(move.keyspace(), move.from(), entry.version())));
           if (condition.mustBeAbsent()) {
-            checks.add(new Check.Unchanged(way.target(), way.to(), null));
+            checks.add(new Check.Unchanged(move.target(), move.to(), null));
           }
-          List<Request> move =
+          List<Request> writes =
               List.of(
                   new Request.Put(
-                      way.target(), way.to(), entry.value(), PutOptions.ALWAYS.expires(expiry)),
-                  new Request.Delete(way.keyspace(), way.from(), DeleteOptions.ALWAYS));
-          return RespAsk.transact(
-              new Request.Transact(checks, move, List.of()),
-              () -> writeThenRemove(way, entry, condition.expires(expiry), reply),
+                      move.target(), move.to(), entry.value(), PutOptions.ALWAYS.expires(expiry)),
+                  new Request.Delete(move.keyspace(), move.from(), DeleteOptions.ALWAYS));
+          return RespCall.transact(
+              new Request.Transact(checks, writes, List.of()),
+              () -> writeThenRemove(move, entry, condition.expires(expiry), reply),
               (done, unused) ->
                   switch (done.failedCheck()) {
                     case Response.Transacted.SUCCEEDED -> reply;
-                    case 0 -> rename(way, condition, absent, reply);
+                    case 0 -> rename(move, condition, absent, reply);
                     default -> (Step.Reply) rest -> RespWriter.integer(rest, 0);
                   });
         });
   }
 
-  /** For eventual pools, which have no transactions: the entry has both names for a moment. */
-  private static Step writeThenRemove(Way way, Entry entry, PutOptions options, Step.Reply reply) {
-    return RespAsk.alone(
-        new Request.Put(way.target(), way.to(), entry.value(), options),
+  /** Renames without a transaction, as eventual pools require. Both keys exist for a moment. */
+  private static Step writeThenRemove(
+      Move move, Entry entry, PutOptions options, Step.Reply reply) {
+    return RespCall.exclusive(
+        new Request.Put(move.target(), move.to(), entry.value(), options),
         Response.class,
         (written, rest) -> {
           if (written instanceof Response.Written) {
-            return remove(way, entry, reply);
+            return remove(move, entry, reply);
           } else if (written instanceof Response.Failed failed) {
             RespWriter.error(rest, RespErrors.of(failed));
           } else {
@@ -189,24 +190,26 @@ final class MoveCommands {
         });
   }
 
-  private static Step remove(Way way, Entry moved, Step.Reply reply) {
-    return remove(way, DeleteOptions.ifVersion(moved.version()), reply);
+  private static Step remove(Move move, Entry moved, Step.Reply reply) {
+    return remove(move, DeleteOptions.ifVersion(moved.version()), reply);
   }
 
-  private static Step remove(Way way, DeleteOptions options, Step.Reply reply) {
-    return RespAsk.alone(
-        new Request.Delete(way.keyspace(), way.from(), options),
+  private static Step remove(Move move, DeleteOptions options, Step.Reply reply) {
+    return RespCall.exclusive(
+        new Request.Delete(move.keyspace(), move.from(), options),
         Response.class,
         (removed, out) -> {
           if (removed instanceof Response.ConditionFailed failed) {
-            return failed.found() == null ? reply : rename(way, PutOptions.ALWAYS, reply, reply);
+            return failed.found() == null ? reply : rename(move, PutOptions.ALWAYS, reply, reply);
           } else if (removed instanceof Response.Failed failed) {
             if (failed.code() == ErrorCode.UNSUPPORTED && !options.equals(DeleteOptions.ALWAYS)) {
-              // An eventual pool knows no conditions: the later write stays, whatever was read.
-              return remove(way, DeleteOptions.ALWAYS, reply);
+              // Eventual pools do not support conditional deletes, so the last write wins.
+              return remove(move, DeleteOptions.ALWAYS, reply);
             }
             RespWriter.error(
-                out, RespErrors.of(RespErrors.partial("the entry may have both names", failed)));
+                out,
+                RespErrors.of(
+                    RespErrors.partial("the value may now exist under both keys", failed)));
             return null;
           }
           return reply;

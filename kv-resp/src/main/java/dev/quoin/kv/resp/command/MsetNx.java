@@ -6,7 +6,7 @@ import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Check;
@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code MSETNX key value…}, as one transaction. A cluster whose upgrade is not finished may have
- * no transactions. Its keys are then written one after the other, and taken back if one has a
- * value.
+ * {@code MSETNX key value…}, executed as one transaction. A cluster whose upgrade is not finished
+ * may not support transactions. The keys are then written one by one, and deleted again if one of
+ * them already exists.
  */
 final class MsetNx {
   private final String keyspace;
@@ -51,7 +51,7 @@ final class MsetNx {
       absent.add(new Check.Unchanged(keyspace, pair.getKey(), null));
       puts.add(new Request.Put(keyspace, pair.getKey(), pair.getValue(), PutOptions.ALWAYS));
     }
-    return RespAsk.transact(
+    return RespCall.transact(
         new Request.Transact(absent, puts, List.of()),
         this::write,
         (done, out) -> {
@@ -62,7 +62,7 @@ final class MsetNx {
 
   private Step write() {
     Map.Entry<Bytes, Bytes> pair = pairs.get(written.size());
-    return RespAsk.alone(
+    return RespCall.exclusive(
         new Request.Put(keyspace, pair.getKey(), pair.getValue(), PutOptions.ifAbsent()),
         Response.class,
         (response, out) -> {
@@ -74,12 +74,12 @@ final class MsetNx {
             RespWriter.integer(out, 1);
             return null;
           }
-          return takeBack(response);
+          return rollBack(response);
         });
   }
 
-  /** Removes what was written, the last first, and then replies to why. */
-  private Step takeBack(Response why) {
+  /** Deletes the keys written so far in reverse order, then replies according to {@code why}. */
+  private Step rollBack(Response why) {
     int last = written.size() - 1;
     if (last < 0) {
       return (Step.Reply)
@@ -91,16 +91,16 @@ final class MsetNx {
             }
           };
     }
-    return RespAsk.alone(
+    return RespCall.exclusive(
         new Request.Delete(
             keyspace, pairs.get(last).getKey(), DeleteOptions.ifVersion(written.remove(last))),
         Response.class,
         (response, out) -> {
           @Nullable Response left =
               response instanceof Response.Failed failed
-                  ? RespErrors.partial("a key could not be taken back", failed)
+                  ? RespErrors.partial("could not roll back a key that was already written", failed)
                   : null;
-          return takeBack(left == null ? why : left);
+          return rollBack(left == null ? why : left);
         });
   }
 }

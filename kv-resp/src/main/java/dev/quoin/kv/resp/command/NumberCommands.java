@@ -17,22 +17,34 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Values that are numbers: INCR, INCRBY, DECR, DECRBY, INCRBYFLOAT. */
+/** Numeric commands: INCR, INCRBY, DECR, DECRBY and INCRBYFLOAT. */
 final class NumberCommands {
   static final List<RespCommand> ALL =
       List.of(
-          of("INCR", 2, "Adds one to a number.", (words, session) -> add(words, session, 1)),
-          of("DECR", 2, "Takes one from a number.", (words, session) -> add(words, session, -1)),
-          of("INCRBY", 3, "Adds to a number.", NumberCommands::incrBy),
-          of("DECRBY", 3, "Takes from a number.", NumberCommands::decrBy),
-          of("INCRBYFLOAT", 3, "Adds to a decimal number.", NumberCommands::incrByFloat));
+          of(
+              "INCR",
+              2,
+              "Increments an integer by one.",
+              (words, session) -> add(words, session, 1)),
+          of(
+              "DECR",
+              2,
+              "Decrements an integer by one.",
+              (words, session) -> add(words, session, -1)),
+          of("INCRBY", 3, "Increments an integer by a given amount.", NumberCommands::incrBy),
+          of("DECRBY", 3, "Decrements an integer by a given amount.", NumberCommands::decrBy),
+          of(
+              "INCRBYFLOAT",
+              3,
+              "Increments a decimal number by a given amount.",
+              NumberCommands::incrByFloat));
 
   private static final String NOT_A_FLOAT = "ERR value is not a valid float";
 
-  /** The largest number has so many digits in Redis, on the processors it is mostly run on. */
+  /** The largest decimal exponent of the x86 long double that Redis uses. */
   private static final int MAX_DIGITS = 4932;
 
-  /** How many decimals a reply has, and how exact a sum is. */
+  /** The number of decimal places kept in sums and replies. */
   private static final int DECIMALS = 17;
 
   private NumberCommands() {}
@@ -79,7 +91,7 @@ final class NumberCommands {
   }
 
   private static @Nullable Long number(Bytes value) {
-    return value.length() > RespNumbers.LONGEST ? null : RespNumbers.parse(value.toUtf8());
+    return value.length() > RespNumbers.MAX_LENGTH ? null : RespNumbers.parse(value.toUtf8());
   }
 
   private static Step incrByFloat(RespArguments arguments, RespSession session) {
@@ -104,7 +116,7 @@ final class NumberCommands {
         });
   }
 
-  /** Returns a number of the form that C reads, or null. */
+  /** Parses a decimal number; returns null if it is malformed or out of range. */
   private static @Nullable BigDecimal decimal(Bytes text) {
     if (text.isEmpty() || text.length() > MAX_DIGITS + DECIMALS) {
       return null;
@@ -114,7 +126,7 @@ final class NumberCommands {
       if (number.signum() == 0) {
         return BigDecimal.ZERO;
       }
-      // An exponent takes few letters, and what it stands for a lot of memory.
+      // Bound the exponent: a short input such as 1e999999999 would expand to a huge number.
       long magnitude = (long) number.precision() - number.scale();
       return Math.abs(magnitude) > MAX_DIGITS
           ? null

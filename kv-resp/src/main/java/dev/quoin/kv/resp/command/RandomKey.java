@@ -6,7 +6,7 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -15,12 +15,12 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code RANDOMKEY}: the key behind a random place between the first and the last one. Keys are
- * kept in order and not numbered, so that those behind a gap are likelier than others.
+ * {@code RANDOMKEY}: returns the first key at or after a random point between the lowest and the
+ * highest key. The distribution is not uniform: keys that follow a gap are more likely.
  */
 final class RandomKey {
-  /** How many bytes are drawn behind what the first and the last key have in common. */
-  private static final int DRAWN_BYTES = 6;
+  /** The number of random bytes appended to the common prefix of the lowest and highest keys. */
+  private static final int RANDOM_BYTES = 6;
 
   private RandomKey() {}
 
@@ -31,7 +31,7 @@ final class RandomKey {
         Scan.all(),
         first ->
             first == null
-                ? (Step.Reply) out -> RespWriter.nothing(out, session)
+                ? (Step.Reply) out -> RespWriter.nullBulk(out, session)
                 : key(
                     keyspace,
                     Scan.all().reversed(),
@@ -46,13 +46,13 @@ final class RandomKey {
         found -> (Step.Reply) out -> RespWriter.bulk(out, found == null ? last : found));
   }
 
-  /** What follows from a key, or from none. */
+  /** Continues with the key that a scan found, or with null if it found none. */
   private interface Then {
     Step found(@Nullable Bytes key);
   }
 
   private static Step key(String keyspace, Scan scan, Then then) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Scan(keyspace, scan.keysOnly().limit(1), 1),
         Response.Page.class,
         (page, out) -> {
@@ -68,13 +68,13 @@ final class RandomKey {
         && first.byteAt(common) == last.byteAt(common)) {
       common++;
     }
-    byte[] drawn = new byte[common + DRAWN_BYTES];
+    byte[] drawn = new byte[common + RANDOM_BYTES];
     first.slice(0, common).copyTo(drawn, 0);
-    int least = common < first.length() ? first.byteAt(common) & 0xFF : 0;
-    int most = common < last.length() ? last.byteAt(common) & 0xFF : least;
-    drawn[common] = (byte) random.nextInt(least, Math.max(least, most) + 1);
+    int low = common < first.length() ? first.byteAt(common) & 0xFF : 0;
+    int high = common < last.length() ? last.byteAt(common) & 0xFF : low;
+    drawn[common] = (byte) random.nextInt(low, Math.max(low, high) + 1);
     for (int i = common + 1; i < drawn.length; i++) {
-      // As keys are mostly made of digits and letters.
+      // Most keys consist of digits and letters.
       drawn[i] = (byte) random.nextInt('0', 'z' + 1);
     }
     return Bytes.copyOf(drawn);

@@ -10,45 +10,45 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a client wants replies: {@code CLIENT REPLY ON|OFF|SKIP}. One that does not want a reply
- * does not read it either, and would take it for that of a later command.
+ * The state of {@code CLIENT REPLY ON|OFF|SKIP}. A suppressed reply must never be sent, because the
+ * client would mistake it for the reply to a later command.
  */
 final class ReplyMode {
   private boolean off;
   private boolean skips;
   private boolean skipsNext;
 
-  /** Is told that a command begins. */
+  /** Called at the start of each command. */
   void next() {
     skips = skipsNext;
     skipsNext = false;
   }
 
-  /** Sends replies from this command on, or none. */
-  void turn(boolean on) {
+  /** Turns replies on or off, starting with the current command. */
+  void setEnabled(boolean on) {
     off = !on;
     skips = false;
     skipsNext = false;
   }
 
-  /** Sends no reply to the next command. */
+  /** Suppresses the reply to the next command. */
   void skipNext() {
     skipsNext = true;
   }
 
-  /** Returns a command's step, without its replies if they are not wanted. */
+  /** Returns the step, wrapped to discard its reply if replies are suppressed. */
   Step apply(Step step) {
     return off || skips ? silent(step) : step;
   }
 
-  /** What a step does is done all the same, and its last reply still ends the connection. */
+  /** Discards a step's output. The step still runs, and a final reply still disconnects. */
   private static Step silent(Step step) {
-    if (step instanceof Step.Ask ask) {
-      return new Silent(ask);
+    if (step instanceof Step.Call callStep) {
+      return new Silent(callStep);
     }
     return step instanceof Step.Reply reply
         ? (Step.Reply) out -> withoutReply(reply, out)
-        : (Step.Farewell) out -> {};
+        : (Step.FinalReply) out -> {};
   }
 
   private static void withoutReply(Step.Reply reply, ByteBuf out) {
@@ -57,31 +57,31 @@ final class ReplyMode {
     out.writerIndex(end);
   }
 
-  private record Silent(Step.Ask ask) implements Step.Ask {
+  private record Silent(Step.Call callStep) implements Step.Call {
     @Override
     public Request request() {
-      return ask.request();
+      return callStep.request();
     }
 
     @Override
-    public boolean isForNode() {
-      return ask.isForNode();
+    public boolean isDirect() {
+      return callStep.isDirect();
     }
 
     @Override
-    public boolean isAlone() {
-      return ask.isAlone();
+    public boolean isExclusive() {
+      return callStep.isExclusive();
     }
 
     @Override
-    public void handOn(RequestHandler node, RequestContext context, Responder responder) {
-      ask.handOn(node, context, responder);
+    public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
+      callStep.dispatch(node, context, responder);
     }
 
     @Override
-    public @Nullable Step answered(Response response, ByteBuf out) {
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
       int end = out.writerIndex();
-      Step next = ask.answered(response, out);
+      Step next = callStep.onResponse(response, out);
       out.writerIndex(end);
       return next == null ? null : silent(next);
     }

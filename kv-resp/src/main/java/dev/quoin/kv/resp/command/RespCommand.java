@@ -4,33 +4,31 @@ import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 
 /**
- * A command that is understood, as {@code COMMAND} tells of it.
+ * A supported command and the metadata that {@code COMMAND} reports for it.
  *
- * @param name in upper case, at most 16 letters
- * @param arity how many arguments it takes, with its name; negative: at least so many
- * @param kind what it does, in the words of Redis: write, readonly or fast
- * @param keys where its keys are
- * @param group the group it is shown in by {@code help}
- * @param summary what it does, for people
- * @param body how it begins
+ * @param name the name in upper case, at most 16 letters
+ * @param arity the number of arguments including the name; -n means at least n
+ * @param kind the Redis command flag: write, readonly or fast
+ * @param keys the positions of the key arguments
+ * @param group the group under which redis-cli's {@code help} lists the command
+ * @param summary a one-line description
+ * @param body the implementation
  */
 record RespCommand(
     String name, int arity, String kind, Keys keys, String group, String summary, Body body) {
-  /** The beginning of a command. */
+  /** The implementation of a command. */
   @FunctionalInterface
   interface Body {
-    /**
-     * Returns the first step; the arguments are as many as the arity says, and valid until then.
-     */
+    /** Returns the first step. The arguments match the arity and are valid only in this call. */
     Step start(RespArguments arguments, RespSession session);
   }
 
   /**
-   * Which arguments are keys.
+   * The positions of a command's key arguments.
    *
-   * @param first the first, 0 if none is
-   * @param last the last, counted from the end if negative
-   * @param step from one to the next
+   * @param first the index of the first key, or 0 if there are no keys
+   * @param last the index of the last key, counted from the end if negative
+   * @param step the distance between keys
    */
   record Keys(int first, int last, int step) {
     static final Keys NONE = new Keys(0, 0, 0);

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All commands, found by their names without making a text of them. */
+/** The table of all commands. Looks up a command without allocating a string for its name. */
 public final class RespCommands {
-  /** So many bits number the slots of the table, most of which stay empty. */
+  /** The log2 of the hash table size, chosen so that most slots stay empty. */
   private static final int SLOT_BITS = 8;
 
   private static final int SLOTS = 1 << SLOT_BITS;
 
-  /** Spreads names over the slots: 2^64 over the golden ratio. */
-  private static final long SPREAD = 0x9E3779B97F4A7C15L;
+  /** The multiplier for Fibonacci hashing: 2^64 divided by the golden ratio. */
+  private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   private static final List<RespCommand> ALL =
       Stream.of(
@@ -21,7 +21,7 @@ public final class RespCommands {
               SetCommands.ALL,
               ExpiryCommands.ALL,
               NumberCommands.ALL,
-              PartCommands.ALL,
+              RangeCommands.ALL,
               KeyCommands.ALL,
               ConnectionCommands.ALL,
               TransactionCommands.ALL,
@@ -58,14 +58,14 @@ public final class RespCommands {
     return ALL;
   }
 
-  /** Returns the command that some arguments begin with, or null. */
+  /** Returns the command named by argument 0, or null if it is unknown. */
   static @Nullable RespCommand of(RespArguments arguments) {
     RespCommand found = named(arguments.packedName());
-    // The first letters of a long name are not in the number.
+    // Different names can have the same packed value, so compare the name itself.
     return found == null || arguments.is(0, found.name()) ? found : null;
   }
 
-  /** Returns the command of a packed name, or null. */
+  /** Returns the command with the given packed name, or null. */
   static @Nullable RespCommand named(long packed) {
     int slot = slotOf(packed);
     while (COMMANDS[slot] != null) {
@@ -77,12 +77,12 @@ public final class RespCommands {
     return null;
   }
 
-  /** Returns the command of a name in upper case, or null. */
+  /** Returns the command with the given upper-case name, or null. */
   static @Nullable RespCommand named(String name) {
     return ALL.stream().filter(command -> command.name().equals(name)).findFirst().orElse(null);
   }
 
   private static int slotOf(long name) {
-    return (int) ((name * SPREAD) >>> (Long.SIZE - SLOT_BITS));
+    return (int) ((name * HASH_MULTIPLIER) >>> (Long.SIZE - SLOT_BITS));
   }
 }

@@ -2,20 +2,20 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.netty.text.Dialect;
 import dev.quoin.kv.netty.text.Step;
-import dev.quoin.kv.resp.codec.ProtocolFault;
-import dev.quoin.kv.resp.codec.Refusal;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespDecoder;
 import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.resp.codec.RespProtocolException;
 import dev.quoin.kv.resp.codec.RespWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** One connection that speaks RESP: its commands, one after another. */
+/** Decodes and starts the commands of one RESP connection. */
 public final class RespDialect implements Dialect {
-  /** How much of an unknown command is said back, as in Redis. */
+  /** The maximum number of bytes of an unknown command that its error echoes, as in Redis. */
   private static final int SHOWN_BYTES = 128;
 
   private static final List<String> SCRIPT_COMMANDS =
@@ -25,10 +25,10 @@ public final class RespDialect implements Dialect {
   private final RespSession session;
   private final ReplyMode replies;
 
-  public RespDialect(RespSession session, int longestCommandBytes) {
+  public RespDialect(RespSession session, int maxCommandBytes) {
     this.session = session;
     this.replies = session.replies();
-    this.decoder = new RespDecoder(longestCommandBytes);
+    this.decoder = new RespDecoder(maxCommandBytes);
   }
 
   @Override
@@ -43,19 +43,20 @@ public final class RespDialect implements Dialect {
         }
       }
       return null;
-    } catch (ProtocolFault e) {
-      return (Step.Farewell) out -> RespWriter.error(out, "ERR Protocol error: " + e.getMessage());
+    } catch (RespProtocolException e) {
+      return (Step.FinalReply)
+          out -> RespWriter.error(out, "ERR Protocol error: " + e.getMessage());
     }
   }
 
   @Override
-  public boolean hasNews() {
-    return session.subscriptions().hasNews();
+  public boolean hasPush() {
+    return session.subscriptions().hasPush();
   }
 
   @Override
-  public void tellNews(ByteBuf out) {
-    session.subscriptions().tellNews(session, out);
+  public void writePush(ByteBuf out) {
+    session.subscriptions().writePush(session, out);
   }
 
   private Step start(RespArguments arguments) {
@@ -65,7 +66,8 @@ public final class RespDialect implements Dialect {
       session.transaction().refuse();
       return RespErrors.reply(unknown(arguments));
     }
-    if (session.connection.isStranger() && !ConnectionCommands.isForStrangers(command)) {
+    if (session.connection.needsAuthentication()
+        && !ConnectionCommands.isAllowedBeforeAuth(command)) {
       session
           .connection
           .handler()
@@ -79,17 +81,17 @@ public final class RespDialect implements Dialect {
               + command.name().toLowerCase(Locale.ROOT)
               + "' command");
     }
-    Step refusal = session.isListener() ? SubscriptionCommands.refusal(command) : null;
+    Step refusal = session.isSubscriberMode() ? SubscriptionCommands.refusal(command) : null;
     if (refusal != null) {
       return refusal;
     }
     boolean isQueued =
-        session.transaction().isBegun() && !TransactionCommands.isCarriedOut(command);
+        session.transaction().isBegun() && !TransactionCommands.runsInsideMulti(command);
     try {
       return isQueued
           ? TransactionCommands.queue(command, arguments, session)
           : command.body().start(arguments, session);
-    } catch (Refusal e) {
+    } catch (CommandException e) {
       session.transaction().refuse();
       return RespErrors.reply(e.error());
     }

@@ -14,11 +14,11 @@ import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Clock;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection has asked for itself. For its event loop only. */
+/** The state of one RESP connection. Used only on its event loop. */
 public final class RespSession implements Subscriber {
-  private static final int LONGEST_KEYSPACE_BYTES = 64;
+  private static final int MAX_KEYSPACE_BYTES = 64;
 
-  /** Of which Redis the replies are, for clients that go by it. */
+  /** The Redis version reported to clients, which use it to detect features. */
   static final String REDIS_VERSION = "7.0.0";
 
   final long id;
@@ -56,14 +56,9 @@ public final class RespSession implements Subscriber {
     return keyspace;
   }
 
-  /**
-   * Returns the keyspace that an argument names: 0 is the default one, another number n the one
-   * called dbn.
-   *
-   * @throws KvException with the words of Redis if it names none
-   */
+  /** Returns the keyspace that an argument names; see {@link #keyspaceOf(String)}. */
   String keyspaceOf(RespArguments arguments, int index) {
-    return keyspaceOf(arguments.text(index, LONGEST_KEYSPACE_BYTES + 1));
+    return keyspaceOf(arguments.text(index, MAX_KEYSPACE_BYTES + 1));
   }
 
   @Override
@@ -72,7 +67,7 @@ public final class RespSession implements Subscriber {
     if (number != null && number < 0) {
       throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "DB index is out of range");
     }
-    if (text.isEmpty() || text.length() > LONGEST_KEYSPACE_BYTES) {
+    if (text.isEmpty() || text.length() > MAX_KEYSPACE_BYTES) {
       throw KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "invalid DB index");
     }
     if (text.equals("0")) {
@@ -88,7 +83,7 @@ public final class RespSession implements Subscriber {
     return name;
   }
 
-  /** Returns which database a keyspace is, such as db0, or null if it has a name of its own. */
+  /** Returns the Redis database name of a keyspace, such as db0, or null if it has no number. */
   @Nullable String databaseOf(String name) {
     return name.equals(defaultKeyspace) ? "db0" : name.matches("db[1-9][0-9]*") ? name : null;
   }
@@ -99,7 +94,6 @@ public final class RespSession implements Subscriber {
     return database == null ? name : database.substring(2);
   }
 
-  /** Goes to another keyspace. */
   void select(String chosen) {
     keyspace = chosen;
   }
@@ -109,8 +103,8 @@ public final class RespSession implements Subscriber {
     return resp3;
   }
 
-  void speak(boolean third) {
-    resp3 = third;
+  void setResp3(boolean enabled) {
+    resp3 = enabled;
   }
 
   Bytes name() {
@@ -131,10 +125,10 @@ public final class RespSession implements Subscriber {
   }
 
   /**
-   * Returns whether the connection is there for news alone: in RESP2 a client could not tell them
-   * from the replies to other commands.
+   * Returns whether the connection is in RESP2 subscriber mode. Most commands are then rejected,
+   * because the client could not distinguish their replies from notifications.
    */
-  boolean isListener() {
+  boolean isSubscriberMode() {
     return !resp3 && subscriptions.count() > 0;
   }
 
@@ -142,7 +136,7 @@ public final class RespSession implements Subscriber {
     return replies;
   }
 
-  /** Makes everything as it was when the connection began. */
+  /** Restores the initial state of the connection. */
   void reset() {
     keyspace = defaultKeyspace;
     resp3 = false;

@@ -7,7 +7,7 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.Glob;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Request;
@@ -17,9 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code SCAN cursor [MATCH pattern] [COUNT count]}: one page of the keys, in order. What a pattern
- * begins with limits the range that is read; the rest of it is held against the keys of the page.
- * The count is how many keys are looked at, at most {@link #MAX_KEYS}.
+ * {@code SCAN cursor [MATCH pattern] [COUNT count]}: returns one page of keys in order. The
+ * pattern's literal prefix narrows the scanned range, and the whole pattern filters the page. The
+ * count is the number of keys to examine, capped at {@link #MAX_KEYS}.
  */
 final class ScanCommand {
   static final long MAX_KEYS = 10_000;
@@ -76,7 +76,7 @@ final class ScanCommand {
     if (last != null && (range.from() == null || range.from().compareTo(last) <= 0)) {
       range = new KeyRange(KeyRange.after(last), range.to());
     }
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Scan(session.keyspace(), Scan.range(range).keysOnly().limit(count), 1),
         Response.Page.class,
         (page, out) -> {

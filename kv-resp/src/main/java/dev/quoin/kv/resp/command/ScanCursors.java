@@ -7,38 +7,37 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the scans of all connections stand. The cursor of {@code SCAN} is a number to clients, and
- * a pool of connections may send it back on any of them, so a key cannot be the cursor and what it
- * stands for cannot belong to a connection.
+ * Maps SCAN cursors to scan positions for all connections. Clients treat a cursor as a number, so
+ * it cannot be the key itself, and a connection pool may send it back on any connection.
  *
- * <p>A cursor may be used again until its successor has been used; those not used for longest are
- * forgotten once there are {@link #MAX}. Numbers begin with the time, so that one from before a
- * restart is unknown rather than somebody else's, and stay below 2<sup>53</sup>, as clients in some
- * languages keep them in a floating-point number. Thread-safe.
+ * <p>A cursor stays valid until its successor is used. Beyond {@link #MAX} cursors, the least
+ * recently used one is evicted. Numbering starts from the wall clock, so a cursor from before a
+ * restart is unknown instead of referring to another scan. Cursors stay below 2<sup>53</sup>,
+ * because some clients store them as doubles. Thread-safe.
  */
 public final class ScanCursors {
-  /** How many are remembered; each holds one key. */
+  /** The maximum number of cursors, each of which holds one key. */
   static final int MAX = 10_000;
 
-  /** Of the 2^53 that may be used, 1,000 for each millisecond since 1970 last until 2255. */
+  /** At 1,000 cursors per millisecond since 1970, the numbers stay below 2^53 until 2255. */
   private static final long PER_MILLI = 1_000;
 
   /**
-   * Where a scan stands.
+   * The position of a scan.
    *
-   * @param last the last key that was looked at
-   * @param before the cursor that led here, or 0
+   * @param last the last key examined
+   * @param before the previous cursor of the scan, or 0
    */
   record Position(Bytes last, long before) {}
 
   private final Map<Long, Position> positions = new LinkedHashMap<>(16, 0.75f, true);
-  private long drawn;
+  private long lastCursor;
 
   public ScanCursors(Clock clock) {
-    this.drawn = clock.wallMillis() * PER_MILLI;
+    this.lastCursor = clock.wallMillis() * PER_MILLI;
   }
 
-  /** Returns where a cursor stands; the one before it is forgotten. Null if it is not known. */
+  /** Returns a cursor's position, or null if it is unknown, and invalidates its predecessor. */
   synchronized @Nullable Position find(long cursor) {
     Position position = positions.get(cursor);
     if (position != null) {
@@ -47,12 +46,12 @@ public final class ScanCursors {
     return position;
   }
 
-  /** Returns a new cursor behind {@code last}, to which {@code before} led. */
+  /** Returns a new cursor that succeeds {@code before} and continues after the key {@code last}. */
   synchronized long advance(long before, Bytes last) {
     if (positions.size() >= MAX) {
       positions.remove(positions.keySet().iterator().next());
     }
-    positions.put(++drawn, new Position(last, before));
-    return drawn;
+    positions.put(++lastCursor, new Position(last, before));
+    return lastCursor;
   }
 }

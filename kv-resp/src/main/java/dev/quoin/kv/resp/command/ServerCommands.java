@@ -12,19 +12,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the server says of itself: INFO, COMMAND, CONFIG GET; and how it refuses. */
+/** Server commands: INFO, COMMAND and CONFIG. */
 final class ServerCommands {
   static final List<RespCommand> ALL =
       List.of(
-          of("INFO", -1, "Tells of the node.", InfoCommand::start),
-          of("COMMAND", -1, "Tells of the commands.", CommandCommand::start),
-          of("CONFIG", -2, "Tells what clients ask on connecting.", ServerCommands::config));
+          of("INFO", -1, "Returns information about the node.", InfoCommand::start),
+          of("COMMAND", -1, "Describes the supported commands.", CommandCommand::start),
+          of("CONFIG", -2, "Returns the settings that clients query.", ServerCommands::config));
 
   private static final String NOTIFICATIONS = "notify-keyspace-events";
 
   /**
-   * What redis-benchmark prints beside its figures: it asks how the data is kept; and which
-   * notifications there are, in the letters of Redis.
+   * The settings that CONFIG GET reports: the two persistence settings that redis-benchmark prints,
+   * and the Redis flags for the supported keyspace notifications.
    */
   private static final Map<String, String> SETTINGS =
       Map.of("save", "", "appendonly", "no", NOTIFICATIONS, "g$xKE");
@@ -48,7 +48,7 @@ final class ServerCommands {
     if (arguments.is(1, "SET")
         && arguments.count() == 4
         && arguments.text(2).equalsIgnoreCase(NOTIFICATIONS)) {
-      // Clients that want some have them turned on; whoever listens has them all here.
+      // Clients send this to enable notifications, which are always enabled here.
       return (Step.Reply) RespWriter::ok;
     }
     if (!arguments.is(1, "GET")) {
@@ -57,20 +57,20 @@ final class ServerCommands {
     if (arguments.count() < 3) {
       return RespErrors.reply("ERR wrong number of arguments for 'config|get' command");
     }
-    Map<String, String> asked = new TreeMap<>();
+    Map<String, String> matching = new TreeMap<>();
     for (int i = 2; i < arguments.count(); i++) {
       Glob pattern = new Glob(Bytes.utf8(arguments.text(i).toLowerCase(Locale.ROOT)));
       SETTINGS.forEach(
           (name, value) -> {
             if (pattern.matches(Bytes.utf8(name))) {
-              asked.put(name, value);
+              matching.put(name, value);
             }
           });
     }
     return (Step.Reply)
         out -> {
-          RespWriter.map(out, session, asked.size());
-          asked.forEach(
+          RespWriter.map(out, session, matching.size());
+          matching.forEach(
               (name, value) -> {
                 RespWriter.bulk(out, name);
                 RespWriter.bulk(out, value);

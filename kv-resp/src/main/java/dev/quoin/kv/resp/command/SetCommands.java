@@ -5,7 +5,7 @@ import dev.quoin.kv.Expiry;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
@@ -17,16 +17,16 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One value, with conditions and an expiry: SET, SETNX, SETEX, PSETEX, GETSET, GETEX. */
+/** Single-key writes with conditions or an expiry: SET, SETNX, SETEX, PSETEX, GETSET and GETEX. */
 final class SetCommands {
   static final List<RespCommand> ALL =
       List.of(
           of("SET", -3, "Sets the value of a key.", SetCommands::set),
-          of("SETNX", 3, "Sets the value of a key that has none.", SetCommands::setNx),
-          of("SETEX", 4, "Sets a value that expires after seconds.", setEx(ExpiryUnit.EX)),
-          of("PSETEX", 4, "Sets a value that expires after milliseconds.", setEx(ExpiryUnit.PX)),
-          of("GETSET", 3, "Sets a value and returns the old one.", SetCommands::getSet),
-          of("GETEX", -2, "Returns a value and has it expire.", SetCommands::getEx));
+          of("SETNX", 3, "Sets a key if it does not exist.", SetCommands::setNx),
+          of("SETEX", 4, "Sets a key with a time to live in seconds.", setEx(ExpiryUnit.EX)),
+          of("PSETEX", 4, "Sets a key with a time to live in milliseconds.", setEx(ExpiryUnit.PX)),
+          of("GETSET", 3, "Sets a key and returns its previous value.", SetCommands::getSet),
+          of("GETEX", -2, "Returns a value and updates its expiry.", SetCommands::getEx));
 
   private SetCommands() {}
 
@@ -34,7 +34,7 @@ final class SetCommands {
     return new RespCommand(name, arity, "write", Keys.ONE, "string", summary, body);
   }
 
-  /** What SET and GETEX say of expiry: one way at most, though more than once. */
+  /** The expiry option of SET and GETEX. It may be repeated but not mixed with a different one. */
   private static final class ExpiryOption {
     private @Nullable Object word;
     private Expiry expiry;
@@ -44,16 +44,16 @@ final class SetCommands {
       expiry = otherwise;
     }
 
-    /** Takes the argument if it is of expiry; returns how many were taken. */
+    /** Parses an expiry option; returns the number of arguments consumed, or 0 if invalid. */
     int take(RespArguments arguments, int index, String constant, Expiry meaning) {
       ExpiryUnit unit = ExpiryUnit.of(arguments, index);
-      Object said = unit == null && arguments.is(index, constant) ? constant : unit;
-      if (said == null
-          || (word != null && !word.equals(said))
+      Object parsed = unit == null && arguments.is(index, constant) ? constant : unit;
+      if (parsed == null
+          || (word != null && !word.equals(parsed))
           || (unit != null && index + 1 == arguments.count())) {
         return 0;
       }
-      word = said;
+      word = parsed;
       at = index + 1;
       if (unit == null) {
         expiry = meaning;
@@ -61,9 +61,9 @@ final class SetCommands {
       return unit == null ? 1 : 2;
     }
 
-    /** Returns what was said, once the words are known to be right. */
+    /** Returns the expiry. Call this after the syntax of all options has been checked. */
     Expiry expiry(RespArguments arguments, RespSession session) {
-      return word instanceof ExpiryUnit unit ? unit.ofValue(arguments, at, session) : expiry;
+      return word instanceof ExpiryUnit unit ? unit.forSet(arguments, at, session) : expiry;
     }
   }
 
@@ -108,7 +108,7 @@ final class SetCommands {
   }
 
   private static Step put(RespSession session, Bytes key, Bytes value, PutOptions options) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Put(session.keyspace(), key, value, options),
         Response.class,
         (response, out) -> written(response, session, out));
@@ -126,7 +126,7 @@ final class SetCommands {
       Step.Reply reply =
           returnsOld
               ? out -> RespWriter.bulkOrNull(out, session, found)
-              : writes ? RespWriter::ok : out -> RespWriter.nothing(out, session);
+              : writes ? RespWriter::ok : out -> RespWriter.nullBulk(out, session);
       return writes ? Decision.replace(value, expiry, reply) : Decision.leave(reply);
     };
   }
@@ -135,7 +135,7 @@ final class SetCommands {
     if (response instanceof Response.Written) {
       RespWriter.ok(out);
     } else if (response instanceof Response.ConditionFailed) {
-      RespWriter.nothing(out, session);
+      RespWriter.nullBulk(out, session);
     } else if (response instanceof Response.Failed failed) {
       RespWriter.error(out, RespErrors.of(failed));
     } else {
@@ -150,7 +150,7 @@ final class SetCommands {
             session,
             arguments.bytes(1),
             arguments.bytes(3),
-            PutOptions.ALWAYS.expires(unit.ofValue(arguments, 2, session)));
+            PutOptions.ALWAYS.expires(unit.forSet(arguments, 2, session)));
   }
 
   private static Step getSet(RespArguments arguments, RespSession session) {
@@ -189,9 +189,9 @@ final class SetCommands {
         session.keyspace(), arguments.bytes(1), arguments.bytes(2), PutOptions.ifAbsent());
   }
 
-  /** Writes a value where there is none, as the options say; the reply is 1 if it did. */
+  /** Returns a step that puts a value and replies 1 if it was written, or 0 if not. */
   static Step writeIfAbsent(String keyspace, Bytes key, Bytes value, PutOptions options) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Put(keyspace, key, value, options),
         Response.class,
         (response, out) -> {

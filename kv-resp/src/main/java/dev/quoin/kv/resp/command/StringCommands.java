@@ -7,7 +7,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
@@ -18,13 +18,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Whole values by their keys: GET, MGET, MSET, MSETNX, STRLEN, GETDEL, LCS. */
+/** Commands on whole values: GET, MGET, MSET, MSETNX, STRLEN, GETDEL and LCS. */
 final class StringCommands {
   static final List<RespCommand> ALL =
       List.of(
           of("GET", 2, "readonly", Keys.ONE, "Returns the value of a key.", StringCommands::get),
           of("MGET", -2, "readonly", Keys.ALL, "Returns the values of keys.", StringCommands::mget),
-          of("MSET", -3, "write", Keys.PAIRS, "Sets keys, all or none.", StringCommands::mset),
+          of(
+              "MSET",
+              -3,
+              "write",
+              Keys.PAIRS,
+              "Sets several keys atomically.",
+              StringCommands::mset),
           of(
               "STRLEN",
               2,
@@ -37,10 +43,22 @@ final class StringCommands {
               2,
               "write",
               Keys.ONE,
-              "Removes a key and returns its value.",
+              "Deletes a key and returns its value.",
               StringCommands::getDel),
-          of("MSETNX", -3, "write", Keys.PAIRS, "Sets keys if none of them is.", MsetNx::start),
-          of("LCS", -3, "readonly", new Keys(1, 2, 1), "Compares two values.", Lcs::start));
+          of(
+              "MSETNX",
+              -3,
+              "write",
+              Keys.PAIRS,
+              "Sets several keys if none of them exists.",
+              MsetNx::start),
+          of(
+              "LCS",
+              -3,
+              "readonly",
+              new Keys(1, 2, 1),
+              "Finds the longest common subsequence.",
+              Lcs::start));
 
   private StringCommands() {}
 
@@ -68,7 +86,7 @@ final class StringCommands {
   }
 
   static Step read(String keyspace, Bytes key, OnEntry then) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Get(keyspace, key, ReadOptions.DEFAULT),
         Response.Found.class,
         (found, out) -> {
@@ -81,18 +99,18 @@ final class StringCommands {
     return getDel(session.keyspace(), arguments.bytes(1), session);
   }
 
-  /** Removes what was read, and reads again if it has changed meanwhile. */
+  /** Reads a key and deletes that version, retrying if the key changed in between. */
   private static Step getDel(String keyspace, Bytes key, RespSession session) {
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Get(keyspace, key, ReadOptions.DEFAULT),
         Response.Found.class,
         (found, out) -> {
           Entry entry = found.entry();
           if (entry == null) {
-            RespWriter.nothing(out, session);
+            RespWriter.nullBulk(out, session);
             return null;
           }
-          return new RespAsk<>(
+          return new RespCall<>(
               new Request.Delete(keyspace, key, DeleteOptions.ifVersion(entry.version())),
               Response.class,
               (response, rest) -> {
@@ -116,7 +134,7 @@ final class StringCommands {
     for (int i = 1; i < arguments.count(); i += 2) {
       batch.put(arguments.bytes(i), arguments.bytes(i + 1));
     }
-    return new RespAsk<>(
+    return new RespCall<>(
         new Request.Batch(session.keyspace(), batch.build()),
         Response.Written.class,
         (written, out) -> {
@@ -127,11 +145,11 @@ final class StringCommands {
 
   private static Step mget(RespArguments arguments, RespSession session) {
     List<Bytes> keys = arguments.bytes(1, arguments.count());
-    return ReadInParts.of(session, keys, new Values(keys.size(), session));
+    return ChunkedRead.of(session, keys, new Values(keys.size(), session));
   }
 
-  /** The reply of an MGET: a failure takes the place of each value that is missing by then. */
-  private static final class Values implements ReadInParts.Reader {
+  /** Builds the reply to MGET. After a failure partway, each remaining element is an error. */
+  private static final class Values implements ChunkedRead.Reader {
     private final int count;
     private final RespSession session;
     private boolean begun;
@@ -155,7 +173,7 @@ final class StringCommands {
 
     @Override
     public void end(ByteBuf out) {
-      // The array was as long as it said.
+      // A RESP array has no terminator.
     }
 
     @Override

@@ -5,30 +5,41 @@ import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
-import dev.quoin.kv.resp.pubsub.Subscribing;
+import dev.quoin.kv.resp.pubsub.SubscribeCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE, for keyspace notifications: there are no other
- * channels, so PUBLISH is refused.
+ * SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE and PUNSUBSCRIBE. The only channels are those of keyspace
+ * notifications, so PUBLISH is rejected.
  */
 final class SubscriptionCommands {
   private static final String NO_CHANNELS =
-      "ERR there are no channels but those of keyspace notifications, which nobody else can publish"
-          + " to";
+      "ERR PUBLISH is not supported; the only channels are keyspace notifications";
 
   static final List<RespCommand> ALL =
       List.of(
-          of("SUBSCRIBE", -2, "Listens to channels.", (a, s) -> Subscribing.start(a, s, false)),
-          of("PSUBSCRIBE", -2, "Listens to patterns.", (a, s) -> Subscribing.start(a, s, true)),
-          of("UNSUBSCRIBE", -1, "Ends channels, or all.", (a, s) -> unsubscribe(a, s, false)),
-          of("PUNSUBSCRIBE", -1, "Ends patterns, or all.", (a, s) -> unsubscribe(a, s, true)),
-          of("PUBLISH", 3, "Is refused.", (a, s) -> RespErrors.reply(NO_CHANNELS)));
+          of(
+              "SUBSCRIBE",
+              -2,
+              "Subscribes to channels.",
+              (a, s) -> SubscribeCommand.start(a, s, false)),
+          of(
+              "PSUBSCRIBE",
+              -2,
+              "Subscribes to channel patterns.",
+              (a, s) -> SubscribeCommand.start(a, s, true)),
+          of("UNSUBSCRIBE", -1, "Unsubscribes from channels.", (a, s) -> unsubscribe(a, s, false)),
+          of(
+              "PUNSUBSCRIBE",
+              -1,
+              "Unsubscribes from channel patterns.",
+              (a, s) -> unsubscribe(a, s, true)),
+          of("PUBLISH", 3, "Not supported.", (a, s) -> RespErrors.reply(NO_CHANNELS)));
 
-  private static final Set<String> FOR_LISTENERS =
+  private static final Set<String> ALLOWED_WHILE_SUBSCRIBED =
       Set.of("SUBSCRIBE", "PSUBSCRIBE", "UNSUBSCRIBE", "PUNSUBSCRIBE", "PING", "QUIT", "RESET");
 
   private SubscriptionCommands() {}
@@ -37,11 +48,9 @@ final class SubscriptionCommands {
     return new RespCommand(name, arity, "fast", Keys.NONE, "pubsub", summary, body);
   }
 
-  /**
-   * Returns why a connection that is there for news alone cannot have a command; null if it can.
-   */
+  /** Returns an error reply if RESP2 subscriber mode forbids the command, and otherwise null. */
   static Step.@Nullable Reply refusal(RespCommand command) {
-    return FOR_LISTENERS.contains(command.name())
+    return ALLOWED_WHILE_SUBSCRIBED.contains(command.name())
         ? null
         : RespErrors.reply(
             "ERR Can't execute '%s': only (P)SUBSCRIBE / (P)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"

@@ -5,7 +5,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.text.Step;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespAsk;
+import dev.quoin.kv.resp.codec.RespCall;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.resp.command.RespCommand.Keys;
@@ -20,26 +20,26 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * MULTI, EXEC, DISCARD, WATCH, UNWATCH. What stands between MULTI and EXEC is one {@link
- * Request.Transact}: all of it is done or nothing, also where Redis would do the rest. So a command
- * that cannot be a part of that is refused at once, and EXEC then says that nothing was done.
+ * MULTI, EXEC, DISCARD, WATCH and UNWATCH. The commands between MULTI and EXEC become one {@link
+ * Request.Transact}. Unlike in Redis, if one command fails, none is applied. A command that cannot
+ * be part of a transaction is rejected when it is queued, and EXEC then aborts.
  */
 final class TransactionCommands {
   static final List<RespCommand> ALL =
       List.of(
-          of("MULTI", 1, Keys.NONE, "Begins a transaction.", TransactionCommands::multi),
-          of("EXEC", 1, Keys.NONE, "Carries a transaction out.", TransactionCommands::exec),
-          of("DISCARD", 1, Keys.NONE, "Ends a transaction.", TransactionCommands::discard),
-          of("WATCH", -2, Keys.ALL, "Has EXEC look at keys.", TransactionCommands::watch),
-          of("UNWATCH", 1, Keys.NONE, "Forgets watched keys.", TransactionCommands::unwatch));
+          of("MULTI", 1, Keys.NONE, "Starts a transaction.", TransactionCommands::multi),
+          of("EXEC", 1, Keys.NONE, "Executes a transaction.", TransactionCommands::exec),
+          of("DISCARD", 1, Keys.NONE, "Discards a transaction.", TransactionCommands::discard),
+          of("WATCH", -2, Keys.ALL, "Aborts EXEC if keys change.", TransactionCommands::watch),
+          of("UNWATCH", 1, Keys.NONE, "Stops watching all keys.", TransactionCommands::unwatch));
 
-  /** The answer to a transaction of nothing, for which no node is asked. */
+  /** The result of an empty transaction, which is not sent to the node. */
   private static final Response.Transacted DONE =
       new Response.Transacted(Response.Transacted.SUCCEEDED, List.of());
 
-  private static final String POSSIBLE =
-      "get, set and expire without a condition, del, incr, decr, append, getset, getdel, mget,"
-          + " mset, exists, or another that reads one value";
+  private static final String SUPPORTED =
+      "get, set and expire without conditions, del, incr, decr, append, getset, getdel, mget, mset,"
+          + " exists and other single-value reads";
 
   private TransactionCommands() {}
 
@@ -48,33 +48,33 @@ final class TransactionCommands {
     return new RespCommand(name, arity, "fast", keys, "transactions", summary, body);
   }
 
-  /** Returns whether a command is carried out although a transaction has begun. */
-  static boolean isCarriedOut(RespCommand command) {
-    return ALL.contains(command) || ConnectionCommands.isEnd(command);
+  /** Returns whether a command runs immediately inside MULTI instead of being queued. */
+  static boolean runsInsideMulti(RespCommand command) {
+    return ALL.contains(command) || ConnectionCommands.isQuitOrReset(command);
   }
 
-  /** Keeps a command until EXEC, or refuses it. */
+  /** Queues a command until EXEC, or rejects it. */
   static Step queue(RespCommand command, RespArguments arguments, RespSession session) {
     RespTransaction transaction = session.transaction();
     QueuedCommand queued = null;
-    if (QueuedCommand.isPossible(command.name())) {
-      Step alone = command.body().start(arguments, session);
-      if (!(alone instanceof Step.Ask ask)) {
-        // It is wrong, and this says why.
+    if (QueuedCommand.isSupported(command.name())) {
+      Step standalone = command.body().start(arguments, session);
+      if (!(standalone instanceof Step.Call callStep)) {
+        // The arguments are invalid, and the step is the error reply.
         transaction.refuse();
-        return alone;
+        return standalone;
       }
-      queued = QueuedCommand.of(command.name(), ask, arguments, session.keyspace(), session);
+      queued = QueuedCommand.of(command.name(), callStep, arguments, session.keyspace(), session);
     }
     if (queued == null) {
       transaction.refuse();
       return RespErrors.reply(
-          "ERR %s is not possible like this in a transaction (expected: %s)"
-              .formatted(command.name().toLowerCase(Locale.ROOT), POSSIBLE));
+          "ERR this %s command is not supported in a transaction; the supported commands are %s"
+              .formatted(command.name().toLowerCase(Locale.ROOT), SUPPORTED));
     }
     if (!transaction.add(queued)) {
       transaction.refuse();
-      return RespErrors.noRoom(session.connection);
+      return RespErrors.overloaded(session.connection);
     }
     return (Step.Reply) out -> RespWriter.status(out, "QUEUED");
   }
@@ -106,13 +106,13 @@ final class TransactionCommands {
     if (isRefused) {
       return RespErrors.reply("EXECABORT Transaction discarded because of previous errors.");
     } else if (isLost) {
-      return (Step.Reply) out -> RespWriter.noArray(out, session);
+      return (Step.Reply) out -> RespWriter.nullArray(out, session);
     }
     List<Request> parts = queued.stream().flatMap(command -> command.parts().stream()).toList();
     if (parts.isEmpty() && watched.isEmpty()) {
       return (Step.Reply) out -> reply(DONE, queued, session, out);
     }
-    return RespAsk.alone(
+    return RespCall.exclusive(
         new Request.Transact(watched, parts, List.of()),
         Response.class,
         (response, out) -> {
@@ -131,7 +131,7 @@ final class TransactionCommands {
       RespSession session,
       ByteBuf out) {
     if (transacted.failedCheck() != Response.Transacted.SUCCEEDED) {
-      RespWriter.noArray(out, session);
+      RespWriter.nullArray(out, session);
       return;
     }
     RespWriter.array(out, queued.size());
@@ -143,7 +143,10 @@ final class TransactionCommands {
     }
   }
 
-  /** What was certainly not done begins as in Redis, so that no client sends EXEC again alone. */
+  /**
+   * Returns the error for a failed EXEC. A transaction that was certainly not applied gets
+   * EXECABORT, as in Redis, so that clients do not resend EXEC without its commands.
+   */
   private static String failure(Response response) {
     if (!(response instanceof Response.Failed failed)) {
       return RespErrors.unexpected(response);
@@ -157,12 +160,12 @@ final class TransactionCommands {
     if (session.transaction().isBegun()) {
       return RespErrors.reply("ERR WATCH inside MULTI is not allowed");
     }
-    return ReadInParts.of(
+    return ChunkedRead.of(
         session, arguments.bytes(1, arguments.count()), new Watch(session, session.keyspace()));
   }
 
-  /** Remembers the versions of entries. */
-  private static final class Watch implements ReadInParts.Reader {
+  /** Records the versions of the keys given to WATCH. */
+  private static final class Watch implements ChunkedRead.Reader {
     private final RespSession session;
     private final String keyspace;
     private boolean hasRoom = true;
@@ -186,7 +189,7 @@ final class TransactionCommands {
       if (hasRoom) {
         RespWriter.ok(out);
       } else {
-        fail(0, RespErrors.of(Response.Failed.of(session.connection.noRoom())), out);
+        fail(0, RespErrors.of(Response.Failed.of(session.connection.overloaded())), out);
       }
     }
 
@@ -197,14 +200,14 @@ final class TransactionCommands {
     }
   }
 
-  /** Within a transaction it changes nothing, as in Redis: EXEC still looks at the keys. */
+  /** Inside MULTI, UNWATCH is queued and has no effect, as in Redis: EXEC still checks the keys. */
   private static Step unwatch(RespArguments arguments, RespSession session) {
     RespTransaction transaction = session.transaction();
     if (!transaction.isBegun()) {
       transaction.end();
       return (Step.Reply) RespWriter::ok;
     }
-    transaction.add(new QueuedCommand(List.of(), (answers, out) -> RespWriter.ok(out)));
+    transaction.add(new QueuedCommand(List.of(), (unused, out) -> RespWriter.ok(out)));
     return (Step.Reply) out -> RespWriter.status(out, "QUEUED");
   }
 }

@@ -16,17 +16,18 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * What happens in a range of a keyspace, for those subscriptions of a connection that it concerns.
- * More is asked for only when the peer has been sent all before it: what he is too slow for stays
- * in the history of the store, and is lost to him when it is not kept there any more.
+ * A watch on a key range that feeds the matching subscriptions of one connection. It requests more
+ * changes only after the earlier ones have been written to the client. The backlog of a slow client
+ * thus stays in the store's history, and is lost if that history is truncated.
  *
- * <p>The node calls it on any thread; all else is for the event loop of the connection.
+ * <p>The node calls the {@link Responder} methods from any thread. All other methods run on the
+ * connection's event loop.
  */
 final class KeyspaceWatch implements Responder {
-  /** A change, without its value. */
-  record Told(Bytes key, String event) {
-    static Told of(Change change) {
-      return new Told(
+  /** The key and Redis event name of a change. */
+  record Notification(Bytes key, String event) {
+    static Notification of(Change change) {
+      return new Notification(
           change.key(), change.value().isPresent() ? "set" : change.isExpiry() ? "expired" : "del");
     }
   }
@@ -35,10 +36,10 @@ final class KeyspaceWatch implements Responder {
   private final String keyspace;
   private final KeyRange range;
   private final List<Subscription> listeners = new ArrayList<>();
-  private final Queue<Told> untold = new ArrayDeque<>();
+  private final Queue<Notification> pending = new ArrayDeque<>();
   private Bytes token = WatchToken.NOW.encode();
   private volatile Runnable onReady = () -> {};
-  private volatile boolean isTelling;
+  private volatile boolean hasPending;
   private volatile boolean ended;
 
   KeyspaceWatch(Subscriptions owner, String keyspace, KeyRange range) {
@@ -51,7 +52,7 @@ final class KeyspaceWatch implements Responder {
     return keyspace;
   }
 
-  /** Returns whether everything in another range is seen here. */
+  /** Returns whether this watch's range contains all of {@code other}. */
   boolean covers(KeyRange other) {
     Bytes from = range.from();
     Bytes to = range.to();
@@ -59,70 +60,70 @@ final class KeyspaceWatch implements Responder {
         && (to == null || (other.to() != null && to.compareTo(other.to()) >= 0));
   }
 
-  /** Those who hear what is told here. */
+  /** Returns the mutable list of subscriptions that this watch feeds. */
   List<Subscription> listeners() {
     return listeners;
   }
 
-  /** Returns the request that says from where on, and whether that is allowed. */
+  /** Returns the watch request, whose first response gives the start position. */
   Request.Watch request() {
     return new Request.Watch(keyspace, range, token, false, 0);
   }
 
-  /** Begins where the answer to that was. */
+  /** Starts streaming changes from the position in the first response. */
   void begin(Response.Changes answer) {
     token = WatchToken.NOW.after(answer).encode();
-    owner.stream(request(), this, this::tell);
+    owner.stream(request(), this, this::publish);
   }
 
-  /** Ends it: the node notices when it has something to tell. */
+  /** Cancels the watch. The node notices when it next has a change to deliver. */
   void end() {
     ended = true;
-    untold.clear();
+    pending.clear();
   }
 
-  private void tell(List<Change> changes, String reached) {
+  private void publish(List<Change> changes, String reached) {
     if (!changes.isEmpty()) {
-      List<Told> told = changes.stream().map(Told::of).toList();
-      isTelling = true;
-      owner.execute(() -> take(told));
+      List<Notification> notifications = changes.stream().map(Notification::of).toList();
+      hasPending = true;
+      owner.execute(() -> take(notifications));
     }
   }
 
-  private void take(List<Told> told) {
+  private void take(List<Notification> notifications) {
     if (!ended) {
-      untold.addAll(told);
-      owner.hasNews(this);
+      pending.addAll(notifications);
+      owner.hasPush(this);
     }
   }
 
-  /** Returns the next change that nobody was told of, of which there is one. */
-  Told next() {
-    return untold.remove();
+  /** Removes and returns the next pending notification, which must exist. */
+  Notification next() {
+    return pending.remove();
   }
 
-  /** Goes on if all was told; returns whether it was. */
-  boolean goOn() {
-    if (!untold.isEmpty()) {
+  /** Requests more changes if no notification is pending; returns whether it did. */
+  boolean resumeIfDrained() {
+    if (!pending.isEmpty()) {
       return false;
     }
-    isTelling = false;
+    hasPending = false;
     onReady.run();
     return true;
   }
 
   @Override
   public void answer(Response response, boolean last) {
-    throw new IllegalStateException("changes are told and not answered: " + response);
+    throw new IllegalStateException("unexpected response on a watch stream: " + response);
   }
 
   @Override
   public void fail(KvException failure) {
     if (failure.code() == ErrorCode.HISTORY_GONE || failure.code() == ErrorCode.NOT_FOUND) {
-      // As Redis, which tells once or never: whoever was too slow goes on from now, and whose
-      // keyspace was dropped waits for another one of its name.
+      // Delivery is at most once, as in Redis. A client that fell behind continues from now. If the
+      // keyspace was dropped, wait for a new one with the same name.
       Request.Watch now = new Request.Watch(keyspace, range, WatchToken.NOW.encode(), false, 0);
-      owner.execute(() -> owner.stream(now, this, this::tell));
+      owner.execute(() -> owner.stream(now, this, this::publish));
     } else {
       owner.execute(() -> owner.fail(this, failure));
     }
@@ -130,7 +131,7 @@ final class KeyspaceWatch implements Responder {
 
   @Override
   public boolean isReady() {
-    return !isTelling && !isCancelled();
+    return !hasPending && !isCancelled();
   }
 
   @Override

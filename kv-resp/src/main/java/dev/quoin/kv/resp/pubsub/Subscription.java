@@ -3,8 +3,8 @@ package dev.quoin.kv.resp.pubsub;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.Glob;
-import dev.quoin.kv.resp.codec.Refusal;
 import dev.quoin.kv.resp.codec.RespWriter;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -12,19 +12,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel that a client listens to, or a pattern of channels. Each change is told on two of them,
- * whose names are made of the database, and the key or what happened to it:
+ * A subscription to a channel or channel pattern. Each change is published on two channels, one
+ * named after the key and one after the event:
  *
  * <pre>
  *   __keyspace@0__:user:1      set
  *   __keyevent@0__:set         user:1
  * </pre>
  *
- * @param name the channel, or the pattern
- * @param pattern the pattern, or null
- * @param database the database as the client calls it; null if it may be any
- * @param keyspace the keyspace that this is
- * @param range the keys that matter
+ * @param name the channel or pattern as the client sent it
+ * @param pattern the compiled pattern, or null for a plain channel
+ * @param database the database part of the name, or null if it matches any database
+ * @param keyspace the keyspace of that database, or null if it matches any
+ * @param range the keys that can match
  */
 record Subscription(
     Bytes name,
@@ -32,7 +32,7 @@ record Subscription(
     @Nullable String database,
     @Nullable String keyspace,
     KeyRange range) {
-  /** What a change tells: a value was written, or the entry is gone, for whatever reason. */
+  /** The supported events: a key was written, deleted or expired. */
   private static final List<String> EVENTS = List.of("set", "del", "expired");
 
   private static final String BY_KEY = "__keyspace@";
@@ -40,26 +40,26 @@ record Subscription(
   private static final String END = "__:";
 
   /**
-   * Reads the name of a channel, or a pattern.
+   * Parses a channel name or pattern.
    *
-   * @throws Refusal if nothing would ever be heard
+   * @throws CommandException if no notification could ever match it
    */
   static Subscription of(Bytes name, boolean isPattern, Subscriber session) {
-    // One char for each byte.
+    // ISO-8859-1 maps each byte to one char, so string indexes are byte indexes.
     String text = new String(name.toByteArray(), StandardCharsets.ISO_8859_1);
     Glob pattern = isPattern ? new Glob(name) : null;
     boolean isByEvent = text.startsWith(BY_EVENT);
     int end = isByEvent || text.startsWith(BY_KEY) ? text.indexOf(END) : -1;
     if (end < 0) {
-      if (pattern == null || !mayBegin(pattern.literalPrefix().toUtf8())) {
-        throw silent(name);
+      if (pattern == null || !isChannelPrefix(pattern.literalPrefix().toUtf8())) {
+        throw unsupported(name);
       }
       return new Subscription(name, pattern, null, null, KeyRange.all());
     }
     Bytes rest = name.slice(end + END.length(), name.length());
     Glob restPattern = isPattern ? new Glob(rest) : null;
-    if (isByEvent && EVENTS.stream().noneMatch(event -> isOne(rest, restPattern, event))) {
-      throw silent(name);
+    if (isByEvent && EVENTS.stream().noneMatch(event -> matchesEvent(rest, restPattern, event))) {
+      throw unsupported(name);
     }
     String database = text.substring(BY_KEY.length(), end);
     if (isPattern && database.chars().anyMatch(c -> "*?[\\".indexOf(c) >= 0)) {
@@ -74,13 +74,13 @@ record Subscription(
     return new Subscription(name, pattern, database, keyspace(database, session), range);
   }
 
-  private static boolean isOne(Bytes rest, @Nullable Glob pattern, String event) {
+  private static boolean matchesEvent(Bytes rest, @Nullable Glob pattern, String event) {
     Bytes known = Bytes.utf8(event);
     return pattern == null ? rest.equals(known) : pattern.matches(known);
   }
 
-  /** Returns whether a channel may begin with what a pattern begins with. */
-  private static boolean mayBegin(String prefix) {
+  /** Returns whether a notification channel can start with a pattern's literal prefix. */
+  private static boolean isChannelPrefix(String prefix) {
     return BY_KEY.startsWith(prefix)
         || BY_EVENT.startsWith(prefix)
         || prefix.startsWith(BY_KEY)
@@ -91,28 +91,37 @@ record Subscription(
     try {
       return session.keyspaceOf(database);
     } catch (KvException e) {
-      throw new Refusal("ERR " + e.getMessage());
+      throw new CommandException("ERR " + e.getMessage());
     }
   }
 
-  private static Refusal silent(Bytes name) {
+  private static CommandException unsupported(Bytes name) {
     String shown = name.slice(0, Math.min(128, name.length())).toUtf8();
-    return new Refusal(
-        "ERR nothing is ever told on the channel '%s' (expected: %s0%s and a key, or %s0%s and one of %s)"
+    return new CommandException(
+        "ERR unsupported channel '%s'; use %s0%s followed by a key, or %s0%s followed by one of %s"
             .formatted(shown, BY_KEY, END, BY_EVENT, END, String.join(", ", EVENTS)));
   }
 
-  /** Tells of a change in a keyspace what is to be heard here. */
-  void tell(KeyspaceWatch.Told told, String usualDatabase, Subscriber session, ByteBuf out) {
-    if (range.contains(told.key())) {
-      String its = database == null ? usualDatabase : database;
-      Bytes event = Bytes.utf8(told.event());
-      tell(Bytes.utf8(BY_KEY + its + END).concat(told.key()), event, session, out);
-      tell(Bytes.utf8(BY_EVENT + its + END).concat(event), told.key(), session, out);
+  /** Writes the messages for a change that match this subscription. */
+  void publish(
+      KeyspaceWatch.Notification notification,
+      String defaultDatabase,
+      Subscriber session,
+      ByteBuf out) {
+    if (range.contains(notification.key())) {
+      String shownDatabase = database == null ? defaultDatabase : database;
+      Bytes event = Bytes.utf8(notification.event());
+      publish(
+          Bytes.utf8(BY_KEY + shownDatabase + END).concat(notification.key()), event, session, out);
+      publish(
+          Bytes.utf8(BY_EVENT + shownDatabase + END).concat(event),
+          notification.key(),
+          session,
+          out);
     }
   }
 
-  private void tell(Bytes channel, Bytes message, Subscriber session, ByteBuf out) {
+  private void publish(Bytes channel, Bytes message, Subscriber session, ByteBuf out) {
     if (pattern == null ? !name.equals(channel) : !pattern.matches(channel)) {
       return;
     }

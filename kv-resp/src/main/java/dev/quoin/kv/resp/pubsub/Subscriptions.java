@@ -2,9 +2,9 @@ package dev.quoin.kv.resp.pubsub;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.netty.server.AbandonEvent;
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.text.NewsEvent;
+import dev.quoin.kv.netty.server.ForceCloseEvent;
+import dev.quoin.kv.netty.text.PushEvent;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Request;
@@ -23,14 +23,14 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection listens to, and what it is still to be told. For its event loop only, but for
- * {@link #execute} and {@link #isGone}.
+ * The subscriptions and pending notifications of a connection. Except for {@link #execute} and
+ * {@link #isGone}, methods must be called on its event loop.
  */
 public final class Subscriptions {
-  /** How many there may be: each change is compared with all of them. */
+  /** The maximum number of subscriptions, each of which may be matched against every change. */
   static final int MAX = 1_000;
 
-  /** About what one takes beside its name. */
+  /** The estimated memory use of a subscription, excluding its name. */
   private static final int OVERHEAD_BYTES = 256;
 
   private final Channel channel;
@@ -39,7 +39,7 @@ public final class Subscriptions {
   private final Map<Bytes, Subscription> channels = new LinkedHashMap<>();
   private final Map<Bytes, Subscription> patterns = new LinkedHashMap<>();
   private final Map<String, List<KeyspaceWatch>> watches = new LinkedHashMap<>();
-  private final Deque<KeyspaceWatch> news = new ArrayDeque<>();
+  private final Deque<KeyspaceWatch> readyWatches = new ArrayDeque<>();
   private long heldBytes;
 
   public Subscriptions(Channel channel, ConnectionContext connection, Platform platform) {
@@ -56,48 +56,49 @@ public final class Subscriptions {
     return channels.size() + patterns.size();
   }
 
-  /** Returns the channels, or the patterns. */
+  /** Returns the pattern subscriptions or the channel subscriptions, by name. */
   Map<Bytes, Subscription> named(boolean arePatterns) {
     return arePatterns ? patterns : channels;
   }
 
-  /** Returns what is watched of a keyspace. */
+  /** Returns the active watches on a keyspace. */
   List<KeyspaceWatch> watches(String keyspace) {
     return watches.getOrDefault(keyspace, List.of());
   }
 
-  /** Returns whether there is room for others; it is taken until {@link #settle}. */
-  boolean hasRoom(List<Subscription> more) {
-    return connection.holdSubscribed(heldBytes + bytes(more));
+  /** Reserves memory until {@link #updateReservation}; returns false if it is not available. */
+  boolean tryReserve(List<Subscription> more) {
+    return connection.reserveSubscriptions(heldBytes + bytes(more));
   }
 
-  /** Holds as much as what is listened to takes. */
-  void settle() {
+  /** Sets the memory reservation to the size of the current subscriptions. */
+  void updateReservation() {
     heldBytes = bytes(List.copyOf(channels.values())) + bytes(List.copyOf(patterns.values()));
-    connection.holdSubscribed(heldBytes);
+    connection.reserveSubscriptions(heldBytes);
   }
 
   private static long bytes(List<Subscription> some) {
     return some.stream().mapToLong(each -> each.name().length() + OVERHEAD_BYTES).sum();
   }
 
-  /** Has subscriptions hear what a watch tells, which may be there already. */
+  /** Attaches subscriptions to a watch, and registers the watch if it is new. */
   void listen(KeyspaceWatch watch, List<Subscription> listeners) {
-    List<KeyspaceWatch> its = watches.computeIfAbsent(watch.keyspace(), made -> new ArrayList<>());
-    if (!its.contains(watch)) {
-      its.add(watch);
+    List<KeyspaceWatch> keyspaceWatches =
+        watches.computeIfAbsent(watch.keyspace(), unused -> new ArrayList<>());
+    if (!keyspaceWatches.contains(watch)) {
+      keyspaceWatches.add(watch);
     }
     watch.listeners().addAll(listeners);
   }
 
-  /** Ends a subscription, if there is one of that name, and the watches that were for it alone. */
+  /** Removes a subscription if it exists, and cancels the watches that only it used. */
   void remove(Bytes name, boolean isPattern) {
     Subscription removed = named(isPattern).remove(name);
     if (removed == null) {
       return;
     }
-    for (List<KeyspaceWatch> its : watches.values()) {
-      its.removeIf(watch -> watch.listeners().remove(removed) && hasEnded(watch));
+    for (List<KeyspaceWatch> keyspaceWatches : watches.values()) {
+      keyspaceWatches.removeIf(watch -> watch.listeners().remove(removed) && hasEnded(watch));
     }
     watches.values().removeIf(List::isEmpty);
   }
@@ -113,7 +114,7 @@ public final class Subscriptions {
     if (names.isEmpty() && all.isEmpty()) {
       confirm(word, null, session, out);
     }
-    settle();
+    updateReservation();
   }
 
   /** Writes the confirmation of a subscribe or unsubscribe, with the current subscription count. */
@@ -129,26 +130,26 @@ public final class Subscriptions {
       return false;
     }
     watch.end();
-    news.remove(watch);
+    readyWatches.remove(watch);
     return true;
   }
 
-  /** Ends them all. */
+  /** Removes all subscriptions. */
   public void end() {
-    watches.values().forEach(its -> its.forEach(KeyspaceWatch::end));
+    watches.values().forEach(keyspaceWatches -> keyspaceWatches.forEach(KeyspaceWatch::end));
     watches.clear();
-    news.clear();
+    readyWatches.clear();
     channels.clear();
     patterns.clear();
-    settle();
+    updateReservation();
   }
 
-  /** Has the node tell what a request asks for. */
+  /** Starts streaming the changes for a watch request. */
   void stream(Request.Watch request, KeyspaceWatch watch, WatchStream.Teller teller) {
     WatchStream.start(connection.handler(), watch, request, platform, teller);
   }
 
-  /** Runs a task on the event loop of the connection, which then tells what there is to tell. */
+  /** Runs a task on the connection's event loop, then writes any pending notifications. */
   void execute(Runnable task) {
     try {
       channel
@@ -156,10 +157,10 @@ public final class Subscriptions {
           .execute(
               () -> {
                 task.run();
-                channel.pipeline().fireUserEventTriggered(NewsEvent.INSTANCE);
+                channel.pipeline().fireUserEventTriggered(PushEvent.INSTANCE);
               });
     } catch (RejectedExecutionException e) {
-      // The event loop has ended, and with it this connection: nobody listens any more.
+      // The event loop has shut down, so the connection is already closed.
     }
   }
 
@@ -167,36 +168,39 @@ public final class Subscriptions {
     return !channel.isActive();
   }
 
-  /** Is told by a watch that it has something to tell. */
-  void hasNews(KeyspaceWatch watch) {
-    if (!news.contains(watch)) {
-      news.add(watch);
+  /** Records that a watch has pending notifications. */
+  void hasPush(KeyspaceWatch watch) {
+    if (!readyWatches.contains(watch)) {
+      readyWatches.add(watch);
     }
   }
 
-  public boolean hasNews() {
-    return !news.isEmpty();
+  public boolean hasPush() {
+    return !readyWatches.isEmpty();
   }
 
-  /** Tells of the next change. */
-  public void tellNews(Subscriber session, ByteBuf out) {
-    KeyspaceWatch watch = news.element();
-    KeyspaceWatch.Told told = watch.next();
+  /** Writes the messages for the next pending change. */
+  public void writePush(Subscriber session, ByteBuf out) {
+    KeyspaceWatch watch = readyWatches.element();
+    KeyspaceWatch.Notification notification = watch.next();
     String database = session.databaseName(watch.keyspace());
-    watch.listeners().forEach(listener -> listener.tell(told, database, session, out));
-    if (watch.goOn()) {
-      news.remove();
+    watch.listeners().forEach(listener -> listener.publish(notification, database, session, out));
+    if (watch.resumeIfDrained()) {
+      readyWatches.remove();
     }
   }
 
-  /** Ends the connection, as it would wait for news that do not come: it is to say so itself. */
+  /**
+   * Sends an error and closes the connection after a watch has failed. Otherwise the client would
+   * wait for notifications that never come.
+   */
   void fail(KeyspaceWatch watch, KvException failure) {
     if (watch.isCancelled()) {
       return;
     }
-    channel.pipeline().fireUserEventTriggered(AbandonEvent.INSTANCE);
-    ByteBuf lastWords = channel.alloc().buffer();
-    RespWriter.error(lastWords, RespErrors.of(Response.Failed.of(failure)));
-    connection.close(lastWords);
+    channel.pipeline().fireUserEventTriggered(ForceCloseEvent.INSTANCE);
+    ByteBuf finalMessage = channel.alloc().buffer();
+    RespWriter.error(finalMessage, RespErrors.of(Response.Failed.of(failure)));
+    connection.close(finalMessage);
   }
 }

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several edits of one entry made one: numbers that are added, or bytes that are appended. The
- * number that answers the last of them tells those of the others.
+ * Merges several increments, or several appends, to one key into a single edit. The result of each
+ * original edit can be derived from the result of the merged one.
  */
 final class MergedEdit {
   private MergedEdit() {}
 
-  /** Returns one edit for all, or null if they cannot be one. */
+  /** Returns the merged edit, or null if the edits cannot be merged. */
   static @Nullable Edit of(List<? extends @Nullable Edit> edits) {
     if (edits.stream().allMatch(Edit.Increment.class::isInstance)) {
       return sum(edits);
@@ -29,11 +29,14 @@ final class MergedEdit {
     return new Edit.Append(Bytes.copyOf(all.toByteArray()));
   }
 
-  /** Only what goes one way: else one of them might be too much and the sum not. */
+  /**
+   * Sums increments of the same sign. With mixed signs, an intermediate value could overflow even
+   * though the total does not.
+   */
   private static @Nullable Edit sum(List<? extends @Nullable Edit> edits) {
     long sum = 0;
     for (Edit edit : edits) {
-      long delta = share(edit);
+      long delta = contribution(edit);
       long next = sum + delta;
       if ((sum < 0 && delta > 0)
           || (sum > 0 && (delta < 0 || next < 0))
@@ -45,8 +48,8 @@ final class MergedEdit {
     return new Edit.Increment(sum);
   }
 
-  /** Returns by how much the number that answers an edit is more than that of the one before. */
-  static long share(@Nullable Edit edit) {
+  /** Returns how much an edit adds to the numeric result: its delta or its suffix length. */
+  static long contribution(@Nullable Edit edit) {
     return edit instanceof Edit.Increment increment
         ? increment.delta()
         : edit instanceof Edit.Append append ? append.suffix().length() : 0;

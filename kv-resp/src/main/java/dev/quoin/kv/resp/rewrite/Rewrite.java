@@ -15,8 +15,8 @@ import dev.quoin.kv.spi.transport.Responder;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** The atomic change of a value by what it was, carried out by {@link Rewrites}. */
-public final class Rewrite implements Step.Ask {
+/** An atomic read-modify-write of one value, executed by {@link Rewrites}. */
+public final class Rewrite implements Step.Call {
   private final Rewrites rewrites;
   private final String keyspace;
   private final Bytes key;
@@ -29,10 +29,11 @@ public final class Rewrite implements Step.Ask {
   }
 
   /**
-   * Makes a change that the node can make itself.
+   * Creates a rewrite that the node may be able to apply natively.
    *
-   * @param edit how it does; the reply is the number that answers that
-   * @param change the same, for nodes that cannot, and to tell in the words of Redis why it fails
+   * @param edit the native operation, whose numeric result becomes the reply
+   * @param change the equivalent function, used if the node does not support the edit or to produce
+   *     Redis's error if the edit fails
    */
   public Rewrite(
       Rewrites rewrites, String keyspace, Bytes key, @Nullable Edit edit, Change change) {
@@ -43,49 +44,49 @@ public final class Rewrite implements Step.Ask {
     this.change = change;
   }
 
-  /** What becomes of a value, or of none. */
+  /** Computes the outcome of a rewrite from the current value, or null for an absent key. */
   @FunctionalInterface
   public interface Change {
     Decision of(@Nullable Bytes found);
   }
 
   /**
-   * What becomes of a value that was found.
+   * The outcome of a {@link Change}.
    *
-   * @param value the value to write, or null to leave it as it is
-   * @param expiry when the value that is written expires
-   * @param reply the reply, once that is done
+   * @param value the value to write, or null to write nothing
+   * @param expiry the expiry of the new value
+   * @param reply the reply to send after the write
    */
   public record Decision(@Nullable Bytes value, Expiry expiry, Step.Reply reply) {
     public static Decision leave(Step.Reply reply) {
       return new Decision(null, Expiry.KEPT, reply);
     }
 
-    /** The entry is the same with another value, and expires when it did. */
+    /** Returns a decision to write a new value and keep the expiry. */
     public static Decision write(Bytes value, Step.Reply reply) {
       return new Decision(value, Expiry.KEPT, reply);
     }
 
-    /** The entry is another one. */
+    /** Returns a decision to replace both the value and the expiry. */
     public static Decision replace(Bytes value, Expiry expiry, Step.Reply reply) {
       return new Decision(value, expiry, reply);
     }
   }
 
-  /** Returns what becomes of what was found. Another decision may follow. */
+  /** Applies the change to the current value. Called again if the write conflicts. */
   Decision decide(@Nullable Bytes found) {
     Decision decision = change.of(found);
     reply = decision.reply();
     return decision;
   }
 
-  /** Returns how the node makes the change itself, or null if it cannot. */
+  /** Returns the native edit, or null if the change has none. */
   public @Nullable Edit edit() {
     return edit;
   }
 
-  /** Is told that the node has made it. */
-  void made(long number) {
+  /** Records the result of the native edit as the reply. */
+  void applied(long number) {
     reply = out -> RespWriter.integer(out, number);
   }
 
@@ -94,26 +95,26 @@ public final class Rewrite implements Step.Ask {
     return new Request.Get(keyspace, key, ReadOptions.DEFAULT);
   }
 
-  /** It travels with those of other connections, not with other commands of its own. */
+  /** A rewrite is combined with other rewrites of its key instead of joining a command batch. */
   @Override
-  public boolean isForNode() {
+  public boolean isDirect() {
     return false;
   }
 
   @Override
-  public Step.@Nullable Ask with(Step next) {
+  public Step.@Nullable Call combine(Step next) {
     return next instanceof Rewrite rewrite ? new RewriteGroup(this, rewrite) : null;
   }
 
   @Override
-  public void handOn(RequestHandler node, RequestContext context, Responder responder) {
+  public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
     rewrites.submit(
-        new Rewrites.Place(node, responder.identity(), keyspace, key),
+        new Rewrites.Target(node, responder.identity(), keyspace, key),
         new RewriteRound.Member(this, context, responder));
   }
 
   @Override
-  public @Nullable Step answered(Response response, ByteBuf out) {
+  public @Nullable Step onResponse(Response response, ByteBuf out) {
     Step.Reply decided = reply;
     if (response instanceof Response.Done && decided != null) {
       decided.writeTo(out);

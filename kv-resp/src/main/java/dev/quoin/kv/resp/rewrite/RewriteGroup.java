@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link Rewrite}s that follow each other in a pipeline, under way at once. Those of one key are
- * carried out in their order, as they join its round in their order.
+ * Consecutive pipelined {@link Rewrite}s that run concurrently. Rewrites of the same key keep their
+ * order, because they join that key's round in order.
  */
-final class RewriteGroup implements Step.Ask {
-  /** Each may bring the value that was there before, and all of them are in memory together. */
+final class RewriteGroup implements Step.Call {
+  /** The maximum group size, which bounds memory use: each reply may contain a previous value. */
   private static final int MAX = 16;
 
   private final List<Rewrite> parts = new ArrayList<>();
@@ -31,7 +31,7 @@ final class RewriteGroup implements Step.Ask {
   }
 
   @Override
-  public Step.@Nullable Ask with(Step next) {
+  public Step.@Nullable Call combine(Step next) {
     return parts.size() < MAX && next instanceof Rewrite rewrite && parts.add(rewrite)
         ? this
         : null;
@@ -43,29 +43,29 @@ final class RewriteGroup implements Step.Ask {
   }
 
   @Override
-  public boolean isForNode() {
+  public boolean isDirect() {
     return false;
   }
 
   @Override
-  public void handOn(RequestHandler node, RequestContext context, Responder responder) {
+  public void dispatch(RequestHandler node, RequestContext context, Responder responder) {
     AtomicInteger left = new AtomicInteger(parts.size());
     parts.forEach(part -> responses.add(null));
     for (int i = 0; i < parts.size(); i++) {
-      parts.get(i).handOn(node, context, new Part(i, left, responder));
+      parts.get(i).dispatch(node, context, new Part(i, left, responder));
     }
   }
 
   @Override
-  public @Nullable Step answered(Response response, ByteBuf out) {
+  public @Nullable Step onResponse(Response response, ByteBuf out) {
     for (int i = 0; i < parts.size(); i++) {
-      Response its = response instanceof Response.Done ? responses.get(i) : response;
-      parts.get(i).answered(its == null ? response : its, out);
+      Response result = response instanceof Response.Done ? responses.get(i) : response;
+      parts.get(i).onResponse(result == null ? response : result, out);
     }
     return null;
   }
 
-  /** The way back of one of them; the last one to be answered answers for all. */
+  /** The responder for one rewrite. The last one to complete completes the group. */
   private final class Part implements Responder {
     private final int index;
     private final AtomicInteger left;
@@ -97,7 +97,7 @@ final class RewriteGroup implements Step.Ask {
 
     @Override
     public void onReady(Runnable task) {
-      // It is ready for its one answer from the beginning.
+      // Always ready, so there is no transition to report.
     }
 
     @Override

@@ -22,46 +22,46 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rewrites of one entry, for as long as there are any. The entry is read; each who waits
- * decides on what the one before him has made of it; the last value is written if the entry is
- * still the one that was read. If it is not, all of them decide again. What was written need not be
- * read for those who came meanwhile. Nothing is read where all want what the node can do itself:
- * that is one request for all.
+ * Executes the pending rewrites of one key until none are left. The round reads the entry, applies
+ * each rewrite to the result of the previous one, and writes the final value if the entry's version
+ * is unchanged. On a conflict it reads and applies them all again. Rewrites that arrive in the
+ * meantime start from the value just written, without another read. If all rewrites merge into one
+ * native edit, the round sends only that edit.
  *
- * <p>One request is under way at a time, and whoever answers it goes on with the round. So only
- * {@link #join} and {@link #isAwaited} are for any thread.
+ * <p>One request is in flight at a time, and the thread that delivers its response continues the
+ * round. Only {@link #join} and {@link #hasWaiting} may be called concurrently.
  */
 final class RewriteRound {
-  /** Somebody who waits. */
+  /** A pending rewrite with its deadline and responder. */
   record Member(Rewrite rewrite, RequestContext context, Responder responder) {}
 
-  /** After these each is to decide for himself: not all of them need to fail. */
-  private static final Set<ErrorCode> NOT_EDITED =
+  /** Errors after which merged rewrites are evaluated one by one, as some may still succeed. */
+  private static final Set<ErrorCode> FALLBACK_ERRORS =
       EnumSet.of(ErrorCode.UNSUPPORTED, ErrorCode.CONDITION_FAILED, ErrorCode.TOO_LARGE);
 
   private final Rewrites rewrites;
-  private final Rewrites.Place place;
+  private final Rewrites.Target target;
   private final Queue<Member> waiting = new ConcurrentLinkedQueue<>();
 
-  /** Those for whom the request that is under way was made. */
+  /** The members that the in-flight request serves. */
   private List<Member> members = new ArrayList<>();
 
-  /** That request if it writes, or null if it reads. */
+  /** The in-flight request if it is a put, and otherwise null. */
   private Request.@Nullable Put written;
 
-  /** Whether that request has the node make the change itself. */
+  /** Whether the in-flight request is a native edit. */
   private boolean edits;
 
-  RewriteRound(Rewrites rewrites, Rewrites.Place place) {
+  RewriteRound(Rewrites rewrites, Rewrites.Target target) {
     this.rewrites = rewrites;
-    this.place = place;
+    this.target = target;
   }
 
-  Rewrites.Place place() {
-    return place;
+  Rewrites.Target target() {
+    return target;
   }
 
-  /** Returns from where the first of those comes for whom the request under way was made. */
+  /** Returns the client address of the first member that the in-flight request serves. */
   String client() {
     return members.get(0).responder().client();
   }
@@ -70,35 +70,35 @@ final class RewriteRound {
     waiting.add(member);
   }
 
-  boolean isAwaited() {
+  boolean hasWaiting() {
     return !waiting.isEmpty();
   }
 
   void begin() {
-    goOn(begun());
+    run(firstRequest());
   }
 
-  /** Is told an answer that came later than {@link #goOn} could wait for. */
-  void answered(Response response) {
-    goOn(next(response));
+  /** Continues the round with an asynchronous response. */
+  void onResponse(Response response) {
+    run(next(response));
   }
 
-  /** Asks, and again for as long as each answer is there at once. */
-  private void goOn(@Nullable Request first) {
+  /** Sends requests for as long as the responses are synchronous. */
+  private void run(@Nullable Request first) {
     Request request = first;
     while (request != null) {
-      RewriteAnswer answer = new RewriteAnswer(this);
+      RoundResponder answer = new RoundResponder(this);
       try {
-        place.node().handle(latest(), request, answer);
+        target.node().handle(latest(), request, answer);
       } catch (RuntimeException e) {
         new Arrival(latest(), request, answer).fail(e);
       }
-      Response response = answer.ifThere();
+      Response response = answer.pollResponse();
       request = response == null ? null : next(response);
     }
   }
 
-  /** Returns the context of the member who has most of his time left. */
+  /** Returns the member context with the latest deadline. */
   private RequestContext latest() {
     RequestContext latest = members.get(0).context();
     for (Member member : members) {
@@ -109,7 +109,7 @@ final class RewriteRound {
     return latest;
   }
 
-  /** Returns what is to be asked after an answer, or null if nobody waits any more. */
+  /** Handles a response and returns the next request, or null if the round is over. */
   private @Nullable Request next(Response response) {
     if (edits) {
       edits = false;
@@ -123,29 +123,29 @@ final class RewriteRound {
       return read();
     } else if (put != null && response instanceof Response.Written now) {
       release(members.size(), Response.Done.INSTANCE);
-      return rewrites.isOver(this)
+      return rewrites.tryFinish(this)
           ? null
-          : decide(new Entry(place.key(), put.value(), now.version()));
+          : decide(new Entry(target.key(), put.value(), now.version()));
     } else if (put != null
         && put.options().expiry() instanceof Expiry.Kept
         && response instanceof Response.Failed failed
         && failed.code() == ErrorCode.UNSUPPORTED) {
-      // Where not all nodes know of expiry there is none to keep.
+      // A cluster that does not support expiry yet has no expiry to keep.
       return write(put.value(), put.options().expires(Expiry.NEVER));
     }
     release(members.size(), response);
-    return rewrites.isOver(this) ? null : begun();
+    return rewrites.tryFinish(this) ? null : firstRequest();
   }
 
-  /** Returns the request that a round begins with. */
-  private Request begun() {
+  /** Returns the first request for the waiting members: a merged edit or else a read. */
+  private Request firstRequest() {
     admit();
     Edit edit = MergedEdit.of(members.stream().map(member -> member.rewrite().edit()).toList());
     if (edit == null) {
       return read();
     }
     edits = true;
-    return new Request.Update(place.keyspace(), place.key(), edit);
+    return new Request.Update(target.keyspace(), target.key(), edit);
   }
 
   private @Nullable Request edited(Response response) {
@@ -153,21 +153,22 @@ final class RewriteRound {
       long number = updated.number();
       for (int i = members.size() - 1; i >= 0; i--) {
         Rewrite rewrite = members.get(i).rewrite();
-        rewrite.made(number);
-        number -= MergedEdit.share(rewrite.edit());
+        rewrite.applied(number);
+        number -= MergedEdit.contribution(rewrite.edit());
       }
       release(members.size(), Response.Done.INSTANCE);
-    } else if (response instanceof Response.Failed failed && NOT_EDITED.contains(failed.code())) {
+    } else if (response instanceof Response.Failed failed
+        && FALLBACK_ERRORS.contains(failed.code())) {
       return read();
     } else {
       release(members.size(), response);
     }
-    return rewrites.isOver(this) ? null : begun();
+    return rewrites.tryFinish(this) ? null : firstRequest();
   }
 
   private Request read() {
     admit();
-    return new Request.Get(place.keyspace(), place.key(), ReadOptions.DEFAULT);
+    return new Request.Get(target.keyspace(), target.key(), ReadOptions.DEFAULT);
   }
 
   private void admit() {
@@ -176,7 +177,7 @@ final class RewriteRound {
     }
   }
 
-  /** Tells the first of the members how it ended. */
+  /** Completes and removes the first {@code count} members. */
   private void release(int count, Response response) {
     List<Member> done = members.subList(0, count);
     members = new ArrayList<>(members.subList(count, members.size()));
@@ -185,7 +186,8 @@ final class RewriteRound {
 
   private @Nullable Request decide(@Nullable Entry found) {
     members.removeIf(RewriteRound::isLate);
-    // Who came after the entry was read may take part in a write, which shows that it still holds.
+    // Members that joined after the read may share a conditional write, which proves that the read
+    // was still current. Without a write they need a new read.
     int before = members.size();
     admit();
     Bytes value = null;
@@ -198,7 +200,7 @@ final class RewriteRound {
     }
     if (value == null) {
       release(before, Response.Done.INSTANCE);
-      return members.isEmpty() && rewrites.isOver(this) ? null : read();
+      return members.isEmpty() && rewrites.tryFinish(this) ? null : read();
     }
     if (found == null) {
       boolean stays = expiry instanceof Expiry.Kept;
@@ -208,7 +210,7 @@ final class RewriteRound {
   }
 
   private Request write(Bytes value, PutOptions options) {
-    Request.Put put = new Request.Put(place.keyspace(), place.key(), value, options);
+    Request.Put put = new Request.Put(target.keyspace(), target.key(), value, options);
     written = put;
     return put;
   }
@@ -221,7 +223,7 @@ final class RewriteRound {
           .fail(
               KvException.notApplied(
                   ErrorCode.DEADLINE_EXCEEDED,
-                  "the key was changed by others until the time of the command was up"));
+                  "the command timed out because other clients kept changing the key"));
     }
     return late;
   }

@@ -7,42 +7,41 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@link Rewrite}s of all connections of a listener. Those of one key that come while another
- * one is under way wait for it, and are then carried out together, as one {@link RewriteRound}: a
- * key that many count up is written once for all who wait, and nobody loses to somebody else here.
- * Thread-safe.
+ * Coordinates the {@link Rewrite}s of all connections. Rewrites of a key that arrive while another
+ * is in flight are executed together in a {@link RewriteRound}. A hot counter is thus written once
+ * for all waiting clients, and their writes do not conflict with each other. Thread-safe.
  */
 public final class Rewrites {
   /**
-   * Where an entry is.
+   * Identifies the rewrites that can share a round.
    *
-   * @param node the node that has it: the listeners of one transport may be those of several
-   * @param who whose rewrites they are: nobody writes with the rights of another one
+   * @param node the request handler; one transport may have listeners for several nodes
+   * @param identity the caller, so that no write runs with another user's permissions
    */
-  record Place(RequestHandler node, Identity who, String keyspace, Bytes key) {}
+  record Target(RequestHandler node, Identity identity, String keyspace, Bytes key) {}
 
-  private final Map<Place, RewriteRound> rounds = new ConcurrentHashMap<>();
+  private final Map<Target, RewriteRound> rounds = new ConcurrentHashMap<>();
 
-  /** Has a rewrite carried out; its responder is told when it has decided and that is written. */
-  void submit(Place place, RewriteRound.Member member) {
-    RewriteRound made = new RewriteRound(this, place);
+  /** Submits a rewrite. Its responder is called once the rewrite has been applied or has failed. */
+  void submit(Target target, RewriteRound.Member member) {
+    RewriteRound created = new RewriteRound(this, target);
     RewriteRound joined =
         rounds.compute(
-            place,
+            target,
             (key, running) -> {
-              RewriteRound round = running == null ? made : running;
+              RewriteRound round = running == null ? created : running;
               round.join(member);
               return round;
             });
-    if (joined == made) {
-      made.begin();
+    if (joined == created) {
+      created.begin();
     }
   }
 
-  /** Returns whether a round is over, as nobody has joined it since it last looked. */
-  boolean isOver(RewriteRound round) {
+  /** Ends the round and returns true, unless more members are waiting. */
+  boolean tryFinish(RewriteRound round) {
     return rounds.computeIfPresent(
-            round.place(), (place, running) -> running.isAwaited() ? running : null)
+            round.target(), (target, running) -> running.hasWaiting() ? running : null)
         == null;
   }
 }

@@ -22,19 +22,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command between MULTI and EXEC, as parts of a {@link Request.Transact}.
+ * A command queued between MULTI and EXEC, translated into parts of a {@link Request.Transact}.
  *
- * @param parts what it does
- * @param reply writes its reply, by the answers to its parts
+ * @param parts the requests that implement the command
+ * @param reply writes the command's reply from the responses to those requests
  */
 public record QueuedCommand(List<Request> parts, Reply reply) {
-  /** Writes a reply. */
+  /** Writes the reply of a queued command. */
   @FunctionalInterface
   public interface Reply {
-    void write(List<Response> answers, ByteBuf out);
+    void write(List<Response> responses, ByteBuf out);
   }
 
-  private static final Set<String> POSSIBLE =
+  private static final Set<String> SUPPORTED =
       Set.of(
           "GET",
           "STRLEN",
@@ -65,21 +65,21 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
           "GETDEL",
           "GETSET");
 
-  /** A transaction tells no versions, and no reply has one. */
+  /** A stand-in response for a put. Transactions return no versions, and RESP replies need none. */
   private static final Response WRITTEN = new Response.Written(new Version(0, 0));
 
-  public static boolean isPossible(String command) {
-    return POSSIBLE.contains(command);
+  public static boolean isSupported(String command) {
+    return SUPPORTED.contains(command);
   }
 
   /**
-   * Returns a command as it is queued, or null if that is not possible with what it asks for.
+   * Translates a command, or returns null if its options are not supported in a transaction.
    *
-   * @param alone what a command that is possible begins with outside of a transaction
+   * @param standalone the first step that the command would take outside a transaction
    */
   public static @Nullable QueuedCommand of(
       String command,
-      Step.Ask alone,
+      Step.Call standalone,
       RespArguments arguments,
       String keyspace,
       RespVersion session) {
@@ -87,33 +87,33 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
       case "MGET" ->
           new QueuedCommand(
               each(arguments, key -> get(keyspace, key)),
-              (answers, out) -> {
-                RespWriter.array(out, answers.size());
-                answers.forEach(answer -> RespWriter.bulkOrNull(out, session, value(answer)));
+              (responses, out) -> {
+                RespWriter.array(out, responses.size());
+                responses.forEach(response -> RespWriter.bulkOrNull(out, session, value(response)));
               });
       case "EXISTS", "TOUCH" ->
           new QueuedCommand(
               each(arguments, key -> get(keyspace, key)),
-              (answers, out) ->
+              (responses, out) ->
                   RespWriter.integer(
-                      out, answers.stream().filter(answer -> value(answer) != null).count()));
+                      out, responses.stream().filter(response -> value(response) != null).count()));
       case "DEL", "UNLINK" ->
           new QueuedCommand(
               each(arguments, key -> delete(keyspace, key)),
-              (answers, out) ->
+              (responses, out) ->
                   RespWriter.integer(
-                      out, answers.stream().filter(QueuedCommand::isRemoved).count()));
+                      out, responses.stream().filter(QueuedCommand::isRemoved).count()));
       case "MSET" -> {
         List<Request> puts = new ArrayList<>();
         for (int i = 1; i < arguments.count(); i += 2) {
           puts.add(put(keyspace, arguments.bytes(i), arguments.bytes(i + 1)));
         }
-        yield new QueuedCommand(puts, (answers, out) -> RespWriter.ok(out));
+        yield new QueuedCommand(puts, (responses, out) -> RespWriter.ok(out));
       }
       case "GETDEL" -> afterGet(keyspace, delete(keyspace, arguments.bytes(1)), session);
       case "GETSET" ->
           afterGet(keyspace, put(keyspace, arguments.bytes(1), arguments.bytes(2)), session);
-      default -> single(alone);
+      default -> single(standalone);
     };
   }
 
@@ -133,51 +133,51 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
     return new Request.Delete(keyspace, key, DeleteOptions.ALWAYS);
   }
 
-  private static @Nullable Bytes value(Response answer) {
-    return answer instanceof Response.Found found && found.entry() != null
+  private static @Nullable Bytes value(Response response) {
+    return response instanceof Response.Found found && found.entry() != null
         ? found.entry().value()
         : null;
   }
 
-  private static boolean isRemoved(Response answer) {
-    return answer instanceof Response.Counted counted && counted.count() > 0;
+  private static boolean isRemoved(Response response) {
+    return response instanceof Response.Counted counted && counted.count() > 0;
   }
 
-  /** Returns a write whose reply is the value that was there. */
+  /** Returns a command that performs a write and replies with the previous value. */
   private static QueuedCommand afterGet(String keyspace, Request write, RespVersion session) {
     return new QueuedCommand(
         List.of(get(keyspace, key(write)), write),
-        (answers, out) -> RespWriter.bulkOrNull(out, session, value(answers.get(0))));
+        (responses, out) -> RespWriter.bulkOrNull(out, session, value(responses.get(0))));
   }
 
   private static Bytes key(Request of) {
     Bytes key = of.key();
     if (key == null) {
-      throw new IllegalArgumentException("a request without a key: " + of);
+      throw new IllegalArgumentException("request has no key: " + of);
     }
     return key;
   }
 
-  /** Returns what is done by one request, and replies by its answer. */
-  private static @Nullable QueuedCommand single(Step.Ask alone) {
-    Request request = alone.request();
-    if (alone instanceof Rewrite rewrite) {
+  /** Translates a single-key command, or returns null if it is not supported in a transaction. */
+  private static @Nullable QueuedCommand single(Step.Call standalone) {
+    Request request = standalone.request();
+    if (standalone instanceof Rewrite rewrite) {
       Edit edit = rewrite.edit();
       return edit == null
           ? null
           : new QueuedCommand(
               List.of(new Request.Update(String.valueOf(request.keyspace()), key(request), edit)),
-              (answers, out) ->
-                  RespWriter.integer(out, ((Response.Updated) answers.get(0)).number()));
+              (responses, out) ->
+                  RespWriter.integer(out, ((Response.Updated) responses.get(0)).number()));
     }
     RequestType type = RequestType.of(request);
     if (type == RequestType.UPDATE) {
       Request.Update update = (Request.Update) request;
-      // Whether there was an entry that can expire shows in the entry alone.
+      // The reply depends on whether the key exists, so read it first.
       return update.edit() instanceof Edit.Expire expire && expire.when() == Edit.When.ALWAYS
           ? new QueuedCommand(
               List.of(get(update.keyspace(), update.key()), update),
-              (answers, out) -> RespWriter.integer(out, value(answers.get(0)) == null ? 0 : 1))
+              (responses, out) -> RespWriter.integer(out, value(responses.get(0)) == null ? 0 : 1))
           : null;
     }
     PutOptions options =
@@ -187,8 +187,8 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
         ? null
         : new QueuedCommand(
             List.of(request),
-            (answers, out) ->
-                alone.answered(
-                    answers.get(0) instanceof Response.Done ? WRITTEN : answers.get(0), out));
+            (responses, out) ->
+                standalone.onResponse(
+                    responses.get(0) instanceof Response.Done ? WRITTEN : responses.get(0), out));
   }
 }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection watches, and what it has queued since MULTI. For its event loop only. */
+/** The watched keys and queued commands of a connection. Used only on its event loop. */
 public final class RespTransaction {
-  /** About what a key takes that is watched, or a request that is queued, beside its bytes. */
+  /** The estimated memory overhead of a watched key or queued request. */
   private static final int OVERHEAD_BYTES = 128;
 
   private record Watched(String keyspace, Bytes key) {}
@@ -33,14 +33,14 @@ public final class RespTransaction {
     return begun;
   }
 
-  /** Returns whether it begins: false if it has begun before. */
+  /** Starts a transaction; returns false if one is already open. */
   public boolean begin() {
     boolean begins = !begun;
     begun = true;
     return begins;
   }
 
-  /** Says that a command was refused: if a transaction has begun, nothing of it will be done. */
+  /** Records that a command was rejected, so that EXEC aborts the open transaction, if any. */
   public void refuse() {
     if (begun) {
       refused = true;
@@ -52,7 +52,7 @@ public final class RespTransaction {
     return refused;
   }
 
-  /** Adds a command; false if there is no room for it. */
+  /** Queues a command; returns false if it would exceed the memory limit. */
   public boolean add(QueuedCommand command) {
     if (refused) {
       return true;
@@ -65,15 +65,15 @@ public final class RespTransaction {
     return hasRoom;
   }
 
-  /** Remembers how an entry is, unless that is known from before; false if there is no room. */
+  /** Records the version of a newly watched key; returns false if memory is exhausted. */
   public boolean watch(String keyspace, Bytes key, @Nullable Version version) {
-    Watched place = new Watched(keyspace, key);
-    if (watched.containsKey(place)) {
+    Watched watchedKey = new Watched(keyspace, key);
+    if (watched.containsKey(watchedKey)) {
       return true;
     }
     boolean hasRoom = hold(key.length() + OVERHEAD_BYTES);
     if (hasRoom) {
-      watched.put(place, new Check.Unchanged(keyspace, key, version));
+      watched.put(watchedKey, new Check.Unchanged(keyspace, key, version));
     }
     return hasRoom;
   }
@@ -81,12 +81,12 @@ public final class RespTransaction {
   private boolean hold(long more) {
     boolean hasRoom =
         heldBytes + more <= connection.options().maxFrameBytes()
-            && connection.holdQueued(heldBytes + more);
+            && connection.reserveQueued(heldBytes + more);
     heldBytes += hasRoom ? more : 0;
     return hasRoom;
   }
 
-  /** Says that a watched key could not be read: whether it changes is not known. */
+  /** Records that a key could not be watched, so that EXEC acts as if the key had changed. */
   public void lose() {
     lost = true;
   }
@@ -103,7 +103,7 @@ public final class RespTransaction {
     return List.copyOf(queued);
   }
 
-  /** Forgets everything. */
+  /** Discards the queued commands and watched keys. */
   public void end() {
     begun = false;
     refused = false;
@@ -111,6 +111,6 @@ public final class RespTransaction {
     queued.clear();
     watched.clear();
     heldBytes = 0;
-    connection.holdQueued(0);
+    connection.reserveQueued(0);
   }
 }

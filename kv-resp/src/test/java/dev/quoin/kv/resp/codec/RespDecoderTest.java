@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RespDecoderTest {
   private static final int LIMIT = 1 << 20;
 
-  private static List<List<String>> decode(ByteBuf in, RespDecoder decoder) throws ProtocolFault {
+  private static List<List<String>> decode(ByteBuf in, RespDecoder decoder)
+      throws RespProtocolException {
     List<List<String>> commands = new ArrayList<>();
     while (decoder.decode(in)) {
       List<String> words = new ArrayList<>();
@@ -41,12 +42,12 @@ final class RespDecoderTest {
     return Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1);
   }
 
-  private static List<List<String>> decode(String text) throws ProtocolFault {
+  private static List<List<String>> decode(String text) throws RespProtocolException {
     return decode(bytes(text), new RespDecoder(LIMIT));
   }
 
   @Test
-  void findsCommandsOfBothForms() throws ProtocolFault {
+  void findsCommandsOfBothForms() throws RespProtocolException {
     assertThat(
             decode(
                 "*2\r\n"
@@ -72,7 +73,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void aStreamMayBeCutAnywhere() throws ProtocolFault {
+  void aStreamMayBeCutAnywhere() throws RespProtocolException {
     String stream =
         command("SET", "k:\r\n1", "hello\0\n\r*2$3\r")
             + "INCR \"a b\" 'c'\r\n*1\r\n$4\r\nPING\r\n*0\r\nQUIT\r\n";
@@ -99,7 +100,7 @@ final class RespDecoderTest {
   }
 
   @Test
-  void inlineWordsMayBeQuoted() throws ProtocolFault {
+  void inlineWordsMayBeQuoted() throws RespProtocolException {
     assertThat(decode("set \"a \\x41\\n\\\"\\q\\x4\" 'b\\'\\n' c\"d\"\r\n"))
         .containsExactly(List.of("set", "a A\n\"qx4", "b'\\n", "cd"));
   }
@@ -124,7 +125,7 @@ final class RespDecoderTest {
         "set \"a\"b\r\n"
       })
   void whatIsNoRespIsAFault(String input) {
-    assertThatThrownBy(() -> decode(input)).isInstanceOf(ProtocolFault.class);
+    assertThatThrownBy(() -> decode(input)).isInstanceOf(RespProtocolException.class);
   }
 
   @Test
@@ -142,17 +143,19 @@ final class RespDecoderTest {
     RespDecoder decoder = new RespDecoder(100);
     ByteBuf in = bytes("*3\r\n$3\r\nSET\r\n$40\r\n" + "k".repeat(40) + "\r\n$60\r\n");
     assertThatThrownBy(() -> decode(in, decoder))
-        .hasMessage("too long a command (expected: at most 100 bytes)");
+        .hasMessage("command exceeds the limit of 100 bytes");
   }
 
   @Test
   void aLineThatDoesNotEndIsAFaultBeforeItIsLong() {
-    assertThatThrownBy(() -> decode("*" + "1".repeat(30))).isInstanceOf(ProtocolFault.class);
-    assertThatThrownBy(() -> decode("*1\r\n$" + "0".repeat(30))).isInstanceOf(ProtocolFault.class);
+    assertThatThrownBy(() -> decode("*" + "1".repeat(30)))
+        .isInstanceOf(RespProtocolException.class);
+    assertThatThrownBy(() -> decode("*1\r\n$" + "0".repeat(30)))
+        .isInstanceOf(RespProtocolException.class);
   }
 
   @Test
-  void manyArgumentsLeaveNoLargeTablesBehind() throws ProtocolFault {
+  void manyArgumentsLeaveNoLargeTablesBehind() throws RespProtocolException {
     RespDecoder decoder = new RespDecoder(LIMIT);
     ByteBuf in = bytes("*20000\r\n" + "$1\r\na\r\n".repeat(20_000) + "PING\r\n");
     List<List<String>> found = decode(in, decoder);

@@ -8,12 +8,12 @@ import dev.quoin.kv.spi.tls.Tls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How a {@link NettyTransport} is made. Immutable; {@link #defaults} is enough to begin with. */
+/** Immutable options for a {@link NettyTransport}. {@link #defaults} suits most applications. */
 public final class NettyOptions {
-  /** The longest frame that a client or a link takes unless told otherwise. */
+  /** The default maximum size of a frame that a client or a peer link accepts: 20 MiB. */
   public static final int DEFAULT_MAX_FRAME_BYTES = 20 << 20;
 
-  private static final int LEAST_FRAME_BYTES = 4 << 10;
+  private static final int MIN_FRAME_BYTES = 4 << 10;
   private static final NettyOptions DEFAULTS = builder().build();
 
   private final Platform platform;
@@ -46,7 +46,7 @@ public final class NettyOptions {
     this.tls = builder.tls;
   }
 
-  /** Returns the options unless told otherwise. */
+  /** Returns the default options. */
   public static NettyOptions defaults() {
     return DEFAULTS;
   }
@@ -56,75 +56,75 @@ public final class NettyOptions {
     return new Builder();
   }
 
-  /** Returns the world the transport lives in. */
+  /** Returns the platform that supplies the clock, scheduler and randomness. */
   public Platform platform() {
     return platform;
   }
 
-  /** Returns how many event loops there are, or {@code usual} if that was left open. */
-  int threadsOr(int usual) {
-    return threads == 0 ? usual : threads;
+  /** Returns the configured number of event loops, or {@code fallback} if none was set. */
+  int threadsOr(int fallback) {
+    return threads == 0 ? fallback : threads;
   }
 
-  /** Returns whether native epoll is used where there is one. */
+  /** Returns whether native epoll is used where it is available. */
   public boolean epoll() {
     return epoll;
   }
 
-  /** Returns the longest frame in bytes that a client takes. */
+  /** Returns the maximum size in bytes of a frame that a client or a peer link accepts. */
   public int maxFrameBytes() {
     return maxFrameBytes;
   }
 
-  /** Returns the cluster that a client means, or empty for whichever it is. */
+  /** Returns the cluster ID that a client expects, or an empty string to accept any cluster. */
   public String clusterId() {
     return clusterId;
   }
 
-  /** Returns after how long a silence the other side is asked whether it is there. */
+  /** Returns how long a connection may be idle before a keep-alive ping is sent. */
   public Duration keepAlive() {
     return keepAlive;
   }
 
-  /** Returns how long a link may take to connect. */
+  /** Returns the timeout for one connection attempt of a peer link. */
   public Duration connectTimeout() {
     return connectTimeout;
   }
 
-  /** Returns the longest pause between two attempts of a link to connect. */
+  /** Returns the upper bound of a peer link's reconnect backoff, before jitter. */
   public Duration longestPause() {
     return longestPause;
   }
 
-  /** Returns how many bytes may wait on a link. */
+  /** Returns the maximum number of bytes queued on a peer link. */
   public int maxQueuedBytes() {
     return maxQueuedBytes;
   }
 
-  /** Returns the keyspace of requests by a protocol of text that name none. */
+  /** Returns the keyspace for RESP and JSON-lines requests that do not specify one. */
   public String defaultKeyspace() {
     return defaultKeyspace;
   }
 
-  /** Returns how long a request by a protocol of text may take, as those say no deadline. */
+  /** Returns the timeout for RESP and JSON-lines requests, which carry no deadline. */
   public Duration textTimeout() {
     return textTimeout;
   }
 
   /**
-   * Returns how many bytes the connections of a listener may hold together of requests that are not
-   * whole and of answers that are not read, or 0 for a quarter of what the heap may take.
+   * Returns the memory limit in bytes for the incomplete requests and unsent responses of all
+   * connections of a listener, or 0 for a quarter of the maximum heap size.
    */
   public long heldBytes() {
     return heldBytes;
   }
 
-  /** Returns by which certificates a client or a link speaks TLS, or null for none. */
+  /** Returns the TLS configuration for clients and peer connections, or null for plaintext. */
   public @Nullable Tls tls() {
     return tls;
   }
 
-  /** Collects options. Not thread-safe. */
+  /** A builder of {@link NettyOptions}. Not thread-safe. */
   public static final class Builder {
     private Platform platform = Platform.system();
     private int threads;
@@ -142,76 +142,94 @@ public final class NettyOptions {
 
     private Builder() {}
 
-    /** Sets the world the transport lives in, by default the real one. */
-    public Builder platform(Platform world) {
-      platform = world;
+    /** Sets the source of time, scheduling and randomness; by default {@link Platform#system}. */
+    public Builder platform(Platform platform) {
+      this.platform = platform;
       return this;
     }
 
     /**
-     * Sets how many event loops there are: by default one per processor for a server, at most two
-     * for a client and for peers.
+     * Sets the number of event loops, at least 1. The default is one per processor for a server,
+     * and at most two for a client or a peer transport.
      */
     public Builder threads(int count) {
       threads = Math.toIntExact(SettingsReader.inRange("threads", count, 1, Long.MAX_VALUE));
       return this;
     }
 
-    /** Sets whether native epoll is used where there is one, as it is by default, or only NIO. */
+    /** Sets whether to use native epoll where it is available (the default) or always NIO. */
     public Builder epoll(boolean wanted) {
       epoll = wanted;
       return this;
     }
 
-    /** Sets the longest frame that a client takes, by default 20 MiB, at least 4 KiB. */
+    /**
+     * Sets the maximum size of a frame that a client or a peer link accepts. The default is 20 MiB
+     * and the minimum 4 KiB.
+     */
     public Builder maxFrameBytes(int bytes) {
       maxFrameBytes =
           Math.toIntExact(
-              SettingsReader.inRange("maxFrameBytes", bytes, LEAST_FRAME_BYTES, Long.MAX_VALUE));
+              SettingsReader.inRange("maxFrameBytes", bytes, MIN_FRAME_BYTES, Long.MAX_VALUE));
       return this;
     }
 
-    /** Sets the cluster that a client means; a node of another one refuses it. */
+    /**
+     * Sets the ID of the cluster that a client expects; nodes of other clusters reject the
+     * connection. By default any cluster is accepted.
+     */
     public Builder clusterId(String id) {
       clusterId = id;
       return this;
     }
 
-    /** Sets after how long a silence the other side is asked, by default 15 seconds. */
+    /**
+     * Sets how long a connection may be idle before a keep-alive ping is sent. The connection is
+     * closed if no data arrives within the same time after the ping. The default is 15 seconds.
+     */
     public Builder keepAlive(Duration pause) {
       SettingsReader.inRange("keepAlive in ms", pause.toMillis(), 1, Long.MAX_VALUE);
       keepAlive = pause;
       return this;
     }
 
-    /** Sets how long a link may take to connect, by default 2 seconds. */
+    /** Sets the timeout for one connection attempt of a peer link. The default is 2 seconds. */
     public Builder connectTimeout(Duration timeout) {
       SettingsReader.inRange("connectTimeout in ms", timeout.toMillis(), 1, Long.MAX_VALUE);
       connectTimeout = timeout;
       return this;
     }
 
-    /** Sets the longest pause between two attempts of a link to connect, by default 1 second. */
+    /**
+     * Sets the upper bound of a peer link's exponential reconnect backoff. Random jitter can add up
+     * to the same amount. The default is 1 second.
+     */
     public Builder longestPause(Duration pause) {
       SettingsReader.inRange("longestPause in ms", pause.toMillis(), 1, Long.MAX_VALUE);
       longestPause = pause;
       return this;
     }
 
-    /** Sets how many bytes may wait on a link before messages are dropped, by default 32 MiB. */
+    /**
+     * Sets how many bytes may be queued on a peer link before further messages are dropped. The
+     * default is 32 MiB.
+     */
     public Builder maxQueuedBytes(int bytes) {
       maxQueuedBytes =
           Math.toIntExact(SettingsReader.inRange("maxQueuedBytes", bytes, 1, Long.MAX_VALUE));
       return this;
     }
 
-    /** Sets the keyspace of requests by a protocol of text that name none. */
+    /**
+     * Sets the keyspace for RESP and JSON-lines requests that do not specify one. The default is
+     * {@link Kv#DEFAULT_KEYSPACE}.
+     */
     public Builder defaultKeyspace(String name) {
       defaultKeyspace = name;
       return this;
     }
 
-    /** Sets how long a request by a protocol of text may take, by default 10 seconds. */
+    /** Sets the timeout for RESP and JSON-lines requests. The default is 10 seconds. */
     public Builder textTimeout(Duration timeout) {
       SettingsReader.inRange("textTimeout in ms", timeout.toMillis(), 1, Long.MAX_VALUE);
       textTimeout = timeout;
@@ -219,9 +237,9 @@ public final class NettyOptions {
     }
 
     /**
-     * Sets how many bytes the connections of a listener may hold together of requests that are not
-     * whole and of answers that are not read: by default a quarter of what the heap may take, and
-     * always enough for two of the longest requests.
+     * Sets the memory limit in bytes for the incomplete requests and unsent responses of all
+     * connections of a listener. The default is a quarter of the maximum heap size. The effective
+     * limit is never less than twice the listener's maximum frame size.
      */
     public Builder heldBytes(long bytes) {
       heldBytes = SettingsReader.inRange("heldBytes", bytes, 1, Long.MAX_VALUE);
@@ -229,16 +247,16 @@ public final class NettyOptions {
     }
 
     /**
-     * Has a client, or all that nodes say to each other, speak TLS: to those whose certificate is
-     * of the authority and names the host that is connected to. A listener for clients goes by its
-     * {@link dev.quoin.kv.spi.transport.ListenOptions#tls}. Null is for none, as it is by default.
+     * Enables TLS for a client, or for all traffic between nodes. The remote certificate must be
+     * signed by a trusted CA and match the host name. A listener for clients uses {@link
+     * dev.quoin.kv.spi.transport.ListenOptions#tls} instead. The default, null, disables TLS.
      */
     public Builder tls(@Nullable Tls certificates) {
       tls = certificates;
       return this;
     }
 
-    /** Returns the options collected. */
+    /** Returns options with the current settings. */
     public NettyOptions build() {
       return new NettyOptions(this);
     }

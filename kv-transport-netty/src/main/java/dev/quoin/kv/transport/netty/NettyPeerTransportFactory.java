@@ -5,9 +5,9 @@ import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
 
-/** Makes {@link NettyTransport#peer} by name, with the default options. */
+/** Provides {@link NettyTransport#peer}, with default options, under the name {@code netty}. */
 public final class NettyPeerTransportFactory implements PeerTransportFactory {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory; called by {@link java.util.ServiceLoader}. */
   public NettyPeerTransportFactory() {}
 
   @Override

@@ -1,8 +1,8 @@
 package dev.quoin.kv.transport.netty;
 
 import dev.quoin.kv.netty.loop.EventLoops;
+import dev.quoin.kv.netty.server.ListenerContext;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.RequestHandler;
@@ -11,18 +11,18 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The answering end: a server of protocols under the name of the wire.
+ * The server transport for the native protocol, RESP and JSON lines.
  *
- * @param name the name of the wire
- * @param server what listens
- * @param loops makes the event loops of a listener
- * @param service says what its connections have in common
+ * @param name the name of the transport
+ * @param server binds the listeners
+ * @param loops creates the event loops of a listener
+ * @param service creates the state that the connections of a listener share
  */
 record NettyServerTransport(
     String name,
     NettyServer server,
     Supplier<EventLoops> loops,
-    BiFunction<ListenOptions, RequestHandler, Service> service)
+    BiFunction<ListenOptions, RequestHandler, ListenerContext> service)
     implements ServerTransport {
   @Override
   public boolean hasTls() {

@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Makes the answering end by settings: {@code threads}, {@code epoll} (true, false), {@code
- * default-keyspace}, {@code text-timeout-millis}, {@code held-bytes}; each means what the method of
- * that name of {@link NettyOptions.Builder} says.
+ * Creates the Netty server transport from settings: {@code threads}, {@code epoll} (true or false),
+ * {@code default-keyspace}, {@code text-timeout-millis} and {@code held-bytes}. See the
+ * corresponding methods of {@link NettyOptions.Builder}.
  */
 public final class NettyServerTransportFactory implements ServerTransportFactory {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory; called by {@link java.util.ServiceLoader}. */
   public NettyServerTransportFactory() {}
 
   @Override

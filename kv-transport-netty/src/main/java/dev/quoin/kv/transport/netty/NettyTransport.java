@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.netty;
 
 import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.transport.ClientTransport;
@@ -18,25 +18,26 @@ import dev.quoin.kv.transport.netty.peer.PeerSettings;
 import java.util.List;
 
 /**
- * The transport on Netty: TCP, with TLS or without. Clients and nodes speak the native binary
- * protocol to each other; a node's port understands the protocols of text as well.
+ * Factory methods for the Netty transport, which runs over TCP with optional TLS. Clients and nodes
+ * use the native binary protocol. A node's client port also accepts RESP and JSON lines.
  */
 public final class NettyTransport {
-  /** The name of the wire. */
+  /** The name of this transport in configuration. */
   public static final String NAME = "netty";
 
   private NettyTransport() {}
 
-  /** Returns a new calling end with the default options. */
+  /** Returns a new client transport with the default options. The caller must close it. */
   public static ClientTransport client() {
     return client(NettyOptions.defaults());
   }
 
-  /** Returns a new calling end, which owns its event loops. */
+  /** Returns a new client transport. The caller must close it to stop its event loops. */
   public static ClientTransport client(NettyOptions options) {
     return new NettyClient(
         NAME,
-        EventLoops.open("quoin-netty-client", options.threadsOr(few()), options.epoll()),
+        EventLoops.open(
+            "quoin-netty-client", options.threadsOr(defaultClientThreads()), options.epoll()),
         new ClientSettings(
             options.platform(),
             options.maxFrameBytes(),
@@ -45,12 +46,15 @@ public final class NettyTransport {
             options.tls()));
   }
 
-  /** Returns an answering end with the default options. */
+  /** Returns a server transport with the default options. */
   public static ServerTransport server() {
     return server(NettyOptions.defaults());
   }
 
-  /** Returns an answering end; each of its listeners owns its event loops. */
+  /**
+   * Returns a server transport. Each of its listeners has its own event loops, which stop when the
+   * listener is closed.
+   */
   public static ServerTransport server(NettyOptions options) {
     NettyServer server = new NettyServer(protocols(options));
     return new NettyServerTransport(
@@ -59,20 +63,20 @@ public final class NettyTransport {
         () ->
             EventLoops.open("quoin-netty-server", options.threadsOr(processors()), options.epoll()),
         (listen, handler) ->
-            new Service(
+            new ListenerContext(
                 handler,
                 listen,
                 options.platform().clock(),
                 options.defaultKeyspace(),
-                Memory.of(options.heldBytes(), listen.maxFrameBytes())));
+                MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes())));
   }
 
-  /** Returns a new transport between nodes with the default options. */
+  /** Returns a new node-to-node transport with the default options. The caller must close it. */
   public static PeerTransport peer() {
     return peer(NettyOptions.defaults());
   }
 
-  /** Returns a new transport between nodes, which owns its event loops. */
+  /** Returns a new node-to-node transport. The caller must close it to stop its event loops. */
   public static PeerTransport peer(NettyOptions options) {
     return new NettyPeers(
         name -> EventLoops.open(name, options.threadsOr(processors() > 2 ? 2 : 1), options.epoll()),
@@ -86,7 +90,7 @@ public final class NettyTransport {
             options.tls()));
   }
 
-  /** The protocols that share a port; the first that recognises a connection has it. */
+  /** Returns the protocols that share the client port, in the order in which they are detected. */
   private static List<WireProtocol> protocols(NettyOptions options) {
     return List.of(
         new NativeProtocol(),
@@ -98,7 +102,7 @@ public final class NettyTransport {
     return Runtime.getRuntime().availableProcessors();
   }
 
-  private static int few() {
+  private static int defaultClientThreads() {
     return Math.min(2, processors());
   }
 }

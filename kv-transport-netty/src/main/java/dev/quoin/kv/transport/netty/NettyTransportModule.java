@@ -9,15 +9,15 @@ import dev.quoin.kv.spi.transport.ServerTransport;
 import java.util.function.Supplier;
 
 /**
- * Binds a {@link ServerTransport}, a {@link ClientTransport} and a {@link PeerTransport} that are
- * those of {@link NettyTransport} with given options. There is one of each, made when it is first
- * asked for, in every {@link com.google.inject.Stage}. Whoever asks for one of the latter two
- * closes it.
+ * A Guice module that binds the {@link ServerTransport}, {@link ClientTransport} and {@link
+ * PeerTransport} of {@link NettyTransport}. Each is a singleton that is created on first use, in
+ * every {@link com.google.inject.Stage}. The application must close the client and peer transports
+ * that it obtains.
  */
 public final class NettyTransportModule extends AbstractModule {
   private final NettyOptions options;
 
-  /** Makes a module for transports with these options. */
+  /** Creates a module whose transports use the given options. */
   public NettyTransportModule(NettyOptions options) {
     this.options = options;
   }
@@ -29,7 +29,7 @@ public final class NettyTransportModule extends AbstractModule {
     bindOnce(PeerTransport.class, () -> NettyTransport.peer(options));
   }
 
-  /** A singleton of Guice would be made with an injector of Stage.PRODUCTION. */
+  /** Binds a lazy singleton. Guice's own singletons are created eagerly in Stage.PRODUCTION. */
   private <T> void bindOnce(Class<T> type, Supplier<T> maker) {
     Provider<T> provider = new Once<>(maker)::get;
     bind(type).toProvider(provider);

@@ -1,9 +1,10 @@
 /**
- * The transport on Netty: one port that speaks the native binary frames, JSON lines and RESP, and a
- * listener of its own for what nodes say to each other.
+ * The Netty transport. One client port serves the native binary protocol, JSON lines and RESP;
+ * traffic between nodes uses a separate listener.
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api} and on Netty, whose types stay inside this
- * module; never on an engine, on another transport or on the layers above.
+ * <p>Start at {@link dev.quoin.kv.transport.netty.NettyTransport}. May depend on kv-spi, kv-netty,
+ * kv-resp and Netty, but not on an engine, another transport or a higher layer. The public API
+ * exposes no Netty types.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty;

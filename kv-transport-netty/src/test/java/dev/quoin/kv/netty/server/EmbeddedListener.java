@@ -8,11 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A listener without sockets: its connections have the real pipeline on channels in memory. */
 public final class EmbeddedListener {
   private final NettyServer server;
-  private final Service service;
+  private final ListenerContext service;
   private final ByteBufAllocator allocator;
 
   /** Makes a listener for one protocol. */
-  public EmbeddedListener(WireProtocol protocol, Service service, ByteBufAllocator allocator) {
+  public EmbeddedListener(
+      WireProtocol protocol, ListenerContext service, ByteBufAllocator allocator) {
     this.server = new NettyServer(List.of(protocol));
     this.service = service;
     this.allocator = allocator;
@@ -23,7 +24,7 @@ public final class EmbeddedListener {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.config().setAllocator(allocator);
     ListenerLoop place = new ListenerLoop(channel.eventLoop(), service, new AtomicInteger());
-    server.take(channel, place, service);
+    server.accept(channel, place, service);
     return channel;
   }
 

@@ -69,7 +69,7 @@ final class ClusterCommandsTest {
   }
 
   private static List<String> slots(ShardMap map) {
-    return new Members(map)
+    return new SlotMap(map)
         .leaders().stream()
             .map(
                 leader ->
@@ -90,10 +90,10 @@ final class ClusterCommandsTest {
 
   @Test
   void whoeverLeadsNothingIsAReplica() {
-    Members members = new Members(map("n1"));
+    SlotMap members = new SlotMap(map("n1"));
     String id = members.leaders().get(0).id();
     assertThat(members.followers(members.leaders().get(0)))
-        .extracting(Members.Member::name)
+        .extracting(SlotMap.Member::name)
         .containsExactly("n2", "n3");
     assertThat(ask(map("n1"), "CLUSTER NODES").replaceAll("^[^|]*\\|", ""))
         .contains(id + " 127.0.0.1:7400@17400 master - 0 0 7 connected 0-16383\n")

@@ -105,7 +105,7 @@ final class RespCommandsTest {
   void keysThatWereRemovedBeforeAFailureAreToldOf() {
     assertThat(ask("SET a 1", "DEL a fail:UNAVAILABLE", "DEL a fail:UNAVAILABLE"))
         .isEqualTo(
-            "+OK|-ERR 1 keys were removed, then: as was asked for (in doubt)|"
+            "+OK|-ERR failed after deleting 1 keys: as was asked for (in doubt)|"
                 + "-CLUSTERDOWN as was asked for|");
   }
 
@@ -124,12 +124,12 @@ final class RespCommandsTest {
 
   @Test
   void aFailureInTheMiddleOfAReplyTakesThePlaceOfEachValue() {
-    String keys = "a ".repeat(ReadInParts.KEYS_AT_A_TIME);
+    String keys = "a ".repeat(ChunkedRead.CHUNK_KEYS);
     assertThat(ask("MGET fail:OVERLOADED a")).isEqualTo("-BUSY as was asked for|");
     assertThat(ask("MGET " + keys + "b fail:OVERLOADED", "PING"))
         .isEqualTo(
             "*34|"
-                + "$-1|".repeat(ReadInParts.KEYS_AT_A_TIME)
+                + "$-1|".repeat(ChunkedRead.CHUNK_KEYS)
                 + "-BUSY as was asked for|".repeat(2)
                 + "+PONG|");
     assertThat(ask("EXISTS a fail:DAMAGED", "DEL a fail:DAMAGED"))
@@ -195,11 +195,12 @@ final class RespCommandsTest {
 
   @Test
   void theNameOfAConnectionHasALimit() {
-    String longest = "n".repeat(ConnectionCommands.LONGEST_NAME_BYTES);
+    String longest = "n".repeat(ConnectionCommands.MAX_NAME_BYTES);
     assertThat(ask("CLIENT SETNAME " + longest, "CLIENT SETNAME n" + longest))
-        .isEqualTo("+OK|-ERR client name: 257 bytes (expected: <= 256)|");
+        .isEqualTo("+OK|-ERR client name is too long: 257 bytes (the limit is 256)|");
     assertThat(ask("HELLO 2 SETNAME n" + longest, "CLIENT GETNAME"))
-        .isEqualTo("-ERR client name: 257 bytes (expected: <= 256)|$256|" + longest + "|");
+        .isEqualTo(
+            "-ERR client name is too long: 257 bytes (the limit is 256)|$256|" + longest + "|");
   }
 
   @Test

@@ -71,7 +71,7 @@ final class RewriteTest {
       assertThat(client.ask(ADD_ONE + "PING\r\n"))
           .isEqualTo(
               """
-              -TIMEOUT the key was changed by others until the time of the command was up\r
+              -TIMEOUT the command timed out because other clients kept changing the key\r
               +PONG\r
               """);
     }

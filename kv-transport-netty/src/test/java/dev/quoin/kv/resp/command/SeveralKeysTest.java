@@ -132,7 +132,9 @@ final class SeveralKeysTest {
             })) {
       assertThat(client.ask("SET a 1\r\nRENAMENX a b\r\nEXISTS a b\r\n"))
           .isEqualTo(
-              "+OK\r\n-ERR the entry may have both names: too much to do (in doubt)\r\n:2\r\n");
+              "+OK\r\n"
+                  + "-ERR the value may now exist under both keys: too much to do (in doubt)\r\n"
+                  + ":2\r\n");
     }
   }
 

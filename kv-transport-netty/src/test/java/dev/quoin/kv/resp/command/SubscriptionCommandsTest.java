@@ -171,21 +171,21 @@ final class SubscriptionCommandsTest {
       })
   void whatNobodyEverHearsIsRefused(String command) {
     assertThat(ask(command + "|GET a|"))
-        .startsWith("-ERR nothing is ever told on the channel '")
+        .startsWith("-ERR unsupported channel '")
         .endsWith(
-            "(expected: __keyspace@0__: and a key, or __keyevent@0__: and one of set, del,"
-                + " expired)|$-1|");
+            "use __keyspace@0__: followed by a key, or __keyevent@0__: followed by one of set, del,"
+                + " expired|$-1|");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
       value = {
-        "PUBLISH a b; -ERR there are no channels but those of keyspace notifications,",
+        "PUBLISH a b; -ERR PUBLISH is not supported",
         "SUBSCRIBE __keyspace@-1__:a; -ERR DB index is out of range",
         "SUBSCRIBE __keyspace@a/b__:a; -ERR invalid DB index: ",
         "SUBSCRIBE; -ERR wrong number of arguments for 'subscribe' command",
-        "MULTI|SUBSCRIBE __keyspace@0__:a; +OK|-ERR subscribe is not possible like this in a"
+        "MULTI|SUBSCRIBE __keyspace@0__:a; +OK|-ERR this subscribe command is not supported in a"
             + " transaction",
         "CONFIG GET notify-keyspace-events; *2|$22|notify-keyspace-events|$5|g$xKE|",
         "CONFIG SET notify-keyspace-events KEA; +OK|",
@@ -199,7 +199,7 @@ final class SubscriptionCommandsTest {
   void thereAreLimits() {
     String channel = " __keyspace@0__:" + "k".repeat(100);
     assertThat(ask("SUBSCRIBE" + " __keyspace@0__:a".repeat(1_001) + "|"))
-        .isEqualTo("-ERR subscriptions: 1001 (expected: <= 1000)|");
+        .isEqualTo("-ERR too many subscriptions: 1001 (the limit is 1000)|");
     assertThat(ask("SUBSCRIBE" + channel.repeat(500) + "|")).startsWith("*3|$9|subscribe|");
   }
 

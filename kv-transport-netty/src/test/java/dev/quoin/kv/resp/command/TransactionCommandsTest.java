@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TransactionCommandsTest {
   private static final String ABORTED =
       "-EXECABORT Transaction discarded because of previous errors.|";
-  private static final int LONGEST = 64 << 10;
+  private static final int MAX_LENGTH = 64 << 10;
 
   private final MemoryHandler node = new MemoryHandler();
   private final Conversation client = talk();
 
   private Conversation talk() {
     return new Conversation(
-        new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node, LONGEST);
+        new RespProtocol(Platform.system(), TextConnection.REQUEST_TIMEOUT), node, MAX_LENGTH);
   }
 
   @AfterEach
@@ -102,9 +102,10 @@ final class TransactionCommandsTest {
   void whatCannotBeAPartIsRefusedAndNothingIsDone(String command) {
     assertThat(ask("MULTI|SET a 50|" + command + "|SET b 1|EXEC|"))
         .startsWith(
-            "+OK|+QUEUED|-ERR "
+            "+OK|+QUEUED|-ERR this "
                 + command.split(" ", 2)[0].toLowerCase(java.util.Locale.ROOT)
-                + " is not possible like this in a transaction (expected: get, set ")
+                + " command is not supported in a transaction; the supported commands are get, set"
+                + " ")
         .endsWith("|+QUEUED|" + ABORTED);
     assertThat(node.requests()).isEmpty();
     assertThat(ask("MULTI|SET a 1|EXEC|")).as("the next one").endsWith("*1|+OK|");
@@ -200,7 +201,7 @@ final class TransactionCommandsTest {
 
   @Test
   void nobodyQueuesMoreThanACommandMayHave() {
-    String value = "x".repeat(LONGEST / 2);
+    String value = "x".repeat(MAX_LENGTH / 2);
     assertThat(ask("MULTI|SET a " + value + "|")).isEqualTo("+OK|+QUEUED|");
     assertThat(ask("SET b " + value + "|")).startsWith("-BUSY ");
     assertThat(ask("EXEC|GET a|")).isEqualTo(ABORTED + "$-1|");

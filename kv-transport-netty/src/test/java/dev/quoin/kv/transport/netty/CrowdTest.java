@@ -113,13 +113,15 @@ final class CrowdTest {
   void everyCommandHasATimeLimitFromItsFirstByte() throws Exception {
     Listener listener = listen(10, Duration.ofMillis(200));
     assertThat(heard(peer(listener, "PING\r\n*2\r\n$3\r\nGET\r\n")))
-        .isEqualTo("+PONG\r\n-TIMEOUT no whole request within 200 ms\r\n");
+        .isEqualTo("+PONG\r\n-TIMEOUT no complete request was received within 200 ms\r\n");
     assertThat(heard(peer(listener, "{\"Get\":{\"key\":\"a\"}}\n{\"Get\"")))
         .isEqualTo(
-            "{\"Ok\":null}\n{\"Err\":\"DEADLINE_EXCEEDED: no whole request within 200 ms\"}\n");
+            "{\"Ok\":null}\n"
+                + "{\"Err\":\"DEADLINE_EXCEEDED: no complete request was received within 200"
+                + " ms\"}\n");
     RawPeer nativePeer = closing(RawPeer.welcomed(listener.endpoint()));
     nativePeer.send(new byte[] {0, 0, 0, 9, 1});
-    assertThat(heard(nativePeer)).contains("no whole request within 200 ms");
+    assertThat(heard(nativePeer)).contains("no complete request was received within 200 ms");
   }
 
   @Test
@@ -136,7 +138,8 @@ final class CrowdTest {
     Awaits.until("all others are refused", () -> 12 - count(refused, "+PONG\r\n") <= most);
     for (RawPeer peer : refused) {
       peer.halfClose();
-      assertThat(heard(peer)).containsPattern("^\\+PONG\r\n(-BUSY connections hold.*\r\n)?$");
+      assertThat(heard(peer))
+          .containsPattern("^\\+PONG\r\n(-BUSY incomplete requests and unread responses.*\r\n)?$");
     }
     Awaits.until("all are gone", () -> listener.connections() == 0);
     String whole = "SET a " + "v".repeat(60_000) + "\r\nQUIT\r\n";

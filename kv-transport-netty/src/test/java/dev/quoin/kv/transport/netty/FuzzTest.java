@@ -137,7 +137,7 @@ final class FuzzTest {
     try (RawPeer peer = RawPeer.welcomed(listener.endpoint())) {
       peer.send(new byte[] {0, 0, 0, 6, 99, 0, 0, 0, 0, 1});
       assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
-          .contains("malformed frame: kind 99 (expected: ");
+          .contains("malformed frame: unexpected kind 99 (expected: ");
     }
     assertUnharmed();
   }

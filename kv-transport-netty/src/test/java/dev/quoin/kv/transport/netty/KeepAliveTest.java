@@ -45,7 +45,7 @@ final class KeepAliveTest {
         Told told = Told.of(connection, new Request.Ping(), LONG);
         KvException failure = told.failure();
         assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-        assertThat(failure).hasMessageContaining("silent for more than 200 ms");
+        assertThat(failure).hasMessageContaining("no data received for more than 200 ms");
         assertThat(connection.isOpen()).isFalse();
       }
     }
@@ -87,7 +87,9 @@ final class KeepAliveTest {
             .failsWithin(LONG)
             .withThrowableThat()
             .withMessageContaining(
-                endpoint + " does not speak the native protocol, it says: '-ERR unknown command'");
+                endpoint
+                    + " does not use the native protocol; it responded with '-ERR unknown"
+                    + " command'");
       }
     }
   }

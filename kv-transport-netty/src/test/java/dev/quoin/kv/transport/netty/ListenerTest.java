@@ -86,7 +86,7 @@ final class ListenerTest {
     connect(client, listener);
     KvException why = refusal(client, listener.endpoint());
     assertThat(why.code()).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(why).hasMessageContaining("too many connections (expected: <= 2)");
+    assertThat(why).hasMessageContaining("too many connections (the limit is 2)");
     first.close();
     Awaits.until("there is room", () -> listener.connections() == 1);
     connect(client, listener);
@@ -100,7 +100,7 @@ final class ListenerTest {
     ClientTransport ours =
         closing(NettyTransport.client(NettyOptions.builder().clusterId("ours").build()));
     assertThat(refusal(theirs, listener.endpoint()))
-        .hasMessageContaining("cluster: 'theirs' (expected: 'ours', as this node's)");
+        .hasMessageContaining("this node belongs to cluster 'ours', not 'theirs'");
     connect(ours, listener);
     connect(closing(NettyTransport.client()), listener);
   }
@@ -115,7 +115,8 @@ final class ListenerTest {
     Welcome welcome = peer.welcome();
     assertThat(welcome.code()).isEqualTo(ErrorCode.UNSUPPORTED);
     assertThat(welcome.why())
-        .isEqualTo("protocol versions 7 to 9 (expected: 1, which is what this node speaks)");
+        .isEqualTo(
+            "the client supports protocol versions 7 to 9, but this node supports only version 1");
     assertThat(peer.readAll()).isEmpty();
   }
 
@@ -133,7 +134,7 @@ final class ListenerTest {
     RawPeer peer = closing(new RawPeer(listener.endpoint()));
     peer.send(new byte[] {(byte) 0xF5, 'Q', 'K', 'V', '\r', '\n', 0});
     assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
-        .contains("no whole request within 200 ms");
+        .contains("no complete request was received within 200 ms");
   }
 
   @ParameterizedTest
@@ -141,8 +142,8 @@ final class ListenerTest {
       delimiter = '|',
       value = {
         "GET /index.html HTTP/1.1|HTTP/1.1 400 Bad Request",
-        "PRI * HTTP/2.0|was sent HTTP_2",
-        "?!|ERR this port speaks native"
+        "PRI * HTTP/2.0|but received HTTP_2",
+        "?!|ERR this port expects native"
       })
   void aStrangerIsToldWhatIsSpokenHere(String said, String heard) throws Exception {
     Listener listener = listen(options(), new MapNode());
@@ -150,7 +151,7 @@ final class ListenerTest {
     peer.send((said + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
     assertThat(new String(peer.readAll(), StandardCharsets.UTF_8))
         .contains(heard)
-        .contains("this port speaks");
+        .contains("this port expects");
   }
 
   @Test

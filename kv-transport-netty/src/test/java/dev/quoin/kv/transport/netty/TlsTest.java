@@ -8,10 +8,10 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.EventLoops;
 import dev.quoin.kv.netty.server.ConnectionContext;
+import dev.quoin.kv.netty.server.ListenerContext;
 import dev.quoin.kv.netty.server.Match;
-import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -146,12 +146,12 @@ final class TlsTest {
     TlsFiles elsewhere = authority.files("elsewhere", "elsewhere.example", DAY);
     ClientTransport client = client(authority.trust());
     assertThat(refusal(client, listen(Authority.forAnybody(over))))
-        .hasMessageContaining("has a certificate that is over");
+        .hasMessageContaining("has an expired certificate");
     assertThat(refusal(client, listen(Authority.forAnybody(elsewhere))))
-        .hasMessageContaining("does not fit")
+        .hasMessageContaining("failed verification")
         .hasMessageContaining("localhost");
     assertThat(refusal(client, listen(Authority.forAnybody(stranger.files("other")))))
-        .hasMessageContaining("has a certificate of somebody else");
+        .hasMessageContaining("has a certificate that was not issued by the configured CA");
   }
 
   @Test
@@ -168,7 +168,7 @@ final class TlsTest {
         }) {
       KvException why = refusal(client(tls), listener);
       assertThat(why.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-      assertThat(why).hasMessageContaining("takes this end's certificate");
+      assertThat(why).hasMessageContaining("if it requires a client certificate, accepts this one");
     }
   }
 
@@ -178,8 +178,9 @@ final class TlsTest {
     TlsFiles files = authority.files("node");
     Tls tls = Tls.open(known ? files : Authority.forAnybody(files));
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0)).tls(tls);
-    Service service =
-        new Service(new MapNode(), options, Platform.system().clock(), "", Memory.of(0, 1 << 20));
+    ListenerContext service =
+        new ListenerContext(
+            new MapNode(), options, Platform.system().clock(), "", MemoryBudget.of(0, 1 << 20));
     Listener listener =
         new NettyServer(List.of(new WhoAmI())).listen(EventLoops.open("test", 1, true), service);
     opened.push(listener);
@@ -234,13 +235,13 @@ final class TlsTest {
     Listener plain = listen(ListenOptions.at(new Endpoint("localhost", 0)));
     ClientTransport unaware = NettyTransport.client();
     opened.push(unaware);
-    assertThat(refusal(unaware, secure)).hasMessageContaining("this port speaks TLS");
-    assertThat(say("PING\r\n", secure)).startsWith("-").contains("this port speaks TLS");
+    assertThat(refusal(unaware, secure)).hasMessageContaining("this port requires TLS");
+    assertThat(say("PING\r\n", secure)).startsWith("-").contains("this port requires TLS");
     assertThat(say("GET / HTTP/1.1\r\n\r\n", secure))
         .startsWith("HTTP/1.1 400")
-        .contains("this port speaks TLS");
+        .contains("this port expects TLS");
     assertThat(refusal(client(authority.trust()), plain))
-        .hasMessageContaining("expected: a port with TLS");
+        .hasMessageContaining("check that the port uses TLS");
   }
 
   @Test
@@ -249,14 +250,14 @@ final class TlsTest {
     ClientTransport before = client(authority.trust());
     Connection old = before.connect(listener.endpoint(), LONG).get();
     ClientTransport after = client(stranger.trust());
-    assertThat(refusal(after, listener)).hasMessageContaining("somebody else");
+    assertThat(refusal(after, listener)).hasMessageContaining("not issued by the configured CA");
 
     TlsFiles files = stranger.files("node");
     Awaits.until(
         "the listener has its new certificate",
         () -> after.connect(listener.endpoint(), LONG).handle((made, why) -> why == null).get());
     ping(old);
-    assertThat(refusal(before, listener)).hasMessageContaining("somebody else");
+    assertThat(refusal(before, listener)).hasMessageContaining("not issued by the configured CA");
 
     Files.writeString(files.key(), "nonsense");
     Path seen = directory.resolve("later.pem");
@@ -273,16 +274,16 @@ final class TlsTest {
     TlsFiles good = authority.files("node");
     TlsFiles other = authority.files("other");
     Path missing = directory.resolve("missing");
-    refused(new TlsFiles(missing, good.key(), null), missing + ": there is no such file");
+    refused(new TlsFiles(missing, good.key(), null), missing + ": no such file");
     refused(new TlsFiles(good.key(), good.key(), null), good.key() + ": no certificate");
     refused(
         new TlsFiles(good.certificate(), good.certificate(), null),
-        good.certificate() + ": CERTIFICATE (expected: a private key as PKCS#8");
+        good.certificate() + ": CERTIFICATE (expected: an unencrypted private key in PKCS#8");
     refused(
         new TlsFiles(good.certificate(), other.key(), null),
         other.key() + ": the key of another certificate (expected: the key of the certificate in ");
     assertThatThrownBy(() -> new TlsFiles(good.certificate(), null, null))
-        .hasMessageContaining("has no key (expected: both files)");
+        .hasMessageContaining("has no key; specify both files");
   }
 
   @Test

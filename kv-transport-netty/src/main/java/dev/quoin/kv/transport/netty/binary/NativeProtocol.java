@@ -12,12 +12,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
 
-/** The native binary protocol for clients: a handshake, then frames. */
+/** The server side of the native binary protocol for clients: a handshake followed by frames. */
 public final class NativeProtocol implements WireProtocol {
   /** The name of the protocol. */
   public static final String NAME = "native";
 
-  /** Makes the protocol; there is nothing to choose. */
+  /** Creates the protocol. */
   public NativeProtocol() {}
 
   @Override
@@ -41,7 +41,7 @@ public final class NativeProtocol implements WireProtocol {
             Hello.CLIENT,
             hello -> context.identify(hello.credentials()),
             hello -> {
-              context.establish();
+              context.markEstablished();
               return new NativeServerHandler(context, hello.maxFrameBytes());
             }));
   }

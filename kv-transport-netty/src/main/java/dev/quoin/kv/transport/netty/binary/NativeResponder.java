@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way back of one call. It is also the letter that brings the end of the call to the event
- * loop, so that a call that is answered once makes no other object.
+ * The responder of one native call. It doubles as the mailbox task that carries the final result to
+ * the event loop, so a call with a single response needs no further allocation.
  *
- * <p>What the handler's threads write and what the loop writes are different fields: {@code ended},
- * {@code end} and {@code handed} are the handler's, the others the loop's.
+ * <p>Each field has one writer: the handler's threads write {@code ended}, {@code end} and {@code
+ * produced}, and the event loop writes the others.
  */
 final class NativeResponder extends Mailbox.Task implements Responder {
   private static final AtomicIntegerFieldUpdater<NativeResponder> ENDED =
@@ -23,8 +23,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private static final AtomicIntegerFieldUpdater<NativeResponder> BLOCKED =
       AtomicIntegerFieldUpdater.newUpdater(NativeResponder.class, "blocked");
 
-  /** How many answers may be on their way to the loop before the handler is to wait for it. */
-  private static final int MAX_ON_THE_WAY = 2;
+  /** The number of responses in transit to the event loop at which the handler must wait. */
+  private static final int MAX_IN_TRANSIT = 2;
 
   private final NativeServerHandler connection;
   private final int id;
@@ -36,22 +36,22 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   private volatile int ended;
   private @Nullable Object end;
 
-  /** Answers but the last that the handler has given. */
-  private volatile long handed;
+  /** The number of non-final responses that the handler has produced. */
+  private volatile long produced;
 
-  /** Answers that the client lets come. */
+  /** The total number of responses that the client has granted credit for. */
   private volatile long granted = 1;
 
-  /** Answers but the last that have come to the loop. */
+  /** The number of non-final responses that have reached the event loop. */
   private volatile long arrived;
 
-  /** 1 from when the handler was told to wait until its task is to run. */
+  /** 1 from the time {@link #isReady} returns false until the ready callback is scheduled. */
   private volatile int blocked;
 
   private volatile boolean cancelled;
   private volatile @Nullable Runnable onReady;
 
-  // For the loop only.
+  // Accessed only on the event loop.
   private long sent;
   private boolean delivered;
   private @Nullable Queue<Object> withheld;
@@ -83,7 +83,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     return write;
   }
 
-  // ---- for the handler
+  // ---- called by the request handler
 
   @Override
   public void answer(Response response, boolean last) {
@@ -92,13 +92,13 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     } else if (last) {
       end(response);
     } else if (ended == 0) {
-      say(response);
+      emit(response);
     }
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // The handler gives one answer at a time.
-  private void say(Response response) {
-    handed++;
+  @SuppressWarnings("NonAtomicVolatileUpdate") // The handler produces one response at a time.
+  private void emit(Response response) {
+    produced++;
     connection.post(new Part(this, response));
     isReady();
   }
@@ -108,9 +108,9 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     end(failure);
   }
 
-  private void end(Object how) {
+  private void end(Object result) {
     if (ENDED.compareAndSet(this, 0, 1)) {
-      end = how;
+      end = result;
       connection.post(this);
     }
   }
@@ -136,14 +136,14 @@ final class NativeResponder extends Mailbox.Task implements Responder {
       return true;
     }
     blocked = 1;
-    // Room that was made before the loop could see that somebody waits for it.
+    // Check again: capacity may have been freed before the loop could see the blocked flag.
     return hasRoom() && BLOCKED.compareAndSet(this, 1, 0);
   }
 
   private boolean hasRoom() {
     return !cancelled
-        && handed < granted
-        && handed - arrived < MAX_ON_THE_WAY
+        && produced < granted
+        && produced - arrived < MAX_IN_TRANSIT
         && connection.ctx().channel().isWritable();
   }
 
@@ -169,30 +169,30 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     return nowNanos - arrivedNanos;
   }
 
-  // ---- for the loop
+  // ---- called on the event loop
 
   @Override
   protected void deliver() {
-    Object how = end;
-    if (delivered || how == null) {
+    Object result = end;
+    if (delivered || result == null) {
       return;
     }
-    if (!cancelled && isBehindOthers(how)) {
-      withhold(how);
+    if (!cancelled && mustWait(result)) {
+      withhold(result);
       return;
     }
     delivered = true;
     if (!cancelled) {
-      if (how instanceof Response last) {
+      if (result instanceof Response last) {
         connection.write(this, last, true);
       } else {
-        connection.writeFailure(id, (KvException) how);
+        connection.writeFailure(id, (KvException) result);
       }
     }
     connection.ended(this, cancelled);
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the loop counts what has arrived.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes this counter.
   private void arrive(Response response) {
     arrived++;
     if (!cancelled && !delivered) {
@@ -214,11 +214,9 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     }
   }
 
-  /**
-   * Returns whether an end must wait: an answer for credit, a failure for the answers before it.
-   */
-  private boolean isBehindOthers(Object how) {
-    return how instanceof Response ? sent >= granted : withheld != null && !withheld.isEmpty();
+  /** Returns whether the final result must wait for credit or behind withheld responses. */
+  private boolean mustWait(Object result) {
+    return result instanceof Response ? sent >= granted : withheld != null && !withheld.isEmpty();
   }
 
   private void withhold(Object what) {
@@ -228,8 +226,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     withheld.add(what);
   }
 
-  /** Lets more answers go: first those that came before they were let. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the loop lets.
+  /** Adds flow-control credit and sends the responses that were waiting for it. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop grants credit.
   void grant(long answers) {
     granted = Math.min(Long.MAX_VALUE / 2, granted + answers);
     while (withheld != null && !withheld.isEmpty() && !delivered) {
@@ -247,18 +245,18 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     signal();
   }
 
-  /** Says that nobody waits any more. The handler's task is run, so that it sees it. */
+  /** Cancels the call and runs the ready callback so that the handler notices. */
   void cancel() {
     cancelled = true;
     withheld = null;
     if (end != null && ended == 1 && !delivered) {
-      // Its letter was delivered and held back, or is on the way and then finds this done.
+      // The final result was withheld or is still in the mailbox. Delivering twice is harmless.
       connection.execute(this::deliver);
     }
     wake();
   }
 
-  /** Has the task run if the handler was told to wait and need not any more. */
+  /** Runs the ready callback if the handler was blocked and can now continue. */
   void signal() {
     if (onReady != null && blocked == 1 && hasRoom() && BLOCKED.compareAndSet(this, 1, 0)) {
       wake();
@@ -279,7 +277,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
     }
   }
 
-  /** An answer that is not the last one, on its way to the loop. */
+  /** A non-final response in transit to the event loop. */
   private static final class Part extends Mailbox.Task {
     private final NativeResponder call;
     private final Response response;

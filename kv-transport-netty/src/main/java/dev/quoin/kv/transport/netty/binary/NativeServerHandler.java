@@ -6,7 +6,7 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.server.DrainEvent;
-import dev.quoin.kv.netty.server.ReadOnEvent;
+import dev.quoin.kv.netty.server.ResumeEvent;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -31,23 +31,23 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames of one connection: hands requests on, and writes what comes back. Not thread-safe: for
- * the connection's event loop, but for {@link #post}. Answers that are given while a receive buffer
- * is worked off are flushed together behind it, as are those that other threads gave meanwhile.
+ * The server side of a native connection: dispatches request frames and writes the responses.
+ * Responses produced while a receive buffer is being processed, by any thread, are flushed together
+ * afterwards. Except for {@link #post}, methods must be called on the event loop.
  */
 final class NativeServerHandler extends FrameHandler {
   private static final Logger LOG = System.getLogger(NativeServerHandler.class.getName());
 
-  /** How many requests are handed on together at most: whose answers may pile up unread. */
-  private static final int MAX_TOGETHER = 16;
+  /** The maximum number of requests dispatched at once, which bounds the unread responses. */
+  private static final int MAX_BATCH = 16;
 
   private final ConnectionContext context;
   private final int clientFrameBytes;
 
-  /** The calls under way, by their number. */
+  /** The in-flight calls by ID. */
   private final IntObjectHashMap<NativeResponder> calls = new IntObjectHashMap<>(2);
 
-  /** Those of them that have come with the receive buffer that is worked off. */
+  /** The requests decoded from the current receive buffer that have not been dispatched yet. */
   private final List<Arrival> arrivals = new ArrayList<>(2);
 
   private @Nullable ChannelHandlerContext ctx;
@@ -81,7 +81,7 @@ final class NativeServerHandler extends FrameHandler {
     return Objects.requireNonNull(outbox);
   }
 
-  // ---- what arrives
+  // ---- incoming frames
 
   @Override
   protected boolean isPaused(ChannelHandlerContext handlerContext) {
@@ -99,11 +99,11 @@ final class NativeServerHandler extends FrameHandler {
       case Frame.CANCEL -> {
         frame.flags(0);
         frame.expectEnd();
-        handOn();
+        dispatch();
         NativeResponder call = calls.remove(frame.id());
         if (call != null) {
           call.cancel();
-          context.abandoned();
+          context.requestAbandoned();
         }
       }
       case Frame.CREDIT -> {
@@ -122,23 +122,25 @@ final class NativeServerHandler extends FrameHandler {
       }
       default ->
           throw Frame.malformed(
-              "kind " + frame.kind() + " (expected: 1 request, 4 cancel, 5 credit or 6 ping)");
+              "unexpected kind "
+                  + frame.kind()
+                  + " (expected: 1 request, 4 cancel, 5 credit or 6 ping)");
     }
   }
 
   @Override
-  protected boolean hold(int bytes) {
+  protected boolean reserve(int bytes) {
     if (bytes > 0) {
-      return context.holdPart(bytes);
+      return context.reservePartial(bytes);
     }
-    context.whole();
+    context.clearInbound();
     return true;
   }
 
   @Override
   protected void dropped(int kind, int id) {
     if (kind == Frame.REQUEST) {
-      writeFailure(id, context.noRoom());
+      writeFailure(id, context.overloaded());
     }
   }
 
@@ -146,29 +148,29 @@ final class NativeServerHandler extends FrameHandler {
     int id = frame.id();
     int bytes = frame.remaining();
     long arrived = context.arrivedNanos();
-    RequestContext itsContext = RequestCodec.readContext(frame, arrived);
+    RequestContext requestContext = RequestCodec.readContext(frame, arrived);
     Request request = RequestCodec.read(frame);
     if (calls.containsKey(id)) {
-      throw Frame.malformed("call " + id + " again (expected: a number that is not under way)");
+      throw Frame.malformed("call ID " + id + " is already in use");
     }
     NativeResponder responder =
         new NativeResponder(
-            this, id, bytes, arrived, itsContext.deadlineNanos(), request.isWrite());
-    context.accepted(bytes);
+            this, id, bytes, arrived, requestContext.deadlineNanos(), request.isWrite());
+    context.requestStarted(bytes);
     calls.put(id, responder);
     if (context.isDraining()) {
       responder.fail(
           KvException.notApplied(
-              ErrorCode.UNAVAILABLE, "the node is about to stop (expected: a call elsewhere)"));
+              ErrorCode.UNAVAILABLE, "the node is shutting down; retry on another node"));
       return;
     }
-    arrivals.add(new Arrival(itsContext, request, responder));
-    if (arrivals.size() == MAX_TOGETHER) {
-      handOn();
+    arrivals.add(new Arrival(requestContext, request, responder));
+    if (arrivals.size() == MAX_BATCH) {
+      dispatch();
     }
   }
 
-  private void handOn() {
+  private void dispatch() {
     if (arrivals.isEmpty()) {
       return;
     }
@@ -177,17 +179,18 @@ final class NativeServerHandler extends FrameHandler {
     context.handler().handleAll(all);
   }
 
-  /** Ends a call whose task threw what it should not. */
+  /** Fails a call whose ready callback threw an exception. */
   void failed(NativeResponder responder, Throwable thrown) {
-    LOG.log(Level.WARNING, "a request handler has failed", thrown);
+    LOG.log(Level.WARNING, "a request handler threw an exception", thrown);
     Outcome outcome = responder.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
     responder.fail(
-        new KvException(ErrorCode.INTERNAL, outcome, "the node has failed: " + thrown, thrown));
+        new KvException(
+            ErrorCode.INTERNAL, outcome, "internal error in the node: " + thrown, thrown));
   }
 
   @Override
   protected void batchEnded(ChannelHandlerContext handlerContext) {
-    handOn();
+    dispatch();
     Objects.requireNonNull(mailbox).deliverAll();
     endBatch();
   }
@@ -200,56 +203,56 @@ final class NativeServerHandler extends FrameHandler {
 
   @Override
   protected void broken(ChannelHandlerContext handlerContext, KvException why) {
-    handOn();
+    dispatch();
     outbox().flush();
-    ByteBuf lastWords = handlerContext.alloc().buffer(128);
+    ByteBuf finalMessage = handlerContext.alloc().buffer(128);
     FrameWriter out = new FrameWriter();
-    out.begin(lastWords, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
+    out.begin(finalMessage, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
     out.varInt(why.code().number());
     out.text(String.valueOf(why.getMessage()));
     out.end();
-    context.close(lastWords);
+    context.close(finalMessage);
   }
 
-  // ---- what is answered
+  // ---- outgoing responses
 
   ConnectionContext context() {
     return context;
   }
 
-  /** Has a letter delivered on the loop: now, if this is the loop, else soon. */
-  void post(Mailbox.Task letter) {
+  /** Runs a task on the event loop: immediately if called there, or else through the mailbox. */
+  void post(Mailbox.Task task) {
     Mailbox box = Objects.requireNonNull(mailbox);
     if (!ctx().executor().inEventLoop()) {
-      box.post(letter);
+      box.post(task);
       return;
     }
-    box.deliver(letter);
+    box.deliver(task);
     if (!inBatch && !flushIsDue) {
       flushIsDue = true;
       execute(this::endBatch);
     }
   }
 
-  /** Runs a task, on any thread, and has the letters that it posts delivered together. */
+  /** Runs a task on the calling thread and delivers the responses that it produces as one batch. */
   void together(Runnable task) {
     Objects.requireNonNull(mailbox).together(task);
   }
 
-  /** Has a task run on the loop, later; drops it if the loop has ended. */
+  /** Schedules a task on the event loop, or drops it if the loop has shut down. */
   void execute(Runnable task) {
     try {
       ctx().executor().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "the event loop has ended", e);
+      LOG.log(Level.DEBUG, "dropped a task because the event loop has shut down", e);
     }
   }
 
-  /** Writes an answer; one that the client does not take ends the call with a failure. */
+  /** Writes a response, or a failure (returning false) if it is too large or cannot be encoded. */
   boolean write(NativeResponder call, Response answer, boolean last) {
-    Response response = context.within(answer);
-    if (response instanceof Response.Failed noRoom) {
-      writeFailure(call.id(), noRoom.toException());
+    Response response = context.admit(answer);
+    if (response instanceof Response.Failed overloaded) {
+      writeFailure(call.id(), overloaded.toException());
       return false;
     }
     FrameWriter out = outbox().begin(Frame.ANSWER, last ? Frame.LAST : 0, call.id());
@@ -258,15 +261,15 @@ final class NativeServerHandler extends FrameHandler {
       outbox().end();
       return true;
     } catch (KvException e) {
-      out.takeBack();
+      out.discard();
       writeFailure(call.id(), call.isWrite() ? withOutcome(e, Outcome.IN_DOUBT) : e);
     } catch (RuntimeException e) {
-      out.takeBack();
-      LOG.log(Level.WARNING, "an answer cannot be written", e);
+      out.discard();
+      LOG.log(Level.WARNING, "cannot encode a response", e);
       Outcome outcome = call.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
       writeFailure(
           call.id(),
-          new KvException(ErrorCode.INTERNAL, outcome, "answer cannot be written: " + e, e));
+          new KvException(ErrorCode.INTERNAL, outcome, "cannot encode the response: " + e, e));
     }
     return false;
   }
@@ -281,28 +284,28 @@ final class NativeServerHandler extends FrameHandler {
     outbox().end();
   }
 
-  /** Is told that a call has been answered or, if it was cancelled, that its handler is done. */
+  /** Records that a call's result was written, or that the handler finished a cancelled call. */
   void ended(NativeResponder call, boolean wasCancelled) {
     if (wasCancelled) {
-      context.released(call.bytes());
+      context.requestReleased(call.bytes());
     } else {
       if (calls.get(call.id()) == call) {
         calls.remove(call.id());
       }
-      context.answered(call.bytes());
+      context.requestCompleted(call.bytes());
     }
   }
 
-  // ---- what happens to the connection
+  // ---- connection events
 
   @Override
   public void userEventTriggered(ChannelHandlerContext handlerContext, Object event) {
-    if (event == ReadOnEvent.INSTANCE) {
-      readOn(handlerContext);
+    if (event == ResumeEvent.INSTANCE) {
+      resume(handlerContext);
     } else if (event == DrainEvent.INSTANCE) {
       FrameWriter out = outbox().begin(Frame.GO_AWAY, 0, 0);
       out.varInt(0);
-      out.text("the node is about to stop");
+      out.text("the node is shutting down");
       outbox().end();
       outbox().flush();
     } else if (event == ChannelInputShutdownEvent.INSTANCE) {
@@ -337,7 +340,7 @@ final class NativeServerHandler extends FrameHandler {
   private void abandonAll() {
     for (NativeResponder call : List.copyOf(calls.values())) {
       call.cancel();
-      context.abandoned();
+      context.requestAbandoned();
     }
     calls.clear();
     arrivals.clear();

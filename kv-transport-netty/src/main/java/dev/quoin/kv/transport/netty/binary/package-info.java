@@ -1,8 +1,8 @@
 /**
- * The listening end of the native binary protocol, for clients.
+ * The server side of the native binary protocol for clients.
  *
- * <p>Start at {@link dev.quoin.kv.transport.netty.binary.NativeProtocol}. May use {@code kv-spi},
- * Netty, and the packages {@code server}, {@code codec} and {@code loop} of this module.
+ * <p>Start at {@link dev.quoin.kv.transport.netty.binary.NativeProtocol}. May depend on kv-spi,
+ * kv-netty, Netty and {@code codec}.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.binary;

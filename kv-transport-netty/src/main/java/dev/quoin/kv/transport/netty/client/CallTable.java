@@ -13,15 +13,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one connection that have not ended: those that were sent, by their number, and those
- * that wait. Not thread-safe: for the connection's event loop.
+ * The unfinished calls of one connection: sent calls by ID, and calls waiting to be sent. Not
+ * thread-safe: used on the connection's event loop.
  *
- * <p>There is one timer for all of them, set to the earliest deadline there was when it was set. As
- * calls are usually made with one and the same patience, most are answered before it goes off, and
- * it goes off once per patience and not once per call.
+ * <p>A single timer, set to the earliest deadline, serves all calls. Calls usually share the same
+ * timeout and complete well before it, so the timer fires about once per timeout period rather than
+ * once per call.
  */
 final class CallTable {
-  private static final long SHORTEST_NANOS = 1_000_000;
+  private static final long MIN_DELAY_NANOS = 1_000_000;
 
   private final EventLoop loop;
   private final Clock clock;
@@ -33,9 +33,9 @@ final class CallTable {
   private long timerAt;
 
   /**
-   * Makes an empty table.
+   * Creates an empty table.
    *
-   * @param expired is handed each call whose deadline has passed, and removes it
+   * @param expired receives each call whose deadline has passed, and must remove it
    */
   CallTable(EventLoop loop, Clock clock, Consumer<PendingCall> expired) {
     this.loop = loop;
@@ -43,7 +43,7 @@ final class CallTable {
     this.expired = expired;
   }
 
-  /** Returns a number that no call under way has. */
+  /** Returns an ID that no in-flight call uses. */
   int nextId() {
     do {
       lastId++;
@@ -73,7 +73,7 @@ final class CallTable {
     waiting.remove(call);
   }
 
-  /** Returns the call that has waited longest, and removes it. */
+  /** Removes and returns the oldest waiting call, or null if there is none. */
   @Nullable PendingCall nextWaiting() {
     return waiting.poll();
   }
@@ -82,7 +82,7 @@ final class CallTable {
     return !waiting.isEmpty();
   }
 
-  /** Returns all that wait, and removes them. */
+  /** Removes and returns all waiting calls. */
   List<PendingCall> takeWaiting() {
     List<PendingCall> all = List.copyOf(waiting);
     waiting.clear();
@@ -93,7 +93,7 @@ final class CallTable {
     return sent.isEmpty() && waiting.isEmpty();
   }
 
-  /** Returns all calls, removes them, and watches no more. */
+  /** Removes and returns all calls, and cancels the timer. */
   List<PendingCall> takeAll() {
     List<PendingCall> all = new ArrayList<>(sent.values());
     all.addAll(takeWaiting());
@@ -117,7 +117,7 @@ final class CallTable {
       timer.cancel(false);
     }
     timerAt = deadline;
-    long pause = Math.max(SHORTEST_NANOS, deadline - clock.nanos());
+    long pause = Math.max(MIN_DELAY_NANOS, deadline - clock.nanos());
     timer = loop.schedule(this::sweep, pause, TimeUnit.NANOSECONDS);
   }
 

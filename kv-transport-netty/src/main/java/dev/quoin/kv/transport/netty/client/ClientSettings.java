@@ -6,13 +6,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all connections of a client have in common.
+ * The settings shared by all connections of a client.
  *
- * @param platform its clock is that of deadlines; its scheduler looks up names
- * @param maxFrameBytes the longest answer that is taken
- * @param clusterId the cluster that is meant, or empty for whichever it is
- * @param keepAlive after how long without a word the other side is asked whether it is there
- * @param tls by which certificates TLS is spoken, or null for none
+ * @param platform supplies the clock for deadlines and the scheduler for DNS lookups
+ * @param maxFrameBytes the maximum size of a response frame
+ * @param clusterId the expected cluster ID, or empty to accept any cluster
+ * @param keepAlive the idle time after which a ping is sent
+ * @param tls the TLS configuration, or null for plaintext
  */
 public record ClientSettings(
     Platform platform,

@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect: looks the name up, tries its addresses one after the other, and shakes
- * hands, all within one time limit. Lives on one event loop, but for the look-up, which blocks.
+ * One connection attempt: resolves the host name, tries its addresses in turn, and performs the
+ * handshake, all within one timeout. Runs on one event loop, except for the blocking DNS lookup.
  */
 public final class Dial {
   private static final WriteBufferWaterMark WATER_MARK =
@@ -51,13 +51,12 @@ public final class Dial {
   private boolean ended;
 
   /**
-   * Prepares an attempt.
+   * Creates an attempt.
    *
-   * @param loop where the connection will live
-   * @param tls by which certificates TLS is spoken, or null for none
-   * @param next is called on the loop when the handshake is done, and returns the handler of what
-   *     follows
-   * @param failed is told, once and instead, why there is no connection
+   * @param loop the event loop of the new connection
+   * @param tls the TLS configuration, or null for plaintext
+   * @param next called on the loop after the handshake; returns the handler for the connection
+   * @param failed called once, instead of {@code next}, if the attempt fails
    */
   public Dial(
       EventLoops loops,
@@ -78,16 +77,16 @@ public final class Dial {
     this.failed = failed;
   }
 
-  /** Begins; from any thread. */
+  /** Starts the attempt. May be called from any thread. */
   public void start(Scheduler scheduler) {
     onLoop(
         () -> {
-          timer = loop.schedule(this::timeIsUp, timeout.toNanos(), TimeUnit.NANOSECONDS);
+          timer = loop.schedule(this::timedOut, timeout.toNanos(), TimeUnit.NANOSECONDS);
           scheduler.execute(this::lookUp);
         });
   }
 
-  /** Gives up, if it has not ended yet; from any thread. */
+  /** Aborts the attempt unless it has already finished. May be called from any thread. */
   public void abort(String why) {
     onLoop(() -> fail(KvException.notApplied(ErrorCode.CLOSED, why)));
   }
@@ -131,11 +130,11 @@ public final class Dial {
             .handler(
                 new ChannelInitializer<Channel>() {
                   @Override
-                  protected void initChannel(Channel made) {
+                  protected void initChannel(Channel newChannel) {
                     if (tls != null) {
-                      made.pipeline().addLast(secured(tls));
+                      newChannel.pipeline().addLast(tlsHandler(tls));
                     }
-                    made.pipeline().addLast(handshake());
+                    newChannel.pipeline().addLast(handshake());
                   }
                 })
             .connect(new InetSocketAddress(addresses[index], endpoint.port()));
@@ -160,12 +159,12 @@ public final class Dial {
 
   private static String reason(Throwable cause) {
     String message = String.valueOf(cause.getMessage());
-    return message.contains("refused") ? "nobody listens there (connection refused)" : message;
+    return message.contains("refused") ? "connection refused" : message;
   }
 
-  private SslHandler secured(Tls certificates) {
+  private SslHandler tlsHandler(Tls certificates) {
     SslHandler handler = new SslHandler(certificates.connecting(endpoint.host(), endpoint.port()));
-    // The time of the whole attempt is limited.
+    // The timeout of the whole attempt already covers the TLS handshake.
     handler.setHandshakeTimeoutMillis(0);
     return handler;
   }
@@ -185,11 +184,14 @@ public final class Dial {
         });
   }
 
-  private void timeIsUp() {
+  private void timedOut() {
     fail(
         KvException.notApplied(
             ErrorCode.DEADLINE_EXCEEDED,
-            endpoint + ": no welcome within " + timeout.toMillis() + " ms (expected: a node)"));
+            endpoint
+                + ": the handshake did not complete within "
+                + timeout.toMillis()
+                + " ms; check that a Quoin node is listening there"));
   }
 
   private void stopTimer() {

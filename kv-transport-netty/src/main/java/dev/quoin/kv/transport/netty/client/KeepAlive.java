@@ -12,20 +12,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other side whether it is there when it has been silent for a while, and breaks the
- * connection when it stays so: a machine that has lost its power closes nothing. For the calling
- * end, behind the handshake.
+ * Pings the server when a connection is idle, and fails the connection if nothing comes back. This
+ * detects a machine that lost power without closing its sockets. Installed on the connecting side
+ * after the handshake.
  */
 public final class KeepAlive extends ChannelInboundHandlerAdapter {
   private final long pauseNanos;
-  private boolean heard;
-  private boolean asked;
+  private boolean received;
+  private boolean pinged;
   private @Nullable Future<?> timer;
 
   /**
-   * Makes a handler for one connection.
+   * Creates a handler for one connection.
    *
-   * @param pause after how long a silence it is asked, and how long it may take to answer
+   * @param pause the idle time before a ping, and the time allowed for the reply
    */
   public KeepAlive(Duration pause) {
     this.pauseNanos = pause.toNanos();
@@ -38,7 +38,7 @@ public final class KeepAlive extends ChannelInboundHandlerAdapter {
     }
     timer =
         ctx.executor()
-            .scheduleWithFixedDelay(() -> look(ctx), pauseNanos, pauseNanos, TimeUnit.NANOSECONDS);
+            .scheduleWithFixedDelay(() -> check(ctx), pauseNanos, pauseNanos, TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -56,16 +56,16 @@ public final class KeepAlive extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    heard = true;
+    received = true;
     ctx.fireChannelRead(message);
   }
 
-  private void look(ChannelHandlerContext ctx) {
-    if (heard) {
-      heard = false;
-      asked = false;
-    } else if (!asked) {
-      asked = true;
+  private void check(ChannelHandlerContext ctx) {
+    if (received) {
+      received = false;
+      pinged = false;
+    } else if (!pinged) {
+      pinged = true;
       ByteBuf ping = ctx.alloc().ioBuffer(Frame.LENGTH_BYTES + Frame.HEAD_BYTES);
       FrameWriter out = new FrameWriter();
       out.begin(ping, Frame.HEAD_BYTES, Frame.PING, 0, 0);
@@ -74,7 +74,9 @@ public final class KeepAlive extends ChannelInboundHandlerAdapter {
     } else {
       ctx.fireExceptionCaught(
           new IOException(
-              "silent for more than " + TimeUnit.NANOSECONDS.toMillis(2 * pauseNanos) + " ms"));
+              "no data received for more than "
+                  + TimeUnit.NANOSECONDS.toMillis(2 * pauseNanos)
+                  + " ms"));
     }
   }
 }

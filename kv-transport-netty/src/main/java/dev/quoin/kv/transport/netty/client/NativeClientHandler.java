@@ -24,11 +24,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop's side of a connection: sends calls and tells their listeners what comes back. Not
- * thread-safe: for the connection's event loop, but for {@link #post}.
+ * The client side of a native connection: sends calls and passes responses to their listeners.
+ * Except for {@link #post}, methods must be called on the event loop.
  *
- * <p>A call waits here while the node does not read what was sent: it has not left this process
- * then, and that is what its failure says if its time runs out.
+ * <p>Calls are queued here while the channel is not writable. A call that times out in the queue
+ * was never sent, so it fails as {@code NOT_APPLIED}.
  */
 final class NativeClientHandler extends FrameHandler {
   private final Endpoint endpoint;
@@ -41,13 +41,13 @@ final class NativeClientHandler extends FrameHandler {
   private @Nullable Outbox outbox;
   private boolean draining;
   private @Nullable ErrorCode ended;
-  private String endedWhy = "";
+  private String endMessage = "";
 
   /**
-   * Makes the handler of a connection that was welcomed.
+   * Creates the handler of a connection whose handshake has completed.
    *
-   * @param maxFrameBytes the longest frame that is taken
-   * @param node what the node said of itself
+   * @param maxFrameBytes the maximum size of an incoming frame
+   * @param node the node's handshake response
    */
   NativeClientHandler(
       Endpoint endpoint, EventLoop loop, Clock clock, int maxFrameBytes, Welcome node) {
@@ -70,14 +70,14 @@ final class NativeClientHandler extends FrameHandler {
     outbox = new Outbox(added, node.maxFrameBytes());
   }
 
-  /** Has the other side asked from time to time whether it is there. */
+  /** Enables keep-alive pings. */
   void keepAlive(Duration pause) {
     ChannelHandlerContext own = Objects.requireNonNull(ctx);
     own.pipeline().addBefore(own.name(), null, new KeepAlive(pause));
   }
 
-  /** Has something done, on the loop, when the connection has ended; at once if it has. */
-  void whenEnded(Runnable task) {
+  /** Runs a task on the event loop when the connection closes, or right away if it is closed. */
+  void onClose(Runnable task) {
     channel().closeFuture().addListener(closed -> task.run());
   }
 
@@ -89,24 +89,24 @@ final class NativeClientHandler extends FrameHandler {
     return Objects.requireNonNull(ctx).channel();
   }
 
-  /** Has a letter delivered on the loop; from any thread. */
-  void post(Mailbox.Task letter) {
-    if (!mailbox.post(letter)) {
-      // The loop has ended, and with it whoever could have delivered it.
+  /** Queues a task for the event loop. May be called from any thread. */
+  void post(Mailbox.Task task) {
+    if (!mailbox.post(task)) {
+      // The event loop has shut down, so run the queued tasks on this thread.
       synchronized (mailbox) {
         mailbox.deliverAll();
       }
     }
   }
 
-  // ---- what leaves
+  // ---- outgoing calls
 
-  /** Sends a call, or lets it wait until there is room. */
+  /** Sends a call, or queues it until the channel is writable. */
   void start(PendingCall call) {
     if (ended != null) {
-      call.failed(ended, endedWhy);
+      call.failed(ended, endMessage);
     } else if (draining) {
-      call.failed(ErrorCode.UNAVAILABLE, endpoint + ": " + endedWhy);
+      call.failed(ErrorCode.UNAVAILABLE, endpoint + ": " + endMessage);
     } else if (calls.hasWaiting() || !channel().isWritable()) {
       calls.addWaiting(call);
     } else {
@@ -115,10 +115,10 @@ final class NativeClientHandler extends FrameHandler {
   }
 
   private void send(PendingCall call) {
-    if (!node.understands(call.request())) {
+    if (!node.supports(call.request())) {
       call.failed(
           ErrorCode.UNSUPPORTED,
-          "%s does not know the request %s with what it asks for (expected: a node of a later release)"
+          "%s does not support this %s request or one of its options; upgrade the node"
               .formatted(endpoint, call.request().getClass().getSimpleName()));
       return;
     }
@@ -127,19 +127,19 @@ final class NativeClientHandler extends FrameHandler {
     RequestContext context = node.readable(call.context());
     int flags = RequestCodec.flags(context);
     FrameWriter out = outbox().begin(Frame.REQUEST, flags, id);
-    long credit = call.sentAs(id);
+    long credit = call.markSent(id);
     try {
       RequestCodec.write(out, context, flags, now, call.request());
       outbox().end();
     } catch (KvException e) {
-      out.takeBack();
-      call.takenBack();
+      out.discard();
+      call.markUnsent();
       call.failed(e);
       return;
     } catch (RuntimeException e) {
-      out.takeBack();
-      call.takenBack();
-      call.failed(ErrorCode.INTERNAL, "request cannot be written: " + e);
+      out.discard();
+      call.markUnsent();
+      call.failed(ErrorCode.INTERNAL, "cannot encode the request: " + e);
       return;
     }
     calls.add(call);
@@ -148,19 +148,19 @@ final class NativeClientHandler extends FrameHandler {
     }
   }
 
-  /** Tells the node that more answers may come. */
+  /** Grants the node credit for more responses to a call. */
   void credit(PendingCall call, int answers) {
     outbox().begin(Frame.CREDIT, 0, call.id()).varInt(answers);
     outbox().end();
   }
 
-  /** Ends a call that its caller has given up. */
+  /** Fails a call that its caller has cancelled. */
   void cancel(PendingCall call) {
-    giveUp(call, ErrorCode.CANCELLED, "the caller has given up");
+    abort(call, ErrorCode.CANCELLED, "the call was cancelled");
   }
 
-  /** Ends a call that nobody waits for any more, and tells the node so. */
-  private void giveUp(PendingCall call, ErrorCode code, String why) {
+  /** Fails a call locally and, if it was sent, asks the node to cancel it. */
+  private void abort(PendingCall call, ErrorCode code, String why) {
     if (call.isSent()) {
       calls.remove(call.id());
       if (ended == null) {
@@ -174,11 +174,11 @@ final class NativeClientHandler extends FrameHandler {
   }
 
   private void expire(PendingCall call) {
-    giveUp(call, ErrorCode.DEADLINE_EXCEEDED, "no answer within the time of the call");
+    abort(call, ErrorCode.DEADLINE_EXCEEDED, "no response before the deadline");
     outbox().flush();
   }
 
-  /** Sends what waits as far as there is room, and flushes. */
+  /** Sends queued calls while the channel is writable, then flushes. */
   private void sendAndFlush() {
     while (ended == null && channel().isWritable()) {
       PendingCall next = calls.nextWaiting();
@@ -200,7 +200,7 @@ final class NativeClientHandler extends FrameHandler {
     handlerContext.fireChannelWritabilityChanged();
   }
 
-  // ---- what arrives
+  // ---- incoming frames
 
   @Override
   protected void frame(ChannelHandlerContext handlerContext, FrameReader frame) {
@@ -227,7 +227,9 @@ final class NativeClientHandler extends FrameHandler {
       }
       default ->
           throw Frame.malformed(
-              "kind " + frame.kind() + " (expected: 2 answer, 3 failure, 7 pong or 8 go away)");
+              "unexpected kind "
+                  + frame.kind()
+                  + " (expected: 2 answer, 3 failure, 7 pong or 8 go away)");
     }
   }
 
@@ -235,7 +237,7 @@ final class NativeClientHandler extends FrameHandler {
     boolean last = (frame.flags(Frame.LAST) & Frame.LAST) != 0;
     PendingCall call = last ? calls.remove(frame.id()) : calls.get(frame.id());
     if (call == null) {
-      // Given up meanwhile.
+      // The call was cancelled or has timed out.
       return;
     }
     if (call.isCancelled()) {
@@ -267,7 +269,7 @@ final class NativeClientHandler extends FrameHandler {
       return;
     }
     draining = true;
-    endedWhy = why;
+    endMessage = why;
     connection.refuseCalls(
         KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + ": " + why), false);
     for (PendingCall call : calls.takeWaiting()) {
@@ -290,12 +292,12 @@ final class NativeClientHandler extends FrameHandler {
 
   @Override
   protected void broken(ChannelHandlerContext handlerContext, KvException why) {
-    end(ErrorCode.UNAVAILABLE, endpoint + " answers with a " + why.getMessage());
+    end(ErrorCode.UNAVAILABLE, endpoint + " sent invalid data: " + why.getMessage());
   }
 
-  // ---- the end
+  // ---- closing
 
-  /** Ends the connection and all its calls; does nothing the second time. */
+  /** Closes the connection and fails all its calls. Idempotent. */
   void end(ErrorCode code, String why) {
     if (ended != null) {
       return;
@@ -304,7 +306,7 @@ final class NativeClientHandler extends FrameHandler {
     KvException reason =
         connection.refuseCalls(KvException.notApplied(code, why), code != ErrorCode.CLOSED);
     ended = reason.code();
-    endedWhy = String.valueOf(reason.getMessage());
+    endMessage = String.valueOf(reason.getMessage());
     List<PendingCall> all = calls.takeAll();
     if (outbox != null) {
       outbox.release();
@@ -323,6 +325,6 @@ final class NativeClientHandler extends FrameHandler {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext handlerContext, Throwable cause) {
-    end(ErrorCode.UNAVAILABLE, endpoint + ": the connection broke: " + cause.getMessage());
+    end(ErrorCode.UNAVAILABLE, endpoint + ": the connection failed: " + cause.getMessage());
   }
 }

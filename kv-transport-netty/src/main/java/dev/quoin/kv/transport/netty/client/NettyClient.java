@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Connects to nodes by the native protocol. Thread-safe. */
+/** The client transport for the native protocol. Thread-safe. */
 public final class NettyClient implements ClientTransport {
   private final String name;
   private final EventLoops loops;
@@ -24,9 +24,9 @@ public final class NettyClient implements ClientTransport {
   private volatile boolean closed;
 
   /**
-   * Makes a client without connections.
+   * Creates a client.
    *
-   * @param loops belong to the client from now on
+   * @param loops the event loops, which the client takes ownership of
    */
   public NettyClient(String name, EventLoops loops, ClientSettings settings) {
     this.name = name;
@@ -75,7 +75,7 @@ public final class NettyClient implements ClientTransport {
     loops.close();
   }
 
-  /** An attempt to connect, and what becomes of it. */
+  /** A connection attempt that completes the caller's future. */
   private final class Attempt {
     private final Dial dial;
 
@@ -91,7 +91,7 @@ public final class NettyClient implements ClientTransport {
               loop,
               endpoint,
               Hello.of(settings.maxFrameBytes(), Hello.CLIENT, settings.clusterId(), "")
-                  .by(credentials),
+                  .withCredentials(credentials),
               timeout,
               settings.tls(),
               welcome -> {
@@ -110,7 +110,7 @@ public final class NettyClient implements ClientTransport {
               },
               why -> {
                 ended();
-                // What the end of the loops does to an attempt is no news of the endpoint.
+                // After close(), the failure comes from the shutdown and not from the endpoint.
                 result.completeExceptionally(closed ? isClosed(endpoint) : why);
               });
     }
@@ -121,8 +121,8 @@ public final class NettyClient implements ClientTransport {
   }
 
   private void settle(NettyConnection connection, CompletableFuture<Connection> result) {
-    connection.loopSide().keepAlive(settings.keepAlive());
-    connection.loopSide().whenEnded(() -> connections.remove(connection));
+    connection.loopHandler().keepAlive(settings.keepAlive());
+    connection.loopHandler().onClose(() -> connections.remove(connection));
     if (closed) {
       connection.close(connection.endpoint() + ": the transport is closed");
       result.completeExceptionally(isClosed(connection.endpoint()));

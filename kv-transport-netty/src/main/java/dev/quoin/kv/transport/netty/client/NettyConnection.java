@@ -16,27 +16,27 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection as its callers see it: what they ask for is posted to the event loop, where {@link
- * NativeClientHandler} does it. Thread-safe.
+ * The thread-safe front of a client connection. It posts calls to the event loop, where {@link
+ * NativeClientHandler} sends them.
  */
 final class NettyConnection implements Connection {
   private final Endpoint endpoint;
   private final Clock clock;
-  private final NativeClientHandler loopSide;
+  private final NativeClientHandler loopHandler;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
 
-  /** Why no more calls can be made, or null while they can. */
-  private final AtomicReference<@Nullable KvException> over = new AtomicReference<>();
+  /** The error with which new calls fail, or null while the connection is open. */
+  private final AtomicReference<@Nullable KvException> failure = new AtomicReference<>();
 
-  NettyConnection(Endpoint endpoint, Clock clock, NativeClientHandler loopSide) {
+  NettyConnection(Endpoint endpoint, Clock clock, NativeClientHandler loopHandler) {
     this.endpoint = endpoint;
     this.clock = clock;
-    this.loopSide = loopSide;
+    this.loopHandler = loopHandler;
   }
 
-  NativeClientHandler loopSide() {
-    return loopSide;
+  NativeClientHandler loopHandler() {
+    return loopHandler;
   }
 
   @Override
@@ -46,11 +46,11 @@ final class NettyConnection implements Connection {
 
   @Override
   public Call call(RequestContext context, Request request, AnswerListener listener) {
-    KvException reason = over.get();
+    KvException reason = failure.get();
     if (reason == null && context.remainingNanos(clock.nanos()) <= 0) {
       reason =
           KvException.notApplied(
-              ErrorCode.DEADLINE_EXCEEDED, "the time was up before the call was made");
+              ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the call was sent");
     }
     PendingCall call = new PendingCall(this, context, request, listener);
     inFlight.incrementAndGet();
@@ -62,12 +62,12 @@ final class NettyConnection implements Connection {
     return call;
   }
 
-  /** Has a letter delivered on the loop. */
-  void post(Mailbox.Task letter) {
-    loopSide.post(letter);
+  /** Queues a task for the event loop. */
+  void post(Mailbox.Task task) {
+    loopHandler.post(task);
   }
 
-  /** Is told that a call has ended. */
+  /** Records that a call has finished. */
   void ended() {
     inFlight.decrementAndGet();
   }
@@ -79,7 +79,7 @@ final class NettyConnection implements Connection {
 
   @Override
   public boolean isOpen() {
-    return over.get() == null;
+    return failure.get() == null;
   }
 
   @Override
@@ -92,48 +92,48 @@ final class NettyConnection implements Connection {
     close(endpoint + ": the connection is closed");
   }
 
-  /** Closes for a reason that is told to the calls. */
+  /** Closes the connection, failing its calls with the given message. */
   void close(String why) {
     refuseCalls(KvException.notApplied(ErrorCode.CLOSED, why), false);
-    post(new Close(loopSide, why));
+    post(new Close(loopHandler, why));
   }
 
   /**
-   * Lets no more calls be made; does nothing if none can be made any more.
+   * Makes all new calls fail.
    *
-   * @param reason what they fail with
-   * @param broken whether that is what broke the connection
-   * @return what calls under way fail with: the reason, but that somebody closed the connection is
-   *     told rather than what came of it
+   * @param reason the error for new calls
+   * @param broken whether the connection failed, as opposed to closing in an orderly way
+   * @return the error for in-flight calls: {@code reason}, unless the connection was closed
+   *     locally, which takes precedence over any resulting error
    */
   KvException refuseCalls(KvException reason, boolean broken) {
-    if (over.compareAndSet(null, reason)) {
+    if (failure.compareAndSet(null, reason)) {
       closed.complete(broken ? reason : null);
       return reason;
     }
     if (reason.code() == ErrorCode.CLOSED) {
-      over.set(reason);
+      failure.set(reason);
     }
-    KvException first = over.get();
+    KvException first = failure.get();
     return first != null && first.code() == ErrorCode.CLOSED ? first : reason;
   }
 
   private static final class Close extends Mailbox.Task {
-    private final NativeClientHandler loopSide;
+    private final NativeClientHandler loopHandler;
     private final String why;
 
-    Close(NativeClientHandler loopSide, String why) {
-      this.loopSide = loopSide;
+    Close(NativeClientHandler loopHandler, String why) {
+      this.loopHandler = loopHandler;
       this.why = why;
     }
 
     @Override
     protected void deliver() {
-      loopSide.end(ErrorCode.CLOSED, why);
+      loopHandler.end(ErrorCode.CLOSED, why);
     }
   }
 
-  /** A call that failed at once. */
+  /** The handle for a call that failed immediately. */
   private enum EndedCall implements Call {
     INSTANCE;
 

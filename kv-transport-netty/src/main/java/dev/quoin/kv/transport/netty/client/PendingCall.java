@@ -12,10 +12,7 @@ import dev.quoin.kv.spi.transport.Call;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/**
- * A call under way. It is the letter that brings itself to the event loop; what happens to it then
- * happens there.
- */
+/** An in-flight client call, which is also the mailbox task that starts it on the event loop. */
 final class PendingCall extends Mailbox.Task implements Call {
   private static final Logger LOG = System.getLogger(PendingCall.class.getName());
 
@@ -24,16 +21,16 @@ final class PendingCall extends Mailbox.Task implements Call {
   private final Request request;
   private final AnswerListener listener;
 
-  /** Set at once, so that no answer is told that comes before the loop hears of it. */
+  /** Set by the cancelling thread, so responses stop before the loop sees the cancellation. */
   private volatile boolean cancelled;
 
-  // For the loop only, once the call is posted.
+  // Accessed only on the event loop once the call is posted.
   private int id;
   private boolean sent;
   private boolean ended;
 
-  /** Answers that were let come before the call was sent. */
-  private long lateCredit;
+  /** Credit that the caller granted before the call was sent. */
+  private long earlyCredit;
 
   PendingCall(
       NettyConnection connection,
@@ -66,7 +63,7 @@ final class PendingCall extends Mailbox.Task implements Call {
     return cancelled;
   }
 
-  // ---- for the caller
+  // ---- called by the application
 
   @Override
   public void request(int answers) {
@@ -82,31 +79,31 @@ final class PendingCall extends Mailbox.Task implements Call {
     connection.post(new Cancel(this));
   }
 
-  // ---- for the loop
+  // ---- called on the event loop
 
   @Override
   protected void deliver() {
     try {
-      connection.loopSide().start(this);
+      connection.loopHandler().start(this);
     } catch (RuntimeException | Error e) {
       failed(ErrorCode.INTERNAL, "the call could not be sent: " + e);
       throw e;
     }
   }
 
-  /** Is told that it is about to leave, under this number. */
-  long sentAs(int itsId) {
-    id = itsId;
+  /** Marks the call as sent with the given ID, and returns the credit granted so far. */
+  long markSent(int callId) {
+    id = callId;
     sent = true;
-    return lateCredit;
+    return earlyCredit;
   }
 
-  /** Is told that it did not leave after all. */
-  void takenBack() {
+  /** Marks the call as unsent after its request could not be encoded. */
+  void markUnsent() {
     sent = false;
   }
 
-  /** Hands an answer to the listener; returns false if the listener failed. */
+  /** Passes a response to the listener; returns false if it threw and the call must be ended. */
   boolean answered(Response response, boolean last) {
     if (last) {
       end();
@@ -115,12 +112,12 @@ final class PendingCall extends Mailbox.Task implements Call {
       listener.answered(response, last);
       return true;
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.WARNING, "a listener has failed", e);
+      LOG.log(Level.WARNING, "a response listener threw an exception", e);
       return last;
     }
   }
 
-  /** Ends the call with a failure that somebody else has told of. */
+  /** Fails the call with the given exception, unless it has already finished. */
   void failed(KvException failure) {
     if (ended) {
       return;
@@ -129,16 +126,16 @@ final class PendingCall extends Mailbox.Task implements Call {
     try {
       listener.failed(failure);
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.WARNING, "a listener has failed", e);
+      LOG.log(Level.WARNING, "a response listener threw an exception", e);
     }
   }
 
-  /** Ends the call with a failure of which the outcome depends on how far the call got. */
+  /** Fails the call. The outcome is {@code IN_DOUBT} if it is a write that was already sent. */
   void failed(ErrorCode code, String message) {
     failed(new KvException(code, outcome(), message));
   }
 
-  /** Ends the call without a word to a listener that has failed. */
+  /** Finishes the call without notifying its listener, which has thrown an exception. */
   void dropped() {
     end();
   }
@@ -167,9 +164,9 @@ final class PendingCall extends Mailbox.Task implements Call {
         return;
       }
       if (call.sent) {
-        call.connection.loopSide().credit(call, answers);
+        call.connection.loopHandler().credit(call, answers);
       } else {
-        call.lateCredit += answers;
+        call.earlyCredit += answers;
       }
     }
   }
@@ -184,7 +181,7 @@ final class PendingCall extends Mailbox.Task implements Call {
     @Override
     protected void deliver() {
       if (!call.ended) {
-        call.connection.loopSide().cancel(call);
+        call.connection.loopHandler().cancel(call);
       }
     }
   }

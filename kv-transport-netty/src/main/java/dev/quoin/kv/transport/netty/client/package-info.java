@@ -1,8 +1,8 @@
 /**
- * The calling end of the native binary protocol.
+ * The client side of the native binary protocol.
  *
- * <p>Start at {@link dev.quoin.kv.transport.netty.client.NettyClient}. May use {@code kv-spi},
- * Netty, and the packages {@code codec} and {@code loop} of this module.
+ * <p>Start at {@link dev.quoin.kv.transport.netty.client.NettyClient}. May depend on kv-spi,
+ * kv-netty, Netty and {@code codec}.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.client;

@@ -15,29 +15,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked and told of a cluster, as bytes. The types go on where those of {@link
- * RequestCodec} and {@link ResponseCodec} end.
+ * Encodes cluster administration messages. The type numbers continue those of {@link RequestCodec}
+ * and {@link ResponseCodec}.
  *
  * <pre>
- *  request              fields
- *  14 get shard map     epoch (varint of 64 bits)
- *  15 list replicas
- *  16 create keyspace   name, pool, rule (texts)
- *  17 drop keyspace     name
- *  18 change node       name, 1 add or 2 drain or 3 remove, 1 to force it
- *  21 finish upgrade
- *  25 export            the call (bytes)
+ * request              fields
+ * 14 get shard map     epoch (64-bit varint)
+ * 15 list replicas
+ * 16 create keyspace   name, pool, route rule (texts)
+ * 17 drop keyspace     name
+ * 18 change node       name, change (1 add, 2 drain, 3 remove), force (0 or 1)
+ * 21 finish upgrade
+ * 24 create pool       name, mode (0 raft, 1 eventual), shards (varint), engine (text)
+ * 25 export            call (bytes)
  *
- *  response
- *  14 moved             group (varint of 64 bits), maybe a text: who leads, epoch (the same)
- *  15 mapped            the map (bytes), in the binary form that {@link ShardMap} has
- *  16 replicas          how many (varint), each: group, pool (text), 0 leader or 1 follower or
- *                       2 candidate or 3 learner, maybe a text: who leads, term, last index, commit
- *                       index, applied index, snapshot index, bytes of data, 1 if it catches up
- *  21 exported          the answer (bytes)
+ * response             fields
+ * 14 moved             group (64-bit varint), leader (optional text), epoch (64-bit varint)
+ * 15 mapped            the encoded {@link ShardMap} (bytes)
+ * 16 replicas          count (varint), then for each: group, pool (text), role (0 leader,
+ *                      1 follower, 2 candidate, 3 learner), leader (optional text), term,
+ *                      last index, commit index, applied index, snapshot index, data bytes,
+ *                      catching up (0 or 1)
+ * 21 exported          result (bytes)
  * </pre>
  *
- * Maybe a text is 0, or 1 and the text.
+ * An optional text is the byte 0, or the byte 1 followed by the text.
  */
 final class ClusterCodec {
   static final int GET_SHARD_MAP = 14;
@@ -54,8 +56,8 @@ final class ClusterCodec {
   private static final int REPLICAS = 16;
   private static final int EXPORTED = 21;
 
-  /** The shortest replica: ten fields of at least a byte, and whether it catches up. */
-  private static final int LEAST_REPLICA_BYTES = 11;
+  /** The minimum encoded size of a replica: eleven fields of at least one byte each. */
+  private static final int MIN_REPLICA_BYTES = 11;
 
   private ClusterCodec() {}
 
@@ -100,15 +102,15 @@ final class ClusterCodec {
       case CREATE_POOL -> new Request.CreatePool(in.text(), mode(in), in.varInt(), in.text());
       case DROP_KEYSPACE -> new Request.DropKeyspace(in.text());
       case CHANGE_NODE ->
-          new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "whether to force it"));
+          new Request.ChangeNode(in.text(), change(in), ValueCodec.flag(in, "force flag"));
       case FINISH_UPGRADE -> new Request.FinishUpgrade();
       case EXPORT -> new Request.Export(in.bytes());
-      default -> throw Frame.malformed("type of request: " + type + " (expected: 1 to 25)");
+      default -> throw Frame.malformed("request type: " + type + " (expected: 1 to 25)");
     };
   }
 
   private static PoolMode mode(FrameReader in) {
-    return ValueCodec.flag(in, "mode of a pool") ? PoolMode.EVENTUAL : PoolMode.RAFT;
+    return ValueCodec.flag(in, "pool mode") ? PoolMode.EVENTUAL : PoolMode.RAFT;
   }
 
   private static RouteRule rule(FrameReader in) {
@@ -126,7 +128,7 @@ final class ClusterCodec {
       case 1 -> Request.NodeChange.ADD;
       case 2 -> Request.NodeChange.DRAIN;
       case 3 -> Request.NodeChange.REMOVE;
-      default -> throw Frame.malformed("change of a node: " + number + " (expected: 1 to 3)");
+      default -> throw Frame.malformed("node change: " + number + " (expected: 1 to 3)");
     };
   }
 
@@ -134,7 +136,7 @@ final class ClusterCodec {
     if (response instanceof Response.Moved moved) {
       out.unsignedByte(MOVED);
       out.varLong(moved.group());
-      writeMaybe(out, moved.leader());
+      writeOptional(out, moved.leader());
       out.varLong(moved.epoch());
     } else if (response instanceof Response.Mapped mapped) {
       out.unsignedByte(MAPPED);
@@ -147,24 +149,25 @@ final class ClusterCodec {
       out.varInt(replicas.replicas().size());
       replicas.replicas().forEach(replica -> write(out, replica));
     } else {
-      throw new IllegalArgumentException("no number for " + response.getClass().getName());
+      throw new IllegalArgumentException(
+          "the native protocol cannot encode " + response.getClass().getName());
     }
   }
 
   static Response readResponse(FrameReader in, int type) {
     return switch (type) {
-      case MOVED -> new Response.Moved(in.varLong(), maybeText(in), in.varLong());
+      case MOVED -> new Response.Moved(in.varLong(), optionalText(in), in.varLong());
       case MAPPED -> new Response.Mapped(map(in.bytes()));
       case EXPORTED -> new Response.Exported(in.bytes());
       case REPLICAS -> {
-        int count = in.count(LEAST_REPLICA_BYTES, "number of replicas");
+        int count = in.count(MIN_REPLICA_BYTES, "number of replicas");
         List<ReplicaStatus> replicas = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
           replicas.add(replica(in));
         }
         yield new Response.Replicas(replicas);
       }
-      default -> throw Frame.malformed("type of response: " + type + " (expected: 1 to 21)");
+      default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 21)");
     };
   }
 
@@ -186,7 +189,7 @@ final class ClusterCodec {
           case CANDIDATE -> 2;
           case LEARNER -> 3;
         });
-    writeMaybe(out, replica.leader());
+    writeOptional(out, replica.leader());
     out.varInt(replica.term());
     out.varLong(replica.lastIndex());
     out.varLong(replica.commitIndex());
@@ -201,14 +204,14 @@ final class ClusterCodec {
         in.varLong(),
         in.name(),
         role(in),
-        maybeText(in),
+        optionalText(in),
         in.varInt(),
         in.varLong(),
         in.varLong(),
         in.varLong(),
         in.varLong(),
         in.varLong(),
-        ValueCodec.flag(in, "whether it catches up"));
+        ValueCodec.flag(in, "catching-up flag"));
   }
 
   private static Role role(FrameReader in) {
@@ -218,18 +221,18 @@ final class ClusterCodec {
       case 1 -> Role.FOLLOWER;
       case 2 -> Role.CANDIDATE;
       case 3 -> Role.LEARNER;
-      default -> throw Frame.malformed("role of a replica: " + number + " (expected: 0 to 3)");
+      default -> throw Frame.malformed("replica role: " + number + " (expected: 0 to 3)");
     };
   }
 
-  private static void writeMaybe(FrameWriter out, @Nullable String text) {
+  private static void writeOptional(FrameWriter out, @Nullable String text) {
     out.unsignedByte(text == null ? 0 : 1);
     if (text != null) {
       out.text(text);
     }
   }
 
-  private static @Nullable String maybeText(FrameReader in) {
-    return ValueCodec.flag(in, "whether there is a text") ? in.text() : null;
+  private static @Nullable String optionalText(FrameReader in) {
+    return ValueCodec.flag(in, "text presence flag") ? in.text() : null;
   }
 }

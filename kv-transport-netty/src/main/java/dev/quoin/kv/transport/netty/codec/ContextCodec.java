@@ -5,21 +5,21 @@ import dev.quoin.kv.spi.message.RequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of a request as bytes: the time that remains, and of the rest what is set, as the
- * frame's flags tell.
+ * Encodes a request context: the remaining time, followed by the optional fields whose flags are
+ * set in the frame header.
  *
  * <pre>
- *  +-----------------+- - - - - - - - - - - - - - - - - - - - - - - - - - - - - -+
- *  | remaining       | session  sequence  acknowledged | principal | trace | …
- *  | varint, in µs   | 8 bytes  varint    varint       | text      | text  |
- *  +-----------------+- - - - - - - - - - - - - - - - - - - - - - - - - - - - - -+
- *                      flag 1                          | flag 2    | flag 4
+ * +-----------------+- - - - - - - - - - - - - - - - - - - - - - - - - - - - - -+
+ * | remaining       | session  sequence  acknowledged | principal | trace | …
+ * | varint, in µs   | 8 bytes  varint    varint       | text      | text  |
+ * +-----------------+- - - - - - - - - - - - - - - - - - - - - - - - - - - - - -+
+ *                     flag 1                          | flag 2    | flag 4
  *
- *    - - - - - - - - - - - - - - - - - - - - - -+
- *    … | read token | epoch  | hops   | stamp   |
- *      | bytes      | varint | varint | 8 bytes |
- *    - - - - - - - - - - - - - - - - - - - - - -+
- *      | flag 8     | 16     | 32     | 64
+ *   - - - - - - - - - - - - - - - - - - - - - -+
+ *   … | read token | epoch  | hops   | stamp   |
+ *     | bytes      | varint | varint | 8 bytes |
+ *   - - - - - - - - - - - - - - - - - - - - - -+
+ *     | flag 8     | 16     | 32     | 64
  * </pre>
  */
 final class ContextCodec {
@@ -63,7 +63,7 @@ final class ContextCodec {
     return flags;
   }
 
-  /** Writes what {@link #flags} tells of; a time that is up becomes the shortest there is. */
+  /** Writes the fields selected by {@link #flags}. An expired deadline is written as 1 µs. */
   static void write(FrameWriter out, RequestContext context, int flags, long nowNanos) {
     out.varLong(Math.max(1, context.remainingNanos(nowNanos) / NANOS_PER_MICRO));
     if (flags == 0) {

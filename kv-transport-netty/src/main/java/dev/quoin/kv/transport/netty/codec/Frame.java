@@ -4,61 +4,62 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 
 /**
- * The numbers of a frame. All integers are big-endian.
+ * The layout and constants of a native protocol frame. Fixed-width integers are big-endian.
  *
  * <pre>
- *  0             4      5       6            10
- *  +-------------+------+-------+------------+------- … -------+
- *  | length      | kind | flags | id         | body            |
- *  +-------------+------+-------+------------+------- … -------+
- *    bytes after          by      of the call
- *    this field           kind
+ * 0             4      5       6            10
+ * +-------------+------+-------+------------+------- … -------+
+ * | length      | kind | flags | call ID    | body            |
+ * +-------------+------+-------+------------+------- … -------+
  * </pre>
  *
- * <p>Within a body, a <i>varint</i> is an unsigned number of 32 or 64 bits, seven bits to a byte,
- * the lowest first, with the highest bit set on all bytes but the last; <i>bytes</i> are a varint
- * with their length and then themselves; a <i>text</i> is the bytes of its UTF-8 form.
+ * <p>The length counts the bytes after the length field. The meaning of the flags depends on the
+ * kind.
+ *
+ * <p>In a body, a <i>varint</i> is an unsigned 32-bit or 64-bit integer in groups of seven bits,
+ * least significant first, with the high bit set on every byte but the last. <i>Bytes</i> are a
+ * varint length followed by the data. A <i>text</i> is a UTF-8 string encoded as bytes.
  */
 public final class Frame {
-  /** Bytes of the length field, which do not count themselves. */
+  /** The size of the length field, which the length does not include. */
   public static final int LENGTH_BYTES = 4;
 
-  /** Bytes of kind, flags and id, which every frame has. */
+  /** The combined size of the kind, flags and ID fields. */
   public static final int HEAD_BYTES = 6;
 
-  /** A client asks: context, then a request. The flags are those of {@link ContextCodec}. */
+  /** A client request, preceded by its context. {@link ContextCodec} defines the flags. */
   public static final int REQUEST = 1;
 
-  /** A node answers: a response. Flag {@link #LAST} ends the call. */
+  /** A response from the node. The {@link #LAST} flag ends the call. */
   public static final int ANSWER = 2;
 
-  /** A node ends a call with a failure: number of the error code, outcome, text. */
+  /** A failure that ends a call: error code number, outcome and message. */
   public static final int FAILURE = 3;
 
-  /** A client waits no more for a call. Without body. */
+  /** The client's cancellation of a call. Has no body. */
   public static final int CANCEL = 4;
 
-  /** A client lets more answers of a call come: a varint, how many. */
+  /** Flow-control credit from the client: the number of further responses allowed, as a varint. */
   public static final int CREDIT = 5;
 
-  /** Asks whether the other side is there. Without body. */
+  /** A keep-alive probe. Has no body. */
   public static final int PING = 6;
 
-  /** Answers a ping, with its id. Without body. */
+  /** The reply to a ping, with the same ID. Has no body. */
   public static final int PONG = 7;
 
-  /** A node wants no more calls, or is about to close: code of the reason or 0, and a text. */
+  /** Notice that the node is draining (code 0) or disconnecting: error code and message. */
   public static final int GO_AWAY = 8;
 
-  /** A node speaks to a node: 8 bytes of group, and all that follows is the message. */
+  /** A message between nodes: the 8-byte group ID followed by the payload. */
   public static final int PEER = 9;
 
-  /** The flag of an answer that ends its call. */
+  /** The flag that marks the final response of a call. */
   public static final int LAST = 1;
 
   private Frame() {}
 
-  /** Returns the failure of a peer that sends what makes no sense; it ends the connection. */
+  /** Returns the error for a malformed frame, which closes the connection. */
   public static KvException malformed(String what) {
     return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, "malformed frame: " + what);
   }

@@ -9,69 +9,69 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handler of a connection that speaks frames: cuts what arrives into frames. Frames that lie
- * whole within a receive buffer are read out of it; only one that does not is gathered in a buffer
- * of its own, which grows as its bytes arrive and not as its length field says.
+ * Splits incoming bytes into frames. A frame that lies entirely within one receive buffer is read
+ * in place. Any other frame is copied into a separate buffer, which grows with the bytes received
+ * rather than with the declared length.
  */
 public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
-  /** A frame up to this length gets a buffer of its whole length at once. */
+  /** The most that is allocated for a frame on the strength of its declared length alone. */
   private static final int TRUSTED_BYTES = 64 << 10;
 
-  /** Where the length and the head of a frame end. */
+  /** The offset at which the body of a frame starts. */
   private static final int HEAD_END = Frame.LENGTH_BYTES + Frame.HEAD_BYTES;
 
   private final int maxFrameBytes;
   private final FrameReader reader = new FrameReader();
 
-  /** The beginning of a frame, from its length field on. */
+  /** The incomplete frame received so far, including its length field. */
   private @Nullable ByteBuf partial;
 
-  /** How much of a frame that was not taken is still to come. */
+  /** The number of bytes of a dropped frame that remain to be skipped. */
   private int toSkip;
 
-  /** What arrived and is not to be read yet. */
+  /** Input that was received but not processed because the handler is paused. */
   private @Nullable ByteBuf held;
 
   private boolean ended;
 
-  /** Makes a handler that takes frames of at most so many bytes. */
+  /** Creates a handler that accepts frames of up to {@code maxFrameBytes}. */
   protected FrameHandler(int maxFrameBytes) {
     this.maxFrameBytes = maxFrameBytes;
   }
 
   /**
-   * Is handed a frame.
+   * Handles one frame.
    *
-   * @param frame for the time of this call
-   * @throws KvException if it makes no sense
+   * @param frame the frame, valid only during this call
+   * @throws KvException if the frame is malformed
    */
   protected abstract void frame(ChannelHandlerContext ctx, FrameReader frame);
 
-  /** Is told that something arrived that makes no sense. Nothing more will be handed on. */
+  /** Called when the input is invalid. No further frames are delivered. */
   protected abstract void broken(ChannelHandlerContext ctx, KvException why);
 
-  /** Is told that all frames of a receive buffer, or of several, were handed on. */
+  /** Called after all frames of one or more receive buffers have been handled. */
   protected abstract void batchEnded(ChannelHandlerContext ctx);
 
   /**
-   * Is told how many bytes are about to be held of a frame that is not whole, and 0 when it is.
+   * Sets the memory reserved for an incomplete frame; called with 0 once it is complete.
    *
-   * @return whether there is room for them: always for those of a frame's head
+   * @return whether the memory is available; must be true for the size of a frame header
    */
-  protected boolean hold(int bytes) {
+  protected boolean reserve(int bytes) {
     return true;
   }
 
-  /** Is told of a frame for which there was no room. The rest of it is skipped. */
+  /** Called when a frame is dropped for lack of memory. The rest of the frame is skipped. */
   protected void dropped(int kind, int id) {}
 
-  /** Returns whether the next frame is to wait until {@link #readOn}. */
+  /** Returns whether the next frame must wait until {@link #resume} is called. */
   protected boolean isPaused(ChannelHandlerContext ctx) {
     return false;
   }
 
-  /** Goes on with what had to wait. */
-  protected final void readOn(ChannelHandlerContext ctx) {
+  /** Processes the input that was buffered while paused. */
+  protected final void resume(ChannelHandlerContext ctx) {
     ByteBuf in = held;
     if (in != null) {
       held = null;
@@ -80,7 +80,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Hands nothing more on. */
+  /** Stops delivering frames. */
   protected final void end() {
     ended = true;
   }
@@ -120,7 +120,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     if (partial != null) {
       partial.release();
       partial = null;
-      hold(0);
+      reserve(0);
     }
     if (held != null) {
       held.release();
@@ -140,19 +140,19 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         } else if (isPaused(ctx)) {
           held = in.retain();
           return;
-        } else if (!isWhole(in)) {
+        } else if (!isComplete(in)) {
           begin(ctx, in);
         } else {
-          handOn(ctx, in);
+          deliver(ctx, in);
         }
       }
     } catch (KvException e) {
       ended = true;
       broken(ctx, e);
     } catch (RuntimeException e) {
-      // Such as an index out of bounds: a frame that every check let through.
+      // A frame that passed validation still caused an error, such as an index out of bounds.
       ended = true;
-      broken(ctx, KvException.notApplied(ErrorCode.INTERNAL, "frame cannot be read: " + e, e));
+      broken(ctx, KvException.notApplied(ErrorCode.INTERNAL, "cannot decode a frame: " + e, e));
     } finally {
       in.release();
       if (ended) {
@@ -161,8 +161,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Hands on the frame that {@code in} begins with and holds whole. */
-  private void handOn(ChannelHandlerContext ctx, ByteBuf in) {
+  /** Delivers the complete frame at the start of {@code in}. */
+  private void deliver(ChannelHandlerContext ctx, ByteBuf in) {
     int length = in.readInt();
     int next = in.readerIndex() + length;
     reader.begin(in, length);
@@ -170,36 +170,39 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     in.readerIndex(next);
   }
 
-  private boolean isWhole(ByteBuf in) {
-    int there = in.readableBytes();
-    return there >= Frame.LENGTH_BYTES && there - Frame.LENGTH_BYTES >= length(in);
+  private boolean isComplete(ByteBuf in) {
+    int available = in.readableBytes();
+    return available >= Frame.LENGTH_BYTES && available - Frame.LENGTH_BYTES >= length(in);
   }
 
   private int length(ByteBuf in) {
     int length = in.getInt(in.readerIndex());
     if (length < Frame.HEAD_BYTES) {
-      throw Frame.malformed("length " + length + " (expected: >= " + Frame.HEAD_BYTES + ")");
+      throw Frame.malformed("length: " + length + " (expected: >= " + Frame.HEAD_BYTES + ")");
     }
     if (length > maxFrameBytes) {
       throw KvException.notApplied(
-          ErrorCode.TOO_LARGE, "frame: " + length + " bytes (expected: <= " + maxFrameBytes + ")");
+          ErrorCode.TOO_LARGE,
+          "a frame of " + length + " bytes exceeds the limit of " + maxFrameBytes + " bytes");
     }
     return length;
   }
 
   private void begin(ChannelHandlerContext ctx, ByteBuf in) {
-    int there = in.readableBytes();
-    int whole = Frame.LENGTH_BYTES + (there < Frame.LENGTH_BYTES ? Frame.HEAD_BYTES : length(in));
-    int room = there < HEAD_END ? HEAD_END : Math.min(whole, Math.max(there, TRUSTED_BYTES));
-    if (hold(room)) {
-      partial = ctx.alloc().buffer(room);
+    int available = in.readableBytes();
+    int whole =
+        Frame.LENGTH_BYTES + (available < Frame.LENGTH_BYTES ? Frame.HEAD_BYTES : length(in));
+    int size =
+        available < HEAD_END ? HEAD_END : Math.min(whole, Math.max(available, TRUSTED_BYTES));
+    if (reserve(size)) {
+      partial = ctx.alloc().buffer(size);
       partial.writeBytes(in);
     } else {
       drop(in);
     }
   }
 
-  /** Moves from {@code in} what the begun frame lacks, as far as it is there. */
+  /** Appends the available bytes of the incomplete frame, and delivers it once it is complete. */
   private void fill(ChannelHandlerContext ctx, ByteBuf in) {
     ByteBuf frame = partial;
     if (frame == null) {
@@ -211,36 +214,36 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         Math.min((have < HEAD_END ? Math.min(need, HEAD_END) : need) - have, in.readableBytes());
     if (frame.writableBytes() < part) {
       int doubled = Math.max(have + part, Math.max(2 * frame.capacity(), TRUSTED_BYTES));
-      int room = Math.min(need, doubled);
-      if (!hold(room)) {
+      int size = Math.min(need, doubled);
+      if (!reserve(size)) {
         partial = null;
         drop(frame);
         frame.release();
         return;
       }
-      frame.capacity(room);
+      frame.capacity(size);
     }
     frame.writeBytes(in, part);
     if (have + part == need && need > Frame.LENGTH_BYTES) {
       partial = null;
       try {
-        handOn(ctx, frame);
+        deliver(ctx, frame);
       } finally {
         frame.release();
-        hold(0);
+        reserve(0);
       }
     }
   }
 
-  /** Gives up a frame of which the beginning is here, its head at least. */
+  /** Drops a frame, given its first bytes, which must include the header. */
   private void drop(ByteBuf beginning) {
-    int there = beginning.readableBytes();
-    toSkip = Frame.LENGTH_BYTES + length(beginning) - there;
+    int available = beginning.readableBytes();
+    toSkip = Frame.LENGTH_BYTES + length(beginning) - available;
     int head = beginning.readerIndex() + Frame.LENGTH_BYTES;
     int kind = beginning.getUnsignedByte(head);
     int id = beginning.getInt(head + 2);
-    beginning.skipBytes(there);
-    hold(0);
+    beginning.skipBytes(available);
+    reserve(0);
     dropped(kind, id);
   }
 }

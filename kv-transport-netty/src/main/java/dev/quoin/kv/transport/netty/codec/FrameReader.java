@@ -7,14 +7,14 @@ import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the fields of one frame after the other out of a buffer. Every field is checked against the
- * end of its frame before it is read or memory is made for it; what does not fit is a {@link
- * Frame#malformed} failure. Not thread-safe; what it returns is copied out of the buffer.
+ * Reads the fields of a frame from a buffer, and can be reused for the next frame. Each field is
+ * checked against the end of the frame before it is read or allocated; a violation throws {@link
+ * Frame#malformed}. Returned values are copies. Not thread-safe.
  */
 public final class FrameReader {
   private static final byte[] NOTHING = new byte[0];
   private static final ByteBuf NO_BUFFER = io.netty.buffer.Unpooled.EMPTY_BUFFER;
-  private static final int LONGEST_NAME_KEPT = 64;
+  private static final int MAX_CACHED_NAME_BYTES = 64;
 
   private ByteBuf in = NO_BUFFER;
   private int end;
@@ -24,14 +24,14 @@ public final class FrameReader {
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
 
-  /** Makes a reader that is at no frame. */
+  /** Creates a reader with no current frame. */
   public FrameReader() {}
 
   /**
-   * Begins a frame, at its kind.
+   * Starts reading a frame whose length field has already been consumed.
    *
-   * @param buffer holds the whole frame; its reader index moves as fields are read
-   * @param length what the length field said, at least {@link Frame#HEAD_BYTES}
+   * @param buffer contains the whole frame; its reader index advances as fields are read
+   * @param length the value of the length field, at least {@link Frame#HEAD_BYTES}
    */
   public void begin(ByteBuf buffer, int length) {
     in = buffer;
@@ -41,23 +41,22 @@ public final class FrameReader {
     id = buffer.readInt();
   }
 
-  /** Begins a piece of a buffer that has fields and no frame's head. */
+  /** Starts reading fields that have no frame header, as in a handshake. */
   void beginFields(ByteBuf buffer, int length) {
     in = buffer;
     end = buffer.readerIndex() + length;
   }
 
-  /** Moves to the end of the frame and forgets the buffer. */
+  /** Skips the rest of the frame and drops the reference to the buffer. */
   public void skip() {
     in.readerIndex(end);
     in = NO_BUFFER;
   }
 
-  /** Refuses a frame that has something left. */
+  /** Throws if the frame has unread bytes. */
   public void expectEnd() {
     if (remaining() != 0) {
-      throw Frame.malformed(
-          remaining() + " bytes after the last field of kind " + kind + " (expected: none)");
+      throw Frame.malformed(remaining() + " unexpected trailing bytes in a frame of kind " + kind);
     }
   }
 
@@ -66,56 +65,57 @@ public final class FrameReader {
     return kind;
   }
 
-  /** Returns the flags of the frame, of which the {@code known} ones may be set. */
+  /** Returns the frame's flags, or throws if a flag outside {@code known} is set. */
   public int flags(int known) {
     if ((flags & ~known) != 0) {
       throw Frame.malformed(
-          "flags 0x%02x of kind %s (expected: of 0x%02x)".formatted(flags, kind, known));
+          "unknown flags in 0x%02x for kind %s (the valid flags are 0x%02x)"
+              .formatted(flags, kind, known));
     }
     return flags;
   }
 
-  /** Returns the number of the call. */
+  /** Returns the call ID. */
   public int id() {
     return id;
   }
 
-  /** Returns how many bytes of the frame are left. */
+  /** Returns the number of unread bytes in the frame. */
   public int remaining() {
     return end - in.readerIndex();
   }
 
-  /** Reads a byte, as a number from 0 to 255. */
+  /** Reads an unsigned byte. */
   int unsignedByte() {
     need(1, "a byte");
     return in.readUnsignedByte();
   }
 
   int fixedInt() {
-    need(4, "4 bytes");
+    need(4, "a 4-byte integer");
     return in.readInt();
   }
 
-  /** Reads eight bytes. */
+  /** Reads an 8-byte integer. */
   public long fixedLong() {
-    need(8, "8 bytes");
+    need(8, "an 8-byte integer");
     return in.readLong();
   }
 
-  /** Reads a varint of 32 bits. */
+  /** Reads a 32-bit varint. */
   public int varInt() {
     long value = varLong();
     if (value >>> 32 != 0) {
-      throw Frame.malformed("varint " + Long.toUnsignedString(value) + " (expected: 32 bits)");
+      throw Frame.malformed("varint " + Long.toUnsignedString(value) + " does not fit in 32 bits");
     }
     return (int) value;
   }
 
-  /** Reads a varint of 64 bits. */
+  /** Reads a 64-bit varint. */
   public long varLong() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
-      need(1, "the rest of a varint");
+      need(1, "a varint");
       byte b = in.readByte();
       if (shift == 63 && (b & 0xFE) != 0) {
         break;
@@ -125,27 +125,26 @@ public final class FrameReader {
         return value;
       }
     }
-    throw Frame.malformed("varint of more than 64 bits");
+    throw Frame.malformed("a varint is longer than 64 bits");
   }
 
-  /** Reads a length or a count, each unit of which takes at least so many bytes of the frame. */
-  int count(int leastBytes, String what) {
+  /** Reads a count and checks that so many elements of {@code minBytes} fit in the frame. */
+  int count(int minBytes, String what) {
     long value = varLong();
-    if (value < 0 || value > remaining() / leastBytes) {
+    if (value < 0 || value > remaining() / minBytes) {
       throw Frame.malformed(
           "%s: %s (expected: <= %s, as %s bytes are left)"
-              .formatted(
-                  what, Long.toUnsignedString(value), remaining() / leastBytes, remaining()));
+              .formatted(what, Long.toUnsignedString(value), remaining() / minBytes, remaining()));
     }
     return (int) value;
   }
 
-  /** Reads bytes, copied once. */
+  /** Reads length-prefixed bytes. */
   Bytes bytes() {
-    return take(count(1, "length of bytes"));
+    return take(count(1, "byte string length"));
   }
 
-  /** Reads all that is left of the frame. */
+  /** Reads the remaining bytes of the frame. */
   public Bytes rest() {
     return take(remaining());
   }
@@ -159,17 +158,17 @@ public final class FrameReader {
     return UnsafeBytes.wrap(copy);
   }
 
-  /** Reads a text. */
+  /** Reads a length-prefixed UTF-8 string. */
   public String text() {
-    int length = count(1, "length of a text");
+    int length = count(1, "string length");
     String text = decode(in.readerIndex(), length);
     in.skipBytes(length);
     return text;
   }
 
-  /** Reads a text that is likely to be the same as the last one read by this. */
+  /** Reads a string, reusing the previous result of this method if the bytes are the same. */
   String name() {
-    int length = count(1, "length of a name");
+    int length = count(1, "name length");
     int at = in.readerIndex();
     if (length == lastNameBytes.length && sameAsLast(at)) {
       in.skipBytes(length);
@@ -178,17 +177,17 @@ public final class FrameReader {
     String name = decode(at, length);
     byte[] copy = ByteBufUtil.getBytes(in, at, length, true);
     in.skipBytes(length);
-    if (length <= LONGEST_NAME_KEPT) {
+    if (length <= MAX_CACHED_NAME_BYTES) {
       lastNameBytes = copy;
       lastName = name;
     }
     return name;
   }
 
-  /** Refuses what is no UTF-8: read with replacements, two names could be one. */
+  /** Decodes UTF-8 strictly. Replacing invalid bytes could make two different names equal. */
   private String decode(int at, int length) {
     if (!ByteBufUtil.isText(in, at, length, StandardCharsets.UTF_8)) {
-      throw Frame.malformed("a text that is no UTF-8");
+      throw Frame.malformed("a string is not valid UTF-8");
     }
     return in.toString(at, length, StandardCharsets.UTF_8);
   }
@@ -204,7 +203,7 @@ public final class FrameReader {
 
   private void need(int bytes, String what) {
     if (remaining() < bytes) {
-      throw Frame.malformed(what + " of kind " + kind + " where the frame ends");
+      throw Frame.malformed("the frame of kind " + kind + " ended while reading " + what);
     }
   }
 }

@@ -9,13 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * Writes one frame after the other into a buffer, and takes one back that turns out too long. Not
- * thread-safe. Between {@link #begin} and {@link #end}, what would make the frame longer than its
- * limit throws TOO_LARGE, NOT_APPLIED, before memory is made for it.
+ * Appends frames to a buffer. A write between {@link #begin} and {@link #end} that would exceed the
+ * frame size limit throws TOO_LARGE (NOT_APPLIED) before allocating memory; the caller can then
+ * {@link #discard} the frame. Not thread-safe.
  */
 public final class FrameWriter {
   private static final byte[] NOTHING = new byte[0];
-  private static final int LONGEST_NAME_KEPT = 64;
+  private static final int MAX_CACHED_NAME_BYTES = 64;
 
   private ByteBuf out = io.netty.buffer.Unpooled.EMPTY_BUFFER;
   private int start;
@@ -23,13 +23,13 @@ public final class FrameWriter {
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
 
-  /** Makes a writer that is at no frame. */
+  /** Creates a writer with no current frame. */
   public FrameWriter() {}
 
   /**
-   * Begins a frame at the end of a buffer.
+   * Starts a frame at the end of a buffer.
    *
-   * @param maxBytes the longest frame that the other side takes, without its length field
+   * @param maxBytes the maximum frame size that the receiver accepts, excluding the length field
    */
   public void begin(ByteBuf buffer, int maxBytes, int kind, int flags, int id) {
     beginFields(buffer, maxBytes);
@@ -40,22 +40,22 @@ public final class FrameWriter {
     buffer.writeInt(id);
   }
 
-  /** Begins fields without a frame's head. */
+  /** Starts writing fields that have no frame header, as in a handshake. */
   void beginFields(ByteBuf buffer, int maxBytes) {
     out = buffer;
     start = buffer.writerIndex();
     limit = maxBytes;
   }
 
-  /** Ends the frame: its length is known now. */
+  /** Completes the frame by filling in its length. */
   public void end() {
     need(0);
     out.setInt(start, length());
     out = io.netty.buffer.Unpooled.EMPTY_BUFFER;
   }
 
-  /** Takes the frame back, as if it had not been begun. */
-  public void takeBack() {
+  /** Removes the unfinished frame from the buffer. */
+  public void discard() {
     out.writerIndex(start);
     out = io.netty.buffer.Unpooled.EMPTY_BUFFER;
   }
@@ -72,12 +72,12 @@ public final class FrameWriter {
     out.writeInt(value);
   }
 
-  /** Writes eight bytes. */
+  /** Writes an 8-byte integer. */
   public void fixedLong(long value) {
     out.writeLong(value);
   }
 
-  /** Writes a varint of 32 bits. */
+  /** Writes a 32-bit varint. */
   public void varInt(int value) {
     int rest = value;
     while ((rest & ~0x7F) != 0) {
@@ -87,7 +87,7 @@ public final class FrameWriter {
     out.writeByte(rest);
   }
 
-  /** Writes a varint of 64 bits. */
+  /** Writes a 64-bit varint. */
   public void varLong(long value) {
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
@@ -102,22 +102,22 @@ public final class FrameWriter {
     rest(bytes);
   }
 
-  /** Writes bytes without their length, as the last of a frame. */
+  /** Writes bytes without a length prefix, as the last field of a frame. */
   public void rest(Bytes bytes) {
     need(bytes.length());
     out.writeBytes(UnsafeBytes.array(bytes), UnsafeBytes.offset(bytes), bytes.length());
   }
 
-  /** Writes a text. */
+  /** Writes a length-prefixed UTF-8 string. */
   public void text(String text) {
     raw(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes a text that is likely to be the same as the last one written by this. */
+  /** Writes a string, reusing its encoding if it equals the previous argument of this method. */
   void name(String name) {
     if (!Objects.equals(name, lastName)) {
       byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
-      if (encoded.length > LONGEST_NAME_KEPT) {
+      if (encoded.length > MAX_CACHED_NAME_BYTES) {
         raw(encoded);
         return;
       }
@@ -138,7 +138,11 @@ public final class FrameWriter {
     if (length > limit) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
-          "message: at least " + length + " bytes (expected: <= " + limit + ", in one frame)");
+          "a message of at least "
+              + length
+              + " bytes exceeds the frame limit of "
+              + limit
+              + " bytes");
     }
   }
 }

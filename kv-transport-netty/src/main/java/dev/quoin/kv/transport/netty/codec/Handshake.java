@@ -3,12 +3,12 @@ package dev.quoin.kv.transport.netty.codec;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/** What {@link Hello} and {@link Welcome} have in common: magic, length, fields. */
+/** The envelope of {@link Hello} and {@link Welcome}: magic bytes, a length and the fields. */
 public final class Handshake {
-  /** The longest that either may be, without magic and length. */
+  /** The maximum size of a handshake message, excluding the magic bytes and length. */
   public static final int MAX_BYTES = 16 << 10;
 
-  /** What a text within it can take at most. */
+  /** The maximum size of a string in a handshake message. */
   static final int MAX_TEXT_BYTES = 2 << 10;
 
   private static final byte[] MAGIC = {(byte) 0xF5, 'Q', 'K', 'V', '\r', '\n'};
@@ -16,7 +16,7 @@ public final class Handshake {
 
   private Handshake() {}
 
-  /** Returns whether the bytes there are, many or few, are how this protocol begins. */
+  /** Returns whether the available bytes, however few, match the start of the magic bytes. */
   public static boolean isMagic(ByteBuf buffer) {
     int length = Math.min(MAGIC.length, buffer.readableBytes());
     for (int i = 0; i < length; i++) {
@@ -27,24 +27,24 @@ public final class Handshake {
     return true;
   }
 
-  /** Returns whether the bytes there are are enough to know that they are a handshake. */
+  /** Returns whether the buffer starts with the complete magic bytes. */
   public static boolean hasMagic(ByteBuf buffer) {
     return buffer.readableBytes() >= MAGIC.length && isMagic(buffer);
   }
 
-  /** Returns whether all of a handshake is there; refuses one that is too long. */
-  public static boolean isWhole(ByteBuf buffer) {
+  /** Returns whether the buffer holds a complete handshake message; throws if it is too long. */
+  public static boolean isComplete(ByteBuf buffer) {
     if (buffer.readableBytes() < MAGIC.length + LENGTH_BYTES) {
       return false;
     }
     int length = buffer.getUnsignedShort(buffer.readerIndex() + MAGIC.length);
     if (length > MAX_BYTES) {
-      throw Frame.malformed("handshake of " + length + " bytes (expected: <= " + MAX_BYTES + ")");
+      throw Frame.malformed("handshake length: " + length + " (expected: <= " + MAX_BYTES + ")");
     }
     return buffer.readableBytes() >= MAGIC.length + LENGTH_BYTES + length;
   }
 
-  /** Returns a reader of the fields; what follows those it knows is from a later version. */
+  /** Returns a reader for the fields. Later versions may append fields, which callers must skip. */
   static FrameReader fields(ByteBuf buffer) {
     buffer.skipBytes(MAGIC.length);
     int length = buffer.readUnsignedShort();

@@ -4,28 +4,29 @@ import dev.quoin.kv.spi.transport.Credentials;
 import io.netty.buffer.ByteBuf;
 
 /**
- * The first that is said on a connection, by whoever made it.
+ * The first message of a connection, sent by the side that connects.
  *
  * <pre>
- *  0                   6        8        9         10         14          18     19
- *  +-------------------+--------+--------+---------+----------+-----------+------+---------+------+
- *  | F5 51 4B 56 0D 0A | length | lowest | highest | features | max frame | role | cluster | node |
- *  +-------------------+--------+--------+---------+----------+-----------+------+---------+------+
- *    magic               of the   versions           bits       bytes             text      text
- *                        rest
+ * 0                   6        8        9         10         14          18     19
+ * +-------------------+--------+--------+---------+----------+-----------+------+---------+------+
+ * | F5 51 4B 56 0D 0A | length | lowest | highest | features | max frame | role | cluster | node |
+ * +-------------------+--------+--------+---------+----------+-----------+------+---------+------+
+ *   magic               of the   versions           bits       bytes             text      text
+ *                       rest
  * </pre>
  *
- * <p>The magic cannot be text, as F5 begins no UTF-8, and ends a line, so that a server of lines
- * that is reached by mistake answers at once.
+ * <p>The magic bytes cannot be mistaken for text, because F5 is invalid in UTF-8. They end with
+ * CRLF so that a line-based server that is contacted by mistake responds immediately.
  *
- * @param lowest the oldest version of the protocol that is understood
- * @param highest the newest
- * @param features what else is understood, a bit each: none yet
- * @param maxFrameBytes the longest frame that is taken
+ * @param lowest the oldest supported protocol version
+ * @param highest the newest supported protocol version
+ * @param features a bit set of optional features; none is defined yet
+ * @param maxFrameBytes the maximum frame size that the sender accepts
  * @param role {@link #CLIENT} or {@link #PEER}
- * @param clusterId the cluster that is meant, or empty for whichever it is
- * @param node the name of the node that speaks; empty for a client
- * @param credentials who calls, two texts behind the node: name and password; left out for nobody
+ * @param clusterId the expected cluster ID, or empty to accept any cluster
+ * @param node the name of the connecting node, or empty for a client
+ * @param credentials the user name and password, sent as two texts after the node name; omitted for
+ *     an anonymous client
  */
 public record Hello(
     int lowest,
@@ -36,26 +37,26 @@ public record Hello(
     String clusterId,
     String node,
     Credentials credentials) {
-  /** The version of the protocol that this is. */
+  /** The protocol version that this build implements. */
   public static final int VERSION = 1;
 
-  /** Makes calls. */
+  /** The role of a client, which sends requests. */
   public static final int CLIENT = 1;
 
-  /** Is a node that speaks to a node. */
+  /** The role of a node that connects to another node. */
   public static final int PEER = 2;
 
-  /** Returns the hello of this version. */
+  /** Returns a hello for the current protocol version, without credentials. */
   public static Hello of(int maxFrameBytes, int role, String clusterId, String node) {
     return new Hello(VERSION, VERSION, 0, maxFrameBytes, role, clusterId, node, Credentials.NONE);
   }
 
-  /** Returns the same from somebody who says who he is. */
-  public Hello by(Credentials caller) {
+  /** Returns a copy with the given credentials. */
+  public Hello withCredentials(Credentials caller) {
     return new Hello(lowest, highest, features, maxFrameBytes, role, clusterId, node, caller);
   }
 
-  /** Writes all of it. */
+  /** Writes this message, including its envelope. */
   public void write(ByteBuf buffer) {
     Handshake.write(
         buffer,
@@ -74,7 +75,7 @@ public record Hello(
         });
   }
 
-  /** Reads all of it; {@link Handshake#isWhole} has said that it is there. */
+  /** Reads a message that {@link Handshake#isComplete} has confirmed to be complete. */
   public static Hello read(ByteBuf buffer) {
     FrameReader in = Handshake.fields(buffer);
     Hello hello =

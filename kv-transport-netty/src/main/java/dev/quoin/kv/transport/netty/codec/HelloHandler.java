@@ -15,54 +15,58 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The listening end of the handshake: reads a {@link Hello} and makes room for what follows. */
+/**
+ * The server side of the handshake. Validates and authenticates a {@link Hello}, sends a {@link
+ * Welcome}, and replaces itself with the frame handler.
+ */
 public final class HelloHandler extends ByteToMessageDecoder {
   private final ListenOptions options;
   private final int role;
-  private final Function<Hello, CompletableFuture<Identity>> entrance;
+  private final Function<Hello, CompletableFuture<Identity>> authenticator;
   private final Function<Hello, ChannelHandler> next;
-  private boolean asked;
+  private boolean authenticating;
 
   /**
-   * Makes a handler for one connection.
+   * Creates a handler for one connection.
    *
-   * @param role the role that whoever connects must have
-   * @param entrance finds out who it is, or fails with why he is not let in
-   * @param next returns the handler of the frames after a hello that is welcome
+   * @param role the role that the connecting side must have
+   * @param authenticator returns a future of the client's identity, which fails if it is rejected
+   * @param next returns the frame handler after a successful handshake
    */
   public HelloHandler(
       ListenOptions options,
       int role,
-      Function<Hello, CompletableFuture<Identity>> entrance,
+      Function<Hello, CompletableFuture<Identity>> authenticator,
       Function<Hello, ChannelHandler> next) {
     this.options = options;
     this.role = role;
-    this.entrance = entrance;
+    this.authenticator = authenticator;
     this.next = next;
   }
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    // Whoever is asked who he is has nothing to say before he is welcome.
-    if (asked || !Handshake.isWhole(in)) {
+    // Leave further input in the buffer while authentication is in progress.
+    if (authenticating || !Handshake.isComplete(in)) {
       return;
     }
     Hello hello = Hello.read(in);
     check(hello);
-    asked = true;
-    CompletableFuture<Identity> found = entrance.apply(hello);
+    authenticating = true;
+    CompletableFuture<Identity> found = authenticator.apply(hello);
     if (found.isDone() && !found.isCompletedExceptionally()) {
       welcome(ctx, hello);
       return;
     }
-    var unused = found.whenComplete((who, failure) -> onLoop(ctx, () -> end(ctx, hello, failure)));
+    var unused =
+        found.whenComplete((identity, failure) -> onLoop(ctx, () -> end(ctx, hello, failure)));
   }
 
   private static void onLoop(ChannelHandlerContext ctx, Runnable task) {
     try {
       ctx.executor().execute(task);
     } catch (RejectedExecutionException e) {
-      // The event loop has ended, and with it this connection.
+      // The event loop has shut down.
       ctx.close();
     }
   }
@@ -90,27 +94,27 @@ public final class HelloHandler extends ByteToMessageDecoder {
     if (hello.lowest() > Hello.VERSION || hello.highest() < Hello.VERSION) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
-          "protocol versions %s to %s (expected: %s, which is what this node speaks)"
+          "the client supports protocol versions %s to %s, but this node supports only version %s"
               .formatted(hello.lowest(), hello.highest(), Hello.VERSION));
     }
     if (hello.role() != role) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
           role == Hello.PEER
-              ? "this port is for other nodes (expected: the port for clients)"
-              : "this port is for clients (expected: the port for other nodes)");
+              ? "this port is for other nodes; connect to the client port"
+              : "this port is for clients; connect to the peer port");
     }
     String ours = options.clusterId();
     boolean named = !hello.clusterId().isEmpty() || role == Hello.PEER;
     if (!ours.isEmpty() && named && !hello.clusterId().equals(ours)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "cluster: '" + hello.clusterId() + "' (expected: '" + ours + "', as this node's)");
+          "this node belongs to cluster '" + ours + "', not '" + hello.clusterId() + "'");
     }
     if (hello.maxFrameBytes() < Handshake.MAX_BYTES) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "longest frame: %s bytes (expected: >= %s)"
+          "maximum frame size: %s bytes (expected: >= %s)"
               .formatted(hello.maxFrameBytes(), Handshake.MAX_BYTES));
     }
   }

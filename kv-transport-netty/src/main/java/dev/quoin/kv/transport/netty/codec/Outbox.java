@@ -5,49 +5,49 @@ import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is about to be sent on a connection: frames one after the other in one buffer, so that many
- * of them are one write to the socket. Not thread-safe: for the connection's event loop. Holds a
- * buffer only between the first frame and {@link #flush}.
+ * Collects a connection's outgoing frames in one buffer, so that many frames take one socket write.
+ * It holds a buffer only from the first frame until {@link #flush}. Not thread-safe: used on the
+ * connection's event loop.
  */
 public final class Outbox {
-  /** Beyond this a buffer is handed on, so that the channel counts it. */
+  /** The size at which the buffer is passed to the channel, where it counts toward backpressure. */
   private static final int FULL_BYTES = 64 << 10;
 
-  private static final int LEAST_BYTES = 256;
+  private static final int MIN_BYTES = 256;
 
   private final ChannelHandlerContext ctx;
   private final int maxFrameBytes;
   private final FrameWriter writer = new FrameWriter();
   private @Nullable ByteBuf out;
-  private int usualBytes = LEAST_BYTES;
+  private int typicalBytes = MIN_BYTES;
   private boolean written;
 
   /**
-   * Makes an empty one.
+   * Creates an empty outbox.
    *
-   * @param maxFrameBytes the longest frame that the other side takes
+   * @param maxFrameBytes the maximum frame size that the receiver accepts
    */
   public Outbox(ChannelHandlerContext ctx, int maxFrameBytes) {
     this.ctx = ctx;
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /** Begins a frame, to be ended with {@link #end} or {@link FrameWriter#takeBack}. */
+  /** Starts a frame, which must be finished with {@link #end} or {@link FrameWriter#discard}. */
   public FrameWriter begin(int kind, int flags, int id) {
     ByteBuf buffer = out;
     if (buffer == null) {
-      buffer = ctx.alloc().ioBuffer(usualBytes);
+      buffer = ctx.alloc().ioBuffer(typicalBytes);
       out = buffer;
     }
     writer.begin(buffer, maxFrameBytes, kind, flags, id);
     return writer;
   }
 
-  /** Ends the frame. */
+  /** Completes the current frame. */
   public void end() {
     writer.end();
     if (out != null && out.readableBytes() >= FULL_BYTES) {
-      handOn();
+      writeToChannel();
     }
   }
 
@@ -57,16 +57,16 @@ public final class Outbox {
     end();
   }
 
-  /** Sends all frames there are. */
+  /** Sends all buffered frames. */
   public void flush() {
-    handOn();
+    writeToChannel();
     if (written) {
       written = false;
       ctx.flush();
     }
   }
 
-  /** Drops what was not flushed. */
+  /** Discards the buffered frames. */
   public void release() {
     if (out != null) {
       out.release();
@@ -74,7 +74,7 @@ public final class Outbox {
     }
   }
 
-  private void handOn() {
+  private void writeToChannel() {
     ByteBuf buffer = out;
     if (buffer == null) {
       return;
@@ -85,7 +85,7 @@ public final class Outbox {
       buffer.release();
       return;
     }
-    usualBytes = Math.max(LEAST_BYTES, Math.min(FULL_BYTES, (usualBytes + bytes) / 2));
+    typicalBytes = Math.max(MIN_BYTES, Math.min(FULL_BYTES, (typicalBytes + bytes) / 2));
     written = true;
     ctx.write(buffer);
   }

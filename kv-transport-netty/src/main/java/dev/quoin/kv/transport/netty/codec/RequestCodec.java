@@ -12,35 +12,36 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Requests as bytes: the body of a frame of kind {@link Frame#REQUEST}.
+ * Encodes and decodes requests, which are the body of a {@link Frame#REQUEST} frame.
  *
  * <pre>
- *  +---------+------+------- … -+
- *  | context | type | fields    |
- *  +---------+------+------- … -+
+ * +---------+------+------- … -+
+ * | context | type | fields    |
+ * +---------+------+------- … -+
  *
- *  type              fields
- *   1 ping
- *   2 describe
- *   3 list keyspaces
- *   4 open session   session (8 bytes)
- *   5 get            keyspace (text), key (bytes), read options
- *   6 get all        keyspace, how many (varint), keys (bytes each), read options
- *   7 put            keyspace, key, value (bytes), put options
- *   8 delete         keyspace, key, delete options
- *   9 delete range   keyspace, range
- *  10 batch          keyspace, how many (varint), each: 1 key value, or 2 key
- *  11 scan           keyspace, range, 1 reverse + 2 keys only, limit (varint of 64 bits),
- *                    bytes of a page (varint), pages (varint), read options
- *  12 count          keyspace, range
- *  13 many           how many (varint), each: type and fields of a get, put, delete or update
- *  14 to 18, 21      what concerns a cluster: {@code ClusterCodec} has their fields
- *  19, 20            expiry and updates: {@code UpdateCodec} has their fields
- *  22                transactions: {@code TransactionCodec} has their fields
- *  23                watches: {@code WatchCodec} has their fields
+ * type              fields
+ *  1 ping
+ *  2 describe
+ *  3 list keyspaces
+ *  4 open session   session (8 bytes)
+ *  5 get            keyspace (text), key (bytes), read options
+ *  6 get all        keyspace, count (varint), keys (bytes each), read options
+ *  7 put            keyspace, key, value (bytes), put options
+ *  8 delete         keyspace, key, delete options
+ *  9 delete range   keyspace, range
+ * 10 batch          keyspace, count (varint), then for each: 1, key, value (put) or 2, key (delete)
+ * 11 scan           keyspace, range, flags (1 reverse, 2 keys only), limit (64-bit varint),
+ *                   page size in bytes (varint), pages (varint), read options
+ * 12 count          keyspace, range
+ * 13 many           count (varint), then for each: type and fields of a get, put, delete or update
+ * 14 to 18, 21,
+ * 24, 25            cluster administration: see {@code ClusterCodec}
+ * 19, 20            expiry and updates: see {@code UpdateCodec}
+ * 22                transactions: see {@code TransactionCodec}
+ * 23                watches: see {@code WatchCodec}
  * </pre>
  *
- * The forms of options and ranges are those of {@code ValueCodec}.
+ * {@code ValueCodec} defines the encoding of options and ranges.
  */
 public final class RequestCodec {
   private static final int PING = 1;
@@ -63,32 +64,32 @@ public final class RequestCodec {
   private static final int REVERSE = 1;
   private static final int KEYS_ONLY = 2;
 
-  /** The shortest write of a batch: its form and an empty key. */
-  private static final int LEAST_WRITE_BYTES = 2;
+  /** The minimum encoded size of a batch write: its tag and an empty key. */
+  private static final int MIN_WRITE_BYTES = 2;
 
-  /** The shortest part of many or of a transaction: type, empty keyspace, empty key, options. */
-  private static final int LEAST_PART_BYTES = 4;
+  /** The minimum encoded size of a nested request: type, empty keyspace, empty key and options. */
+  private static final int MIN_PART_BYTES = 4;
 
   private RequestCodec() {}
 
-  /** Returns the flags of the frame of a request with this context. */
+  /** Returns the frame flags for a request with this context. */
   public static int flags(RequestContext context) {
     return ContextCodec.flags(context);
   }
 
-  /** Writes the body of a request; {@code flags} are those of {@link #flags}. */
+  /** Writes the body of a request frame; {@code flags} must be the result of {@link #flags}. */
   public static void write(
       FrameWriter out, RequestContext context, int flags, long nowNanos, Request request) {
     ContextCodec.write(out, context, flags, nowNanos);
     write(out, request);
   }
 
-  /** Reads the context, which comes first. */
+  /** Reads the context at the start of a request frame. */
   public static RequestContext readContext(FrameReader in, long nowNanos) {
     return ContextCodec.read(in, nowNanos);
   }
 
-  /** Reads the request after its context, to the end of the frame. */
+  /** Reads the request that follows the context and fills the rest of the frame. */
   public static Request read(FrameReader in) {
     Request request = read(in, in.unsignedByte());
     in.expectEnd();
@@ -123,7 +124,8 @@ public final class RequestCodec {
       case FINISH_UPGRADE -> ClusterCodec.FINISH_UPGRADE;
       case EXPORT -> ClusterCodec.EXPORT;
       case GET_OVERVIEW ->
-          throw new IllegalArgumentException("the native protocol has no " + type.label());
+          throw new IllegalArgumentException(
+              "the native protocol does not support " + type.label());
     };
   }
 
@@ -223,7 +225,7 @@ public final class RequestCodec {
       case DELETE -> new Request.Delete(in.name(), in.bytes(), ValueCodec.deleteOptions(in));
       case UpdateCodec.UPDATE -> UpdateCodec.update(in);
       default ->
-          throw Frame.malformed("type of a part of many: " + type + " (expected: 5, 7, 8 or 20)");
+          throw Frame.malformed("nested request type: " + type + " (expected: 5, 7, 8 or 20)");
     };
   }
 
@@ -239,14 +241,14 @@ public final class RequestCodec {
 
   private static Request readBatch(FrameReader in) {
     String keyspace = in.name();
-    int count = in.count(LEAST_WRITE_BYTES, "number of writes");
+    int count = in.count(MIN_WRITE_BYTES, "number of writes");
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < count; i++) {
-      int form = in.unsignedByte();
-      switch (form) {
+      int tag = in.unsignedByte();
+      switch (tag) {
         case BATCH_PUT -> batch.put(in.bytes(), in.bytes());
         case BATCH_DELETE -> batch.delete(in.bytes());
-        default -> throw Frame.malformed("write of a batch: " + form + " (expected: 1 or 2)");
+        default -> throw Frame.malformed("batch write type: " + tag + " (expected: 1 or 2)");
       }
     }
     return new Request.Batch(keyspace, batch.build());
@@ -255,26 +257,26 @@ public final class RequestCodec {
   private static Request readScan(FrameReader in) {
     String keyspace = in.name();
     KeyRange range = ValueCodec.range(in);
-    int form = in.unsignedByte();
-    if (form > (REVERSE | KEYS_ONLY)) {
-      throw Frame.malformed("form of a scan: " + form + " (expected: 0 to 3)");
+    int tag = in.unsignedByte();
+    if (tag > (REVERSE | KEYS_ONLY)) {
+      throw Frame.malformed("scan flags: " + tag + " (expected: 0 to 3)");
     }
     long limit = in.varLong();
     int pageBytes = in.varInt();
     int pages = in.varInt();
     if (limit < 0 || pageBytes <= 0 || pages <= 0) {
       throw Frame.malformed(
-          "scan with limit %s, pages of %s bytes, %s of them (expected: >= 0, > 0, > 0)"
+          "scan limit, page size and page count: %s, %s, %s (expected: >= 0, > 0, > 0)"
               .formatted(limit, pageBytes, pages));
     }
     Scan scan = Scan.range(range).limit(limit).pageBytes(pageBytes);
-    scan = (form & REVERSE) != 0 ? scan.reversed() : scan;
-    scan = (form & KEYS_ONLY) != 0 ? scan.keysOnly() : scan;
+    scan = (tag & REVERSE) != 0 ? scan.reversed() : scan;
+    scan = (tag & KEYS_ONLY) != 0 ? scan.keysOnly() : scan;
     return new Request.Scan(keyspace, scan.with(ValueCodec.readOptions(in)), pages);
   }
 
   static List<Request> readParts(FrameReader in) {
-    int count = in.count(LEAST_PART_BYTES, "number of requests");
+    int count = in.count(MIN_PART_BYTES, "number of requests");
     List<Request> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       parts.add(readPart(in, in.unsignedByte()));

@@ -13,36 +13,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Responses as bytes: the body of a frame of kind {@link Frame#ANSWER}, and a failure as that of
- * kind {@link Frame#FAILURE}.
+ * Encodes and decodes the bodies of {@link Frame#ANSWER} frames (left) and {@link Frame#FAILURE}
+ * frames (right).
  *
  * <pre>
- *  +------+------- … -+      +------------+---------+---------+
- *  | type | fields    |      | error code | outcome | message |
- *  +------+------- … -+      | varint     | byte    | text    |
- *                            +------------+---------+---------+
- *  type                 fields
- *   1 done
- *   2 described         how many (varint), each: name, fact (texts)
- *   3 names             how many (varint), each: a text
- *   4 found             0, or 1 and the entry
- *   5 entries           entries
- *   6 page              entries, 1 if there is more, else 0
- *   7 written           version
- *   8 condition failed  0, or 1 and the version that was met
- *   9 counted           a varint of 64 bits
- *  10 removed           a varint of 64 bits, 1 if there is more, else 0
- *  11 many              how many (varint), each: type and fields, of any but this type and seen
- *  12 failed            as a failure; only within many
- *  13 seen              read token (bytes), then type and fields of any but this type and failed
- *  14 to 16             what concerns a cluster: {@code ClusterCodec} has their fields
- *  17, 18               expiry and updates: {@code UpdateCodec} has their fields
- *  19                   transactions: {@code TransactionCodec} has their fields
- *  20                   watches: {@code WatchCodec} has their fields
+ * +------+------- … -+      +------------+---------+---------+
+ * | type | fields    |      | error code | outcome | message |
+ * +------+------- … -+      | varint     | byte    | text    |
+ *                           +------------+---------+---------+
+ * type                 fields
+ *  1 done
+ *  2 described         count (varint), then for each: name, value (texts)
+ *  3 names             count (varint), names (texts)
+ *  4 found             0, or 1 followed by the entry
+ *  5 entries           entries
+ *  6 page              entries, more (0 or 1)
+ *  7 written           version
+ *  8 condition failed  0, or 1 followed by the current version
+ *  9 counted           count (64-bit varint)
+ * 10 removed           count (64-bit varint), more (0 or 1)
+ * 11 many              count (varint), then for each: type and fields (not many or seen)
+ * 12 failed            the same fields as a failure frame; only inside many
+ * 13 seen              read token (bytes), then type and fields (not seen or failed)
+ * 14 to 16, 21         cluster administration: see {@code ClusterCodec}
+ * 17, 18               expiry and updates: see {@code UpdateCodec}
+ * 19                   transactions: see {@code TransactionCodec}
+ * 20                   watches: see {@code WatchCodec}
  * </pre>
  *
- * Error codes go by their {@link ErrorCode#number}; the outcomes are 0 not applied, 1 in doubt, 2
- * partial. The forms of entries and versions are those of {@code ValueCodec}.
+ * An error code is encoded as its {@link ErrorCode#number}. The outcomes are 0 not applied, 1 in
+ * doubt and 2 partial. {@code ValueCodec} defines the encoding of entries and versions.
  */
 public final class ResponseCodec {
   private static final int DONE = 1;
@@ -63,18 +63,18 @@ public final class ResponseCodec {
 
   private ResponseCodec() {}
 
-  /** Writes the body of an answer. */
+  /** Writes the body of a response frame. */
   public static void write(FrameWriter out, Response response) {
     if (response instanceof Response.Seen seen) {
       out.unsignedByte(SEEN);
       out.bytes(seen.token());
-      writeWhole(out, seen.response());
+      writeTopLevel(out, seen.response());
     } else {
-      writeWhole(out, response);
+      writeTopLevel(out, response);
     }
   }
 
-  private static void writeWhole(FrameWriter out, Response response) {
+  private static void writeTopLevel(FrameWriter out, Response response) {
     if (response instanceof Response.Many many) {
       out.unsignedByte(MANY);
       writeParts(out, many.responses());
@@ -94,22 +94,23 @@ public final class ResponseCodec {
     }
   }
 
-  /** Reads an answer, to the end of the frame. */
+  /** Reads a response, which must fill the rest of the frame. */
   public static Response read(FrameReader in) {
     int type = in.unsignedByte();
-    Response response = type == SEEN ? readSeen(in) : readWhole(in, type);
+    Response response = type == SEEN ? readSeen(in) : readTopLevel(in, type);
     in.expectEnd();
     return response;
   }
 
   private static Response readSeen(FrameReader in) {
     Bytes token = in.bytes();
-    return new Response.Seen(readWhole(in, in.unsignedByte()), token);
+    return new Response.Seen(readTopLevel(in, in.unsignedByte()), token);
   }
 
-  private static Response readWhole(FrameReader in, int type) {
+  private static Response readTopLevel(FrameReader in, int type) {
     if (type == FAILED) {
-      throw Frame.malformed("failure in an answer (expected: in a frame of kind 3, or in many)");
+      throw Frame.malformed(
+          "a failed response is valid only in a frame of kind 3 or as a nested response");
     }
     return switch (type) {
       case MANY -> new Response.Many(readParts(in));
@@ -119,19 +120,19 @@ public final class ResponseCodec {
     };
   }
 
-  /** Writes the body of a failure. */
+  /** Writes the body of a failure frame. */
   public static void writeFailure(FrameWriter out, KvException failure) {
     writeFailed(out, Response.Failed.of(failure));
   }
 
-  /** Reads a failure, to the end of the frame. */
+  /** Reads a failure, which must fill the rest of the frame. */
   public static KvException readFailure(FrameReader in) {
     Response.Failed failed = readFailed(in);
     in.expectEnd();
     return failed.toException();
   }
 
-  /** Returns the error code of a number; INTERNAL for one that this version does not know. */
+  /** Returns the error code with the given number, or INTERNAL if this version does not know it. */
   static ErrorCode code(int number) {
     return number > 0 && number < CODES.length ? CODES[number] : ErrorCode.INTERNAL;
   }
@@ -154,7 +155,7 @@ public final class ResponseCodec {
       out.varLong(counted.count());
     } else if (response instanceof Response.ConditionFailed failed) {
       out.unsignedByte(CONDITION_FAILED);
-      ValueCodec.writeMaybe(out, failed.found());
+      ValueCodec.writeOptional(out, failed.found());
     } else if (response instanceof Response.Page page) {
       out.unsignedByte(PAGE);
       ValueCodec.writeEntries(out, page.entries());
@@ -212,17 +213,18 @@ public final class ResponseCodec {
   private static Response readPart(FrameReader in, int type) {
     return switch (type) {
       case FOUND -> {
-        boolean there = ValueCodec.flag(in, "whether there is an entry");
-        yield there ? new Response.Found(ValueCodec.entry(in)) : Response.Found.NOTHING;
+        boolean present = ValueCodec.flag(in, "entry presence flag");
+        yield present ? new Response.Found(ValueCodec.entry(in)) : Response.Found.NOTHING;
       }
       case WRITTEN -> new Response.Written(ValueCodec.version(in));
       case DONE -> Response.Done.INSTANCE;
       case COUNTED -> new Response.Counted(in.varLong());
-      case CONDITION_FAILED -> new Response.ConditionFailed(ValueCodec.maybeVersion(in));
+      case CONDITION_FAILED -> new Response.ConditionFailed(ValueCodec.optionalVersion(in));
       case PAGE ->
-          new Response.Page(ValueCodec.entries(in), ValueCodec.flag(in, "whether there is more"));
+          new Response.Page(ValueCodec.entries(in), ValueCodec.flag(in, "more-pages flag"));
       case ENTRIES -> new Response.Entries(ValueCodec.entries(in));
-      case REMOVED -> new Response.Removed(in.varLong(), ValueCodec.flag(in, "more to remove"));
+      case REMOVED ->
+          new Response.Removed(in.varLong(), ValueCodec.flag(in, "more-to-remove flag"));
       case DESCRIBED -> readDescribed(in);
       case NAMES -> readNames(in);
       case FAILED -> readFailed(in);
@@ -271,11 +273,11 @@ public final class ResponseCodec {
   }
 
   private static ErrorCode[] codesByNumber() {
-    int most = 0;
+    int highest = 0;
     for (ErrorCode code : ErrorCode.values()) {
-      most = Math.max(most, code.number());
+      highest = Math.max(highest, code.number());
     }
-    ErrorCode[] codes = new ErrorCode[most + 1];
+    ErrorCode[] codes = new ErrorCode[highest + 1];
     Arrays.fill(codes, ErrorCode.INTERNAL);
     for (ErrorCode code : ErrorCode.values()) {
       codes[code.number()] = code;

@@ -7,24 +7,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Transactions as bytes. The types go on where those of {@code UpdateCodec} end. Only a node whose
- * {@link Welcome} has the feature {@code TRANSACTIONS} knows them.
+ * Encodes transactions, which require the feature {@code TRANSACTIONS} in the node's {@link
+ * Welcome}.
  *
  * <pre>
- *  request              fields
- *  22 transact          checks, what is done if they hold, what is done if not: how many (varint),
- *                       and each
+ * request              fields
+ * 22 transact          three lists, each a count (varint) and its elements: the checks, the
+ *                      requests to run if all checks hold, and the requests to run otherwise
  *
- *  check                fields
- *  1 unchanged          keyspace, key (bytes), maybe a version
- *  2 range unchanged    keyspace, range, how many entries (varint of 64 bits), digest (8 bytes)
+ * check                fields
+ * 1 unchanged          keyspace, key (bytes), optional version
+ * 2 range unchanged    keyspace, range, entry count (64-bit varint), digest (8 bytes)
  *
- *  response
- *  19 transacted        0, or 1 + which check did not hold, from 0 (varint);
- *                       how many responses (varint), each: type and fields
+ * response             fields
+ * 19 transacted        0 on success, or 1 + the index of the failed check (varint);
+ *                      response count (varint), then for each: type and fields
  * </pre>
  *
- * What is done is written as the parts of a request of type many, and is answered as those are.
+ * The nested requests and responses are encoded like those of type many.
  */
 final class TransactionCodec {
   static final int TRANSACT = 22;
@@ -33,8 +33,8 @@ final class TransactionCodec {
   private static final int UNCHANGED = 1;
   private static final int RANGE_UNCHANGED = 2;
 
-  /** The shortest check: its form, an empty keyspace, an empty key, no version. */
-  private static final int LEAST_CHECK_BYTES = 4;
+  /** The minimum encoded size of a check: a tag, an empty keyspace and key, and no version. */
+  private static final int MIN_CHECK_BYTES = 4;
 
   private TransactionCodec() {}
 
@@ -53,7 +53,7 @@ final class TransactionCodec {
       out.unsignedByte(UNCHANGED);
       out.name(one.keyspace());
       out.bytes(one.key());
-      ValueCodec.writeMaybe(out, one.version());
+      ValueCodec.writeOptional(out, one.version());
     } else if (check instanceof Check.RangeUnchanged several) {
       out.unsignedByte(RANGE_UNCHANGED);
       out.name(several.keyspace());
@@ -64,7 +64,7 @@ final class TransactionCodec {
   }
 
   static Request transact(FrameReader in) {
-    int count = in.count(LEAST_CHECK_BYTES, "number of checks");
+    int count = in.count(MIN_CHECK_BYTES, "number of checks");
     List<Check> checks = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       checks.add(check(in));
@@ -79,12 +79,12 @@ final class TransactionCodec {
   }
 
   private static Check check(FrameReader in) {
-    int form = in.unsignedByte();
-    return switch (form) {
-      case UNCHANGED -> new Check.Unchanged(in.name(), in.bytes(), ValueCodec.maybeVersion(in));
+    int tag = in.unsignedByte();
+    return switch (tag) {
+      case UNCHANGED -> new Check.Unchanged(in.name(), in.bytes(), ValueCodec.optionalVersion(in));
       case RANGE_UNCHANGED ->
           new Check.RangeUnchanged(in.name(), ValueCodec.range(in), in.varLong(), in.fixedLong());
-      default -> throw Frame.malformed("form of a check: " + form + " (expected: 1 or 2)");
+      default -> throw Frame.malformed("check type: " + tag + " (expected: 1 or 2)");
     };
   }
 
@@ -97,7 +97,7 @@ final class TransactionCodec {
   static Response transacted(FrameReader in) {
     int failedCheck = in.varInt() - 1;
     if (failedCheck < Response.Transacted.SUCCEEDED) {
-      throw Frame.malformed("failed check: " + failedCheck + " (expected: >= 0)");
+      throw Frame.malformed("failed check index: " + failedCheck + " (expected: >= 0)");
     }
     return new Response.Transacted(failedCheck, ResponseCodec.readParts(in));
   }

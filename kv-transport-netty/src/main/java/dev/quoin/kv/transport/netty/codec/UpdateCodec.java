@@ -9,31 +9,30 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What is asked and told of expiry, and changes of an entry from what it is, as bytes. The types go
- * on where those of {@code ClusterCodec} end. Only a node whose {@link Welcome} has the feature
- * {@link Feature#UPDATES} knows them.
+ * Encodes expiry queries and atomic updates, which require the feature {@link Feature#UPDATES} in
+ * the node's {@link Welcome}.
  *
  * <pre>
- *  request              fields
- *  19 get expiry        keyspace, key (bytes), read options
- *  20 update            keyspace, key (bytes), and
- *                       1 increment  what is added (8 bytes, signed)
- *                       2 append     bytes
- *                       3 expire     form of the expiry, its value,
- *                                    0 always, 1 if none, 2 if any, 3 if later, 4 if earlier
- *                       4 lease      0 attach, 1 renew, 2 release, 3 token;
- *                                    id (8 bytes), ms (varint)
+ * request              fields
+ * 19 get expiry        keyspace, key (bytes), read options
+ * 20 update            keyspace, key (bytes), then one of
+ *                      1 increment  delta (8 bytes, signed)
+ *                      2 append     suffix (bytes)
+ *                      3 expire     expiry tag, expiry value, condition (0 always,
+ *                                   1 if none, 2 if any, 3 if later, 4 if earlier)
+ *                      4 lease      action (0 attach, 1 renew, 2 release, 3 token),
+ *                                   ID (8 bytes), ms (varint)
  *
- *  response
- *  17 lifetime          0 no entry, 1 it stays, 2 and from when on it is absent
- *                       (8 bytes, signed: ms since 1970)
- *  18 updated           maybe a version, number (8 bytes, signed)
+ * response             fields
+ * 17 lifetime          0 no entry, 1 no expiry, or 2 followed by the expiry time
+ *                      (8 bytes, signed, ms since 1970)
+ * 18 updated           optional version, number (8 bytes, signed)
  *
- *  form of an expiry    value
- *  0 never
- *  1 kept
- *  2 after              ms (varint of 64 bits, from 1)
- *  3 at                 ms since 1970 (8 bytes, signed)
+ * expiry tag           value
+ * 0 never
+ * 1 kept
+ * 2 after              ms (64-bit varint, at least 1)
+ * 3 at                 ms since 1970 (8 bytes, signed)
  * </pre>
  */
 final class UpdateCodec {
@@ -54,7 +53,7 @@ final class UpdateCodec {
   private static final int LEASE = 4;
 
   private static final int NO_ENTRY = 0;
-  private static final int STAYS = 1;
+  private static final int NO_EXPIRY = 1;
   private static final int EXPIRES = 2;
 
   private UpdateCodec() {}
@@ -77,7 +76,7 @@ final class UpdateCodec {
       case APPEND -> out.bytes(((Edit.Append) edit).suffix());
       case EXPIRE -> {
         Edit.Expire expire = (Edit.Expire) edit;
-        out.unsignedByte(form(expire.expiry()));
+        out.unsignedByte(tag(expire.expiry()));
         writeValue(out, expire.expiry());
         out.unsignedByte(
             switch (expire.when()) {
@@ -108,7 +107,7 @@ final class UpdateCodec {
       case APPEND -> new Edit.Append(in.bytes());
       case EXPIRE -> new Edit.Expire(expiry(in, in.unsignedByte()), when(in));
       case LEASE -> lease(in);
-      default -> throw Frame.malformed("edit of an update: " + edit + " (expected: 1 to 4)");
+      default -> throw Frame.malformed("update type: " + edit + " (expected: 1 to 4)");
     };
   }
 
@@ -129,12 +128,12 @@ final class UpdateCodec {
       case 2 -> Edit.When.IF_ANY;
       case 3 -> Edit.When.IF_LATER;
       case 4 -> Edit.When.IF_EARLIER;
-      default -> throw Frame.malformed("condition to expire: " + when + " (expected: 0 to 4)");
+      default -> throw Frame.malformed("expiry condition: " + when + " (expected: 0 to 4)");
     };
   }
 
-  /** Returns the form of an expiry, of two bits. */
-  static int form(Expiry expiry) {
+  /** Returns the two-bit tag of an expiry. */
+  static int tag(Expiry expiry) {
     if (expiry instanceof Expiry.Never) {
       return NEVER;
     }
@@ -149,20 +148,20 @@ final class UpdateCodec {
     }
   }
 
-  static Expiry expiry(FrameReader in, int form) {
-    return switch (form) {
+  static Expiry expiry(FrameReader in, int tag) {
+    return switch (tag) {
       case NEVER -> Expiry.NEVER;
       case KEPT -> Expiry.KEPT;
       case AFTER -> {
         long millis = in.varLong();
         if (millis <= 0) {
           throw Frame.malformed(
-              "expiry after " + Long.toUnsignedString(millis) + " ms (expected: 1 to 2^63 - 1)");
+              "time to live: " + Long.toUnsignedString(millis) + " ms (expected: 1 to 2^63 - 1)");
         }
         yield Expiry.after(Duration.ofMillis(millis));
       }
       case AT -> Expiry.at(Instant.ofEpochMilli(in.fixedLong()));
-      default -> throw Frame.malformed("form of an expiry: " + form + " (expected: 0 to 3)");
+      default -> throw Frame.malformed("expiry type: " + tag + " (expected: 0 to 3)");
     };
   }
 
@@ -171,7 +170,7 @@ final class UpdateCodec {
     if (!response.exists()) {
       out.unsignedByte(NO_ENTRY);
     } else if (response.expiresAtMillis() == 0) {
-      out.unsignedByte(STAYS);
+      out.unsignedByte(NO_EXPIRY);
     } else {
       out.unsignedByte(EXPIRES);
       out.fixedLong(response.expiresAtMillis());
@@ -179,22 +178,22 @@ final class UpdateCodec {
   }
 
   static Response lifetime(FrameReader in) {
-    int form = in.unsignedByte();
-    return switch (form) {
+    int tag = in.unsignedByte();
+    return switch (tag) {
       case NO_ENTRY -> Response.Lifetime.NOTHING;
-      case STAYS -> new Response.Lifetime(true, 0);
+      case NO_EXPIRY -> new Response.Lifetime(true, 0);
       case EXPIRES -> new Response.Lifetime(true, in.fixedLong());
-      default -> throw Frame.malformed("form of a lifetime: " + form + " (expected: 0 to 2)");
+      default -> throw Frame.malformed("lifetime type: " + tag + " (expected: 0 to 2)");
     };
   }
 
   static void write(FrameWriter out, Response.Updated response) {
     out.unsignedByte(UPDATED);
-    ValueCodec.writeMaybe(out, response.version());
+    ValueCodec.writeOptional(out, response.version());
     out.fixedLong(response.number());
   }
 
   static Response updated(FrameReader in) {
-    return new Response.Updated(ValueCodec.maybeVersion(in), in.fixedLong());
+    return new Response.Updated(ValueCodec.optionalVersion(in), in.fixedLong());
   }
 }

@@ -14,38 +14,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What requests and responses share, as bytes.
+ * Encodes the values that requests and responses share.
  *
  * <pre>
- *  version         index (varint of 64 bits), ordinal (varint of 32)
- *  maybe a version 0, or 1 and the version
- *  entry           key (bytes), value (bytes), version
- *  entries         how many (varint), each
- *  range           0, 1 has a first key, 2 has an end, 3 has both; the keys that it has (bytes)
- *  read options    0 default, 1 linearizable, 2 sequential, 3 eventual, 4 local, 5 quorum
- *  put options     0 always, 1 if the version is (version), 2 if absent; and 4 times the form of the
- *                  expiry, whose value follows, as {@code UpdateCodec} has them; and 16 if one
- *                  replica must have it, 32 if a majority must
- *  delete options  0 always, 1 if the version is (version); and 16 or 32 as above
+ * version           index (64-bit varint), ordinal (32-bit varint)
+ * optional version  0, or 1 followed by the version
+ * entry             key (bytes), value (bytes), version
+ * entries           count (varint), entries
+ * range             flags (1 has a start key, 2 has an end key), then those keys (bytes)
+ * read options      0 default, 1 linearizable, 2 sequential, 3 eventual, 4 local, 5 quorum
+ * put options       one byte: the condition (0 always, 1 if version, 2 if absent), plus 4 times
+ *                   the expiry tag of {@code UpdateCodec}, plus 16 for fast or 32 for strong
+ *                   acknowledgement; then the version and the expiry value, if any
+ * delete options    one byte: the condition (0 always, 1 if version), plus 16 or 32 as above;
+ *                   then the version, if any
  * </pre>
  */
 final class ValueCodec {
-  /** The shortest entry: two lengths and a version. */
-  private static final int LEAST_ENTRY_BYTES = 4;
+  /** The minimum encoded size of an entry: two lengths and a version. */
+  private static final int MIN_ENTRY_BYTES = 4;
 
   private static final int ALWAYS = 0;
   private static final int IF_VERSION = 1;
   private static final int IF_ABSENT = 2;
 
-  /** Where the form of an expiry begins, behind the two bits of the condition. */
+  /** The bit position of the expiry tag in the options byte, above the two condition bits. */
   private static final int EXPIRY_SHIFT = 2;
 
   private static final int CONDITION = (1 << EXPIRY_SHIFT) - 1;
 
-  /** Where it stands who must have a write. */
+  /** The bit position of the acknowledgement level in the options byte. */
   private static final int ACKNOWLEDGEMENT_SHIFT = 4;
 
-  private static final int MAX_PUT_FORM = (3 << ACKNOWLEDGEMENT_SHIFT) - 1;
+  private static final int MAX_OPTIONS_TAG = (3 << ACKNOWLEDGEMENT_SHIFT) - 1;
 
   private static final int FROM = 1;
   private static final int TO = 2;
@@ -61,15 +62,15 @@ final class ValueCodec {
     return new Version(in.varLong(), in.varInt());
   }
 
-  static void writeMaybe(FrameWriter out, @Nullable Version version) {
+  static void writeOptional(FrameWriter out, @Nullable Version version) {
     out.unsignedByte(version == null ? 0 : 1);
     if (version != null) {
       write(out, version);
     }
   }
 
-  static @Nullable Version maybeVersion(FrameReader in) {
-    return flag(in, "whether there is a version") ? version(in) : null;
+  static @Nullable Version optionalVersion(FrameReader in) {
+    return flag(in, "version presence flag") ? version(in) : null;
   }
 
   static void write(FrameWriter out, Entry entry) {
@@ -90,7 +91,7 @@ final class ValueCodec {
   }
 
   static List<Entry> entries(FrameReader in) {
-    int count = in.count(LEAST_ENTRY_BYTES, "number of entries");
+    int count = in.count(MIN_ENTRY_BYTES, "number of entries");
     List<Entry> entries = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       entries.add(entry(in));
@@ -111,13 +112,13 @@ final class ValueCodec {
   }
 
   static KeyRange range(FrameReader in) {
-    int form = in.unsignedByte();
-    if (form > (FROM | TO)) {
-      throw Frame.malformed("form of a range: " + form + " (expected: 0 to 3)");
+    int tag = in.unsignedByte();
+    if (tag > (FROM | TO)) {
+      throw Frame.malformed("range flags: " + tag + " (expected: 0 to 3)");
     }
-    @Nullable Bytes from = (form & FROM) != 0 ? in.bytes() : null;
-    @Nullable Bytes to = (form & TO) != 0 ? in.bytes() : null;
-    return form == 0 ? KeyRange.all() : new KeyRange(from, to);
+    @Nullable Bytes from = (tag & FROM) != 0 ? in.bytes() : null;
+    @Nullable Bytes to = (tag & TO) != 0 ? in.bytes() : null;
+    return tag == 0 ? KeyRange.all() : new KeyRange(from, to);
   }
 
   static void write(FrameWriter out, ReadOptions options) {
@@ -150,8 +151,7 @@ final class ValueCodec {
 
   static void write(FrameWriter out, PutOptions options) {
     Version version = options.expectedVersion();
-    int others =
-        UpdateCodec.form(options.expiry()) << EXPIRY_SHIFT | form(options.acknowledgement());
+    int others = UpdateCodec.tag(options.expiry()) << EXPIRY_SHIFT | tag(options.acknowledgement());
     if (version != null) {
       out.unsignedByte(IF_VERSION | others);
       write(out, version);
@@ -162,31 +162,30 @@ final class ValueCodec {
   }
 
   static PutOptions putOptions(FrameReader in) {
-    int form = in.unsignedByte();
-    if (form > MAX_PUT_FORM) {
-      throw Frame.malformed("options of a put: " + form + " (expected: 0 to " + MAX_PUT_FORM + ")");
+    int tag = in.unsignedByte();
+    if (tag > MAX_OPTIONS_TAG) {
+      throw Frame.malformed("put options: " + tag + " (expected: 0 to " + MAX_OPTIONS_TAG + ")");
     }
-    int condition = form & CONDITION;
+    int condition = tag & CONDITION;
     PutOptions options =
         switch (condition) {
           case ALWAYS -> PutOptions.ALWAYS;
           case IF_VERSION -> PutOptions.ifVersion(version(in));
           case IF_ABSENT -> PutOptions.ifAbsent();
-          default ->
-              throw Frame.malformed("condition of a put: " + condition + " (expected: 0 to 2)");
+          default -> throw Frame.malformed("put condition: " + condition + " (expected: 0 to 2)");
         };
-    Acknowledgement by = acknowledgement(form);
+    Acknowledgement by = acknowledgement(tag);
     options = by == null ? options : options.acknowledged(by);
-    int expiry = form >> EXPIRY_SHIFT & CONDITION;
+    int expiry = tag >> EXPIRY_SHIFT & CONDITION;
     return expiry == UpdateCodec.NEVER ? options : options.expires(UpdateCodec.expiry(in, expiry));
   }
 
-  private static int form(@Nullable Acknowledgement by) {
+  private static int tag(@Nullable Acknowledgement by) {
     return by == null ? 0 : (by == Acknowledgement.FAST ? 1 : 2) << ACKNOWLEDGEMENT_SHIFT;
   }
 
-  private static @Nullable Acknowledgement acknowledgement(int form) {
-    return switch (form >> ACKNOWLEDGEMENT_SHIFT) {
+  private static @Nullable Acknowledgement acknowledgement(int tag) {
+    return switch (tag >> ACKNOWLEDGEMENT_SHIFT) {
       case 0 -> null;
       case 1 -> Acknowledgement.FAST;
       default -> Acknowledgement.STRONG;
@@ -195,21 +194,22 @@ final class ValueCodec {
 
   static void write(FrameWriter out, DeleteOptions options) {
     Version version = options.expectedVersion();
-    out.unsignedByte((version == null ? ALWAYS : IF_VERSION) | form(options.acknowledgement()));
+    out.unsignedByte((version == null ? ALWAYS : IF_VERSION) | tag(options.acknowledgement()));
     if (version != null) {
       write(out, version);
     }
   }
 
   static DeleteOptions deleteOptions(FrameReader in) {
-    int form = in.unsignedByte();
-    int condition = form & ((1 << ACKNOWLEDGEMENT_SHIFT) - 1);
-    if (condition > IF_VERSION || form > MAX_PUT_FORM) {
-      throw Frame.malformed("options of a delete: " + form + " (expected: 0 or 1, and 16 or 32)");
+    int tag = in.unsignedByte();
+    int condition = tag & ((1 << ACKNOWLEDGEMENT_SHIFT) - 1);
+    if (condition > IF_VERSION || tag > MAX_OPTIONS_TAG) {
+      throw Frame.malformed(
+          "delete options: " + tag + " (expected: 0 or 1, optionally plus 16 or 32)");
     }
     DeleteOptions options =
         condition == ALWAYS ? DeleteOptions.ALWAYS : DeleteOptions.ifVersion(version(in));
-    Acknowledgement by = acknowledgement(form);
+    Acknowledgement by = acknowledgement(tag);
     return by == null ? options : options.acknowledged(by);
   }
 

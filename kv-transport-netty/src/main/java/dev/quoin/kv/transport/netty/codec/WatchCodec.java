@@ -8,34 +8,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches as bytes. The types go on where those of {@code TransactionCodec} end. Only a node whose
- * {@link Welcome} has the feature {@code WATCHES} knows them.
+ * Encodes watches, which require the feature {@code WATCHES} in the node's {@link Welcome}.
  *
  * <pre>
- *  request      fields
- *  23 watch     keyspace, range, token (bytes), 1 if previous values are to be told, else 0,
- *               how long to wait (varint, milliseconds)
+ * request      fields
+ * 23 watch     keyspace, range, token (bytes), include previous values (0 or 1),
+ *              wait time (varint, ms)
  *
- *  response     fields
- *  20 changes   number of the keyspace (varint), parts: how many (varint), and each
+ * response     fields
+ * 20 changes   keyspace number (varint), part count (varint), parts
  *
- *  part         group, position (varints of 64 bits), changes: how many (varint), and each
- *  change       position (varint of 64 bits), key (bytes), maybe a value, version,
- *               time (varint of 64 bits, milliseconds since 1970), maybe a previous value,
- *               1 if the entry was removed because its time was up, else 0
+ * part         group, position (64-bit varints), change count (varint), changes
+ * change       position (64-bit varint), key (bytes), optional value, version,
+ *              time (64-bit varint, ms since 1970), optional previous value, expired (0 or 1)
  * </pre>
  *
- * A value that may be missing is 0, or 1 and bytes.
+ * An optional value is the byte 0, or the byte 1 followed by the bytes.
  */
 final class WatchCodec {
   static final int WATCH = 23;
   static final int CHANGES = 20;
 
-  /** The shortest part: its group, its position, no change. */
-  private static final int LEAST_PART_BYTES = 3;
+  /** The minimum encoded size of a part: its group, its position and a change count of zero. */
+  private static final int MIN_PART_BYTES = 3;
 
-  /** The shortest change: an empty key, no values. */
-  private static final int LEAST_CHANGE_BYTES = 8;
+  /** The minimum encoded size of a change, which has an empty key and no values. */
+  private static final int MIN_CHANGE_BYTES = 8;
 
   private WatchCodec() {}
 
@@ -50,10 +48,10 @@ final class WatchCodec {
     String keyspace = in.name();
     var range = ValueCodec.range(in);
     Bytes token = in.bytes();
-    boolean previous = isThere(in);
+    boolean previous = flag(in);
     int wait = in.varInt();
     if (wait < 0) {
-      throw Frame.malformed("time to wait: " + wait + " (expected: >= 0)");
+      throw Frame.malformed("watch wait time: " + wait + " (expected: >= 0)");
     }
     return new Request.Watch(keyspace, range, token, previous, wait);
   }
@@ -69,10 +67,10 @@ final class WatchCodec {
       for (Response.Changed each : part.changes()) {
         out.varLong(each.position());
         out.bytes(each.key());
-        writeMaybe(out, each.value());
+        writeOptional(out, each.value());
         ValueCodec.write(out, each.version());
         out.varLong(each.millis());
-        writeMaybe(out, each.previous());
+        writeOptional(out, each.previous());
         out.unsignedByte(each.isExpiry() ? 1 : 0);
       }
     }
@@ -80,7 +78,7 @@ final class WatchCodec {
 
   static Response changes(FrameReader in) {
     int keyspace = in.varInt();
-    int count = in.count(LEAST_PART_BYTES, "number of parts");
+    int count = in.count(MIN_PART_BYTES, "number of parts");
     List<Response.Changes.Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       parts.add(new Response.Changes.Part(in.varLong(), in.varLong(), changed(in)));
@@ -89,38 +87,38 @@ final class WatchCodec {
   }
 
   private static List<Response.Changed> changed(FrameReader in) {
-    int count = in.count(LEAST_CHANGE_BYTES, "number of changes");
+    int count = in.count(MIN_CHANGE_BYTES, "number of changes");
     List<Response.Changed> changes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       changes.add(
           new Response.Changed(
               in.varLong(),
               in.bytes(),
-              maybeBytes(in),
+              optionalBytes(in),
               ValueCodec.version(in),
               in.varLong(),
-              maybeBytes(in),
-              isThere(in)));
+              optionalBytes(in),
+              flag(in)));
     }
     return changes;
   }
 
-  private static void writeMaybe(FrameWriter out, @Nullable Bytes value) {
+  private static void writeOptional(FrameWriter out, @Nullable Bytes value) {
     out.unsignedByte(value == null ? 0 : 1);
     if (value != null) {
       out.bytes(value);
     }
   }
 
-  private static @Nullable Bytes maybeBytes(FrameReader in) {
-    return isThere(in) ? in.bytes() : null;
+  private static @Nullable Bytes optionalBytes(FrameReader in) {
+    return flag(in) ? in.bytes() : null;
   }
 
-  private static boolean isThere(FrameReader in) {
-    int form = in.unsignedByte();
-    if (form > 1) {
-      throw Frame.malformed("yes or no: " + form + " (expected: 0 or 1)");
+  private static boolean flag(FrameReader in) {
+    int tag = in.unsignedByte();
+    if (tag > 1) {
+      throw Frame.malformed("boolean flag: " + tag + " (expected: 0 or 1)");
     }
-    return form == 1;
+    return tag == 1;
   }
 }

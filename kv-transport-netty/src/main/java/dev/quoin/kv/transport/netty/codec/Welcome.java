@@ -9,24 +9,24 @@ import io.netty.buffer.ByteBuf;
 import java.util.stream.Stream;
 
 /**
- * What a listener answers to a {@link Hello}; frames follow, unless it is a refusal.
+ * The server's reply to a {@link Hello}. Frames follow unless it refuses the connection.
  *
  * <pre>
- *  0                   6        8        9         10         14
- *  +-------------------+--------+--------+---------+----------+-----------+---------+------+-----+
- *  | F5 51 4B 56 0D 0A | length | status | version | features | max frame | cluster | node | why |
- *  +-------------------+--------+--------+---------+----------+-----------+---------+------+-----+
- *    magic               of the                      bits       bytes       text      text   text
- *                        rest
+ * 0                   6        8        9         10         14
+ * +-------------------+--------+--------+---------+----------+-----------+---------+------+-----+
+ * | F5 51 4B 56 0D 0A | length | status | version | features | max frame | cluster | node | why |
+ * +-------------------+--------+--------+---------+----------+-----------+---------+------+-----+
+ *   magic               of the                      bits       bytes       text      text   text
+ *                       rest
  * </pre>
  *
- * @param status 0, or the number of the error code for which it refuses
- * @param version the version of the protocol that is spoken from here on
+ * @param status 0 if the connection is accepted, and otherwise the number of an error code
+ * @param version the protocol version of the connection
  * @param features the {@linkplain Feature#bit bits} of the features that the node supports
- * @param maxFrameBytes the longest frame that is taken
- * @param clusterId the cluster that listens, or empty
- * @param node the name of the node that listens, or empty
- * @param why for people, why it refuses
+ * @param maxFrameBytes the maximum frame size that the node accepts
+ * @param clusterId the node's cluster ID, or empty
+ * @param node the node's name, or empty
+ * @param why the human-readable reason for a refusal
  */
 public record Welcome(
     int status,
@@ -39,15 +39,15 @@ public record Welcome(
 
   private static final int ALL = Stream.of(Feature.values()).mapToInt(Feature::bit).sum();
 
-  /** Returns the welcome of this version. */
+  /** Returns a reply that accepts the connection with the current protocol version. */
   public static Welcome of(int maxFrameBytes, String clusterId) {
     return new Welcome(0, Hello.VERSION, ALL, maxFrameBytes, clusterId, "", "");
   }
 
-  /** Returns a refusal. */
+  /** Returns a reply that refuses the connection with the given error. */
   public static Welcome refusal(KvException why) {
     String text = String.valueOf(why.getMessage());
-    int most = Handshake.MAX_TEXT_BYTES / 4;
+    int maxChars = Handshake.MAX_TEXT_BYTES / 4;
     return new Welcome(
         why.code().number(),
         Hello.VERSION,
@@ -55,27 +55,27 @@ public record Welcome(
         0,
         "",
         "",
-        text.length() <= most ? text : text.substring(0, most));
+        text.length() <= maxChars ? text : text.substring(0, maxChars));
   }
 
-  /** Returns whether this refuses. */
+  /** Returns whether the connection was refused. */
   public boolean isRefusal() {
     return status != 0;
   }
 
-  /** Returns whether a request is understood there. */
-  public boolean understands(Request request) {
+  /** Returns whether the node supports all features that the request needs. */
+  public boolean supports(Request request) {
     return features == ALL
         || Stream.of(Feature.values())
             .noneMatch(feature -> (features & feature.bit()) == 0 && feature.isNeededBy(request));
   }
 
-  /** Returns the error code for which this refuses. */
+  /** Returns the error code of a refusal. */
   public ErrorCode code() {
     return ResponseCodec.code(status);
   }
 
-  /** Writes all of it. */
+  /** Writes this message, including its envelope. */
   public void write(ByteBuf buffer) {
     Handshake.write(
         buffer,
@@ -90,7 +90,7 @@ public record Welcome(
         });
   }
 
-  /** Reads all of it; {@link Handshake#isWhole} has said that it is there. */
+  /** Reads a message that {@link Handshake#isComplete} has confirmed to be complete. */
   public static Welcome read(ByteBuf buffer) {
     FrameReader in = Handshake.fields(buffer);
     Welcome welcome =

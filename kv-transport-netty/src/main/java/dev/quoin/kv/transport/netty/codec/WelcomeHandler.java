@@ -15,8 +15,9 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /**
- * The calling end of the handshake: sends a {@link Hello} and makes room for what follows a {@link
- * Welcome}. Whoever listens there may be anybody, so what is no welcome is shown as it is.
+ * The client side of the handshake. Sends a {@link Hello}, waits for the {@link Welcome}, and
+ * replaces itself with the frame handler. If another kind of server responds, the error quotes its
+ * response.
  */
 public final class WelcomeHandler extends ByteToMessageDecoder {
   private static final int SHOWN_BYTES = 80;
@@ -28,11 +29,12 @@ public final class WelcomeHandler extends ByteToMessageDecoder {
   private boolean ended;
 
   /**
-   * Makes a handler for one connection.
+   * Creates a handler for one connection.
    *
-   * @param where the endpoint, for messages
-   * @param next returns the handler of the frames after a welcome
-   * @param failed is told, once and instead, why there is none; closes the connection
+   * @param where the endpoint, for error messages
+   * @param next returns the frame handler after a successful handshake
+   * @param failed called once, instead of {@code next}, if the handshake fails; must close the
+   *     connection
    */
   public WelcomeHandler(
       String where,
@@ -60,16 +62,20 @@ public final class WelcomeHandler extends ByteToMessageDecoder {
     } else if (!Handshake.isMagic(in)) {
       String shown = shown(in);
       in.skipBytes(in.readableBytes());
-      fail(ctx, ErrorCode.UNSUPPORTED, "does not speak the native protocol, it says: " + shown);
-    } else if (Handshake.isWhole(in)) {
+      fail(
+          ctx,
+          ErrorCode.UNSUPPORTED,
+          "does not use the native protocol; it responded with " + shown);
+    } else if (Handshake.isComplete(in)) {
       Welcome welcome = Welcome.read(in);
       if (welcome.isRefusal()) {
-        fail(ctx, welcome.code(), "refuses the connection: " + welcome.why());
+        fail(ctx, welcome.code(), "rejected the connection: " + welcome.why());
       } else if (welcome.version() != hello.highest()) {
         fail(
             ctx,
             ErrorCode.UNSUPPORTED,
-            "speaks version %s (expected: %s)".formatted(welcome.version(), hello.highest()));
+            "uses protocol version %s, but this client requires version %s"
+                .formatted(welcome.version(), hello.highest()));
       } else {
         ended = true;
         ctx.pipeline().addAfter(ctx.name(), null, next.apply(welcome));
@@ -81,12 +87,12 @@ public final class WelcomeHandler extends ByteToMessageDecoder {
   private static String shown(ByteBuf in) {
     int length = Math.min(SHOWN_BYTES, in.readableBytes());
     if (in.getByte(in.readerIndex()) == 0x15) {
-      return "a TLS alert (expected: TLS, as for this port)";
+      return "a TLS alert, so enable TLS in the client";
     }
     if (length > 3
         && in.getMedium(in.readerIndex()) < 1 << 14
         && in.getByte(in.readerIndex() + 3) == 4) {
-      return "settings of HTTP/2, as gRPC does (expected: the port for the native protocol)";
+      return "HTTP/2 settings, so it may be a gRPC port";
     }
     return "'"
         + in.toString(in.readerIndex(), length, StandardCharsets.ISO_8859_1)
@@ -97,7 +103,7 @@ public final class WelcomeHandler extends ByteToMessageDecoder {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
-    fail(ctx, ErrorCode.UNAVAILABLE, "closed the connection before it answered");
+    fail(ctx, ErrorCode.UNAVAILABLE, "closed the connection during the handshake");
     super.channelInactive(ctx);
   }
 
@@ -108,12 +114,12 @@ public final class WelcomeHandler extends ByteToMessageDecoder {
     if (why instanceof SSLException tls) {
       fail(ctx, ErrorCode.UNSUPPORTED, TlsFailure.describe(tls));
     } else if (why instanceof KvException) {
-      fail(ctx, ErrorCode.UNSUPPORTED, "answers with a " + why.getMessage());
+      fail(ctx, ErrorCode.UNSUPPORTED, "sent an invalid handshake: " + why.getMessage());
     } else {
       fail(
           ctx,
           ErrorCode.UNAVAILABLE,
-          "broke the connection before it answered: " + why.getMessage());
+          "dropped the connection during the handshake: " + why.getMessage());
     }
   }
 

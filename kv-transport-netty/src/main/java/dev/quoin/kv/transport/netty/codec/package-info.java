@@ -1,12 +1,11 @@
 /**
- * The native binary protocol as bytes: frames, the handshake before them, and the records of {@code
- * spi.message} within them. {@code docs/protocol.md} tells the same in prose.
+ * The encoding of the native binary protocol: the handshake, frames, and the {@code spi.message}
+ * records inside them. {@code docs/protocol.md} specifies the protocol.
  *
- * <p>Start at {@link dev.quoin.kv.transport.netty.codec.Frame}, the picture of a frame; {@link
+ * <p>Start at {@link dev.quoin.kv.transport.netty.codec.Frame} for the frame layout; {@link
  * dev.quoin.kv.transport.netty.codec.RequestCodec} and {@link
- * dev.quoin.kv.transport.netty.codec.ResponseCodec} are what is inside. May use {@code kv-spi} and
- * Netty's buffers and handlers. Nothing here trusts a length it was sent: each is checked against
- * the frame that holds it before anything is allocated.
+ * dev.quoin.kv.transport.netty.codec.ResponseCodec} encode the bodies. Every received length is
+ * checked against its frame before memory is allocated. May depend on kv-spi and Netty.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.codec;

@@ -12,19 +12,19 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection that speaks JSON lines. A request ends with its line, or with the connection's
- * input. What is not JSON ends the connection, as nobody knows what else was meant.
+ * The parser of one JSON-lines connection. A request ends at a newline or at the end of input.
+ * Invalid JSON closes the connection, because the rest of the input cannot be trusted.
  */
 final class JsonDialect implements Dialect {
   private final JsonRequests requests;
-  private final int longestLineBytes;
+  private final int maxLineBytes;
 
-  /** How many bytes were looked at in vain for the end of the line. */
+  /** The number of bytes already searched for a newline. */
   private int searched;
 
-  JsonDialect(JsonRequests requests, int longestLineBytes) {
+  JsonDialect(JsonRequests requests, int maxLineBytes) {
     this.requests = requests;
-    this.longestLineBytes = longestLineBytes;
+    this.maxLineBytes = maxLineBytes;
   }
 
   @Override
@@ -33,8 +33,8 @@ final class JsonDialect implements Dialect {
       int start = in.readerIndex();
       int newline = in.indexOf(start + searched, in.writerIndex(), (byte) '\n');
       int length = newline < 0 ? in.readableBytes() : newline - start;
-      if (length > longestLineBytes) {
-        return farewell("too long a line (expected: at most " + longestLineBytes + " bytes)");
+      if (length > maxLineBytes) {
+        return finalReply("the request line exceeds the limit of " + maxLineBytes + " bytes");
       }
       if (newline < 0 && !ended) {
         searched = length;
@@ -54,23 +54,24 @@ final class JsonDialect implements Dialect {
   }
 
   private Step step(byte[] line) {
-    // The parser takes longer forms of a character for the character: two requests, one key.
+    // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
     if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(line), StandardCharsets.UTF_8)) {
-      return farewell("not JSON: bytes that are no UTF-8 (expected: {\"base64\":\"…\"} for them)");
+      return finalReply(
+          "invalid JSON: the line is not valid UTF-8; send binary data as {\"base64\":\"…\"}");
     }
     try {
       return requests.read(line);
     } catch (JsonRefusal e) {
       return (Step.Reply) out -> JsonReplies.error(out, String.valueOf(e.getMessage()));
     } catch (JsonProcessingException e) {
-      return farewell("not JSON: " + e.getOriginalMessage());
+      return finalReply("invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      return farewell("not JSON: " + e.getMessage());
+      return finalReply("invalid JSON: " + e.getMessage());
     }
   }
 
-  private static Step farewell(String message) {
-    return (Step.Farewell) out -> JsonReplies.error(out, message);
+  private static Step finalReply(String message) {
+    return (Step.FinalReply) out -> JsonReplies.error(out, message);
   }
 
   private static boolean isBlank(byte[] line) {

@@ -12,13 +12,14 @@ import io.netty.channel.ChannelPipeline;
 import java.time.Duration;
 
 /**
- * JSON lines: {@code {"Get":{"key":"user:1"}}} is answered by {@code {"Ok":"Alice"}}. A connection
- * begins with an opening brace. {@code docs/protocol.md} says which requests there are.
+ * The JSON-lines protocol, in which the request {@code {"Get":{"key":"user:1"}}} gets the reply
+ * {@code {"Ok":"Alice"}}. It is detected by a leading opening brace. {@code docs/protocol.md} lists
+ * the requests.
  */
 public final class JsonProtocol implements WireProtocol {
   private final Duration timeout;
 
-  /** Makes the protocol of a listener, whose requests may take {@code timeout}. */
+  /** Creates the protocol with the given request timeout. */
   public JsonProtocol(Duration timeout) {
     this.timeout = timeout;
   }

@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Writes replies, each on a line. */
+/** Writes JSON-lines replies, one per line. */
 final class JsonReplies {
   private static final byte[] OK_NULL = "{\"Ok\":null}\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -59,7 +59,7 @@ final class JsonReplies {
     error(out, text(failed));
   }
 
-  /** Returns what an error says: the code, the message, and whether it is certain. */
+  /** Formats a failure as its code and message, with a suffix if it may have been applied. */
   private static String text(Response.Failed failed) {
     return failed.code()
         + ": "
@@ -67,16 +67,16 @@ final class JsonReplies {
         + (failed.outcome() == Outcome.NOT_APPLIED ? "" : " (in doubt)");
   }
 
-  /** Returns the failure to be told where a node answers what it was not asked. */
+  /** Returns the error text for a response whose type does not match the request. */
   static String unexpected(Response response) {
-    return "INTERNAL: unexpected answer of the node: " + response.getClass().getSimpleName();
+    return "INTERNAL: unexpected response type: " + response.getClass().getSimpleName();
   }
 
   static void beginEntries(ByteBuf out) {
     out.writeCharSequence("{\"Ok\":[", StandardCharsets.US_ASCII);
   }
 
-  /** Writes entries, of which those {@code before} were written already. */
+  /** Writes scan entries; {@code before} is true if the reply already contains entries. */
   static void entries(ByteBuf out, List<Entry> entries, boolean before) {
     boolean comma = before;
     for (Entry entry : entries) {
@@ -99,7 +99,7 @@ final class JsonReplies {
     out.writeCharSequence("]}\n", StandardCharsets.US_ASCII);
   }
 
-  /** Ends entries of which the rest could not be read: {@code {"Ok":[…],"Err":"…"}}. */
+  /** Ends the reply of a scan that failed partway: {@code {"Ok":[…],"Err":"…"}}. */
   static void endEntries(ByteBuf out, Response failure) {
     String message = failure instanceof Response.Failed failed ? text(failed) : unexpected(failure);
     out.writeCharSequence("],\"Err\":", StandardCharsets.US_ASCII);
@@ -111,7 +111,7 @@ final class JsonReplies {
     try (JsonGenerator json = JsonText.generator(new ByteBufOutputStream(out))) {
       content.writeTo(json);
     } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory", e);
+      throw new UncheckedIOException("cannot write JSON to a buffer", e);
     }
   }
 }

@@ -26,8 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What can be asked: {@code {"Set":{…}}}, {@code Get}, {@code Remove}, {@code Scan}, {@code Incr},
- * {@code Append}, {@code Expire}, {@code Expiry} and {@code Login}.
+ * Parses the JSON-lines requests {@code Set}, {@code Get}, {@code Remove}, {@code Scan}, {@code
+ * Incr}, {@code Append}, {@code Expire}, {@code Expiry} and {@code Login} into steps.
  */
 final class JsonRequests {
   private static final String KEY = "key";
@@ -46,10 +46,10 @@ final class JsonRequests {
   }
 
   /**
-   * Reads a line.
+   * Parses one line.
    *
-   * @throws IOException if it is not JSON
-   * @throws JsonRefusal if it is JSON and no request
+   * @throws IOException if the line is not valid JSON
+   * @throws JsonRefusal if the line is valid JSON but not a valid request
    */
   Step read(byte[] line) throws IOException, JsonRefusal {
     try (JsonParser json = JsonText.parser(line)) {
@@ -57,7 +57,7 @@ final class JsonRequests {
         return read(json);
       } catch (JsonRefusal e) {
         while (json.nextToken() != null) {
-          // Only what is JSON to its end is refused as a request.
+          // Parse to the end, so that a syntax error takes precedence over this exception.
         }
         throw e;
       }
@@ -66,41 +66,41 @@ final class JsonRequests {
 
   private Step read(JsonParser json) throws IOException, JsonRefusal {
     if (json.nextToken() != JsonToken.START_OBJECT) {
-      throw new JsonRefusal("no object (expected: " + FORM + ")");
+      throw new JsonRefusal("a request must be a JSON object such as " + FORM);
     }
     if (json.nextToken() != JsonToken.FIELD_NAME) {
-      throw new JsonRefusal("an empty object (expected: " + FORM + ")");
+      throw new JsonRefusal("the request is empty; send an object such as " + FORM);
     }
-    String verb = json.currentName();
+    String operation = json.currentName();
     json.nextToken();
-    Step step = read(json, verb);
+    Step step = read(json, operation);
     if (json.nextToken() != JsonToken.END_OBJECT || json.nextToken() != null) {
-      throw new JsonRefusal("more than one request (expected: one per line)");
+      throw new JsonRefusal("a line must contain only one request");
     }
     return step;
   }
 
-  private Step read(JsonParser json, String verb) throws IOException, JsonRefusal {
-    return switch (verb) {
-      case "Set" -> set(fields(json, verb, KEY, VALUE, JsonFields.TTL, JsonFields.ACK));
-      case "Get" -> get(fields(json, verb, KEY));
-      case "Remove" -> remove(fields(json, verb, KEY, JsonFields.ACK));
-      case "Scan" -> scan(fields(json, verb, PREFIX, JsonFields.LIMIT));
+  private Step read(JsonParser json, String operation) throws IOException, JsonRefusal {
+    return switch (operation) {
+      case "Set" -> set(fields(json, operation, KEY, VALUE, JsonFields.TTL, JsonFields.ACK));
+      case "Get" -> get(fields(json, operation, KEY));
+      case "Remove" -> remove(fields(json, operation, KEY, JsonFields.ACK));
+      case "Scan" -> scan(fields(json, operation, PREFIX, JsonFields.LIMIT));
       case "Incr" -> {
-        JsonFields fields = fields(json, verb, KEY, JsonFields.BY);
+        JsonFields fields = fields(json, operation, KEY, JsonFields.BY);
         yield count(fields, new Edit.Increment(fields.by()));
       }
       case "Append" -> {
-        JsonFields fields = fields(json, verb, KEY, VALUE);
+        JsonFields fields = fields(json, operation, KEY, VALUE);
         yield count(fields, new Edit.Append(fields.bytes(VALUE)));
       }
-      case "Expire" -> expire(fields(json, verb, KEY, JsonFields.TTL));
-      case "Expiry" -> expiry(fields(json, verb, KEY));
-      case "Login" -> login(JsonFields.read(json, verb, List.of(NAME, PASSWORD)));
+      case "Expire" -> expire(fields(json, operation, KEY, JsonFields.TTL));
+      case "Expiry" -> expiry(fields(json, operation, KEY));
+      case "Login" -> login(JsonFields.read(json, operation, List.of(NAME, PASSWORD)));
       default ->
           throw new JsonRefusal(
               "unknown request \""
-                  + verb
+                  + operation
                   + "\" (expected: Set, Get, Remove, Scan, Incr, Append, Expire, Expiry, Login)");
     };
   }
@@ -118,17 +118,17 @@ final class JsonRequests {
         });
   }
 
-  private static JsonFields fields(JsonParser json, String verb, String... names)
+  private static JsonFields fields(JsonParser json, String operation, String... names)
       throws IOException, JsonRefusal {
     List<String> allowed = new ArrayList<>(List.of(names));
     allowed.add(JsonFields.KEYSPACE);
-    return JsonFields.read(json, verb, allowed);
+    return JsonFields.read(json, operation, allowed);
   }
 
   private Step set(JsonFields fields) throws JsonRefusal {
     PutOptions options = PutOptions.ALWAYS.expires(fields.expiry());
     Acknowledgement by = fields.acknowledgement();
-    return new JsonAsk<>(
+    return new JsonCall<>(
         new Request.Put(
             fields.keyspace(defaultKeyspace),
             fields.bytes(KEY),
@@ -139,7 +139,7 @@ final class JsonRequests {
   }
 
   private Step get(JsonFields fields) throws JsonRefusal {
-    return new JsonAsk<>(
+    return new JsonCall<>(
         new Request.Get(fields.keyspace(defaultKeyspace), fields.bytes(KEY), ReadOptions.DEFAULT),
         Response.Found.class,
         (found, out) -> {
@@ -152,9 +152,9 @@ final class JsonRequests {
         });
   }
 
-  /** Changes an entry and replies with the sum, or with the length of the value. */
+  /** Returns a step that applies an edit and replies with the new number or value length. */
   private Step count(JsonFields fields, Edit edit) throws JsonRefusal {
-    return new JsonAsk<>(
+    return new JsonCall<>(
         new Request.Update(fields.keyspace(defaultKeyspace), fields.bytes(KEY), edit),
         Response.Updated.class,
         (updated, out) -> JsonReplies.number(out, updated.number()));
@@ -162,14 +162,14 @@ final class JsonRequests {
 
   private Step expire(JsonFields fields) throws JsonRefusal {
     Edit edit = new Edit.Expire(fields.expiry(), Edit.When.ALWAYS);
-    return new JsonAsk<>(
+    return new JsonCall<>(
         new Request.Update(fields.keyspace(defaultKeyspace), fields.bytes(KEY), edit),
         Response.Updated.class,
         (updated, out) -> doneIf(updated.version() != null, out));
   }
 
   private Step expiry(JsonFields fields) throws JsonRefusal {
-    return new JsonAsk<>(
+    return new JsonCall<>(
         new Request.GetExpiry(
             fields.keyspace(defaultKeyspace), fields.bytes(KEY), ReadOptions.DEFAULT),
         Response.Lifetime.class,
@@ -185,7 +185,7 @@ final class JsonRequests {
 
   private Step remove(JsonFields fields) throws JsonRefusal {
     Acknowledgement by = fields.acknowledgement();
-    return new JsonAsk<>(
+    return new JsonCall<>(
         new Request.Delete(
             fields.keyspace(defaultKeyspace),
             fields.bytes(KEY),

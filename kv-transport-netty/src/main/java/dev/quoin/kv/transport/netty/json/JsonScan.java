@@ -10,16 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan, asked for page by page: the next one only when the client has read what came before, so
- * that a keyspace of any size is answered in bounded memory. Each page is read from one point in
- * time.
+ * A paged scan. The next page is requested only while the client keeps up with the reply, so memory
+ * use is bounded for a keyspace of any size. Each page is read at a single point in time.
  *
  * @param keyspace the name of the keyspace
- * @param scan what is left to read
- * @param begun whether entries were written already
+ * @param scan the remainder of the scan
+ * @param begun whether part of the reply has been written
  */
-record JsonScan(String keyspace, Scan scan, boolean begun) implements Step.Ask {
-  /** How much is in memory of a scan. */
+record JsonScan(String keyspace, Scan scan, boolean begun) implements Step.Call {
+  /** The page size, which bounds the memory that a scan uses. */
   private static final int PAGE_BYTES = 256 << 10;
 
   static JsonScan of(String keyspace, Scan scan) {
@@ -32,7 +31,7 @@ record JsonScan(String keyspace, Scan scan, boolean begun) implements Step.Ask {
   }
 
   @Override
-  public @Nullable Step answered(Response response, ByteBuf out) {
+  public @Nullable Step onResponse(Response response, ByteBuf out) {
     if (response instanceof Response.Page page) {
       return written(page, out);
     }

@@ -1,8 +1,8 @@
 /**
- * JSON lines: one request per line, for people with {@code nc} and programs in any language.
+ * The JSON-lines protocol: one request per line, usable with {@code nc} or from any language.
  *
- * <p>Start at {@link dev.quoin.kv.transport.netty.json.JsonProtocol}. May use Netty, Jackson's
- * streaming core, kv-spi, {@code netty.server} and {@code netty.text}.
+ * <p>Start at {@link dev.quoin.kv.transport.netty.json.JsonProtocol}. May depend on kv-spi,
+ * kv-netty, Netty and Jackson's streaming API.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.json;

@@ -22,22 +22,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to another node that mends itself. Messages wait while it connects and while the node does
- * not read, up to a number of bytes; what waits when a connection breaks or cannot be made is
- * dropped. Thread-safe; the connection lives on one event loop.
+ * A link to another node that reconnects automatically. Messages are queued, up to a byte limit,
+ * while the link connects or the channel is not writable. Queued messages are dropped when the
+ * connection fails or cannot be established. Thread-safe; the connection runs on one event loop.
  */
 final class NettyPeerLink implements PeerLink {
   private static final Logger LOG = System.getLogger(NettyPeerLink.class.getName());
-  private static final long SHORTEST_PAUSE_MILLIS = 10;
+  private static final long MIN_BACKOFF_MILLIS = 10;
 
-  /** What a message holds beside its own bytes. */
+  /** The estimated memory overhead of a queued message, in bytes. */
   private static final int MESSAGE_OVERHEAD = 64;
 
   private enum State {
     UNUSED,
     CONNECTING,
     CONNECTED,
-    PAUSING,
+    BACKING_OFF,
     CLOSED
   }
 
@@ -50,16 +50,16 @@ final class NettyPeerLink implements PeerLink {
   private final Mailbox mailbox;
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  /** Changed by the loop only, but for CLOSED. */
+  /** Written only by the event loop, except that any thread may set CLOSED. */
   private volatile State state = State.UNUSED;
 
   private volatile @Nullable String problem;
 
-  // For the loop only.
+  // Accessed only on the event loop.
   private final Queue<Message> waiting = new ArrayDeque<>();
   private @Nullable PeerClientHandler connection;
   private @Nullable Dial dial;
-  private long pauseMillis = SHORTEST_PAUSE_MILLIS;
+  private long backoffMillis = MIN_BACKOFF_MILLIS;
 
   NettyPeerLink(
       Endpoint endpoint,
@@ -81,7 +81,7 @@ final class NettyPeerLink implements PeerLink {
   @Override
   public boolean send(long group, Bytes payload) {
     State now = state;
-    if (now == State.CLOSED || now == State.PAUSING) {
+    if (now == State.CLOSED || now == State.BACKING_OFF) {
       return false;
     }
     int bytes = payload.length() + MESSAGE_OVERHEAD;
@@ -130,10 +130,10 @@ final class NettyPeerLink implements PeerLink {
         });
   }
 
-  // ---- on the loop
+  // ---- called on the event loop
 
-  /** Changes the state, unless the link was closed. */
-  private boolean become(State next) {
+  /** Changes the state; returns false if the link is closed. */
+  private boolean transitionTo(State next) {
     synchronized (mailbox) {
       if (state == State.CLOSED) {
         return false;
@@ -151,7 +151,7 @@ final class NettyPeerLink implements PeerLink {
       try {
         to.write(message.group, message.payload);
       } catch (KvException e) {
-        LOG.log(Level.WARNING, "a message to {0} is dropped: {1}", endpoint, e.getMessage());
+        LOG.log(Level.WARNING, "dropped a message to {0}: {1}", endpoint, e.getMessage());
       }
     }
     if (to != null && to == connection) {
@@ -160,7 +160,7 @@ final class NettyPeerLink implements PeerLink {
   }
 
   private void connect() {
-    if (!become(State.CONNECTING)) {
+    if (!transitionTo(State.CONNECTING)) {
       return;
     }
     Dial attempt =
@@ -174,16 +174,16 @@ final class NettyPeerLink implements PeerLink {
             welcome -> {
               dial = null;
               problem = null;
-              pauseMillis = SHORTEST_PAUSE_MILLIS;
-              PeerClientHandler made =
+              backoffMillis = MIN_BACKOFF_MILLIS;
+              PeerClientHandler handler =
                   new PeerClientHandler(
                       settings.maxFrameBytes(),
                       welcome.maxFrameBytes(),
                       this::sendAndFlush,
                       this::disconnected);
-              connection = made;
-              loop.execute(() -> connected(made));
-              return made;
+              connection = handler;
+              loop.execute(() -> connected(handler));
+              return handler;
             },
             this::notConnected);
     dial = attempt;
@@ -199,11 +199,14 @@ final class NettyPeerLink implements PeerLink {
     disconnected(message);
   }
 
-  private void connected(PeerClientHandler made) {
-    if (connection == made) {
-      made.ctx().pipeline().addBefore(made.ctx().name(), null, new KeepAlive(settings.keepAlive()));
-      if (!become(State.CONNECTED)) {
-        made.end("the link is closed");
+  private void connected(PeerClientHandler handler) {
+    if (connection == handler) {
+      handler
+          .ctx()
+          .pipeline()
+          .addBefore(handler.ctx().name(), null, new KeepAlive(settings.keepAlive()));
+      if (!transitionTo(State.CONNECTED)) {
+        handler.end("the link is closed");
       }
     }
   }
@@ -212,17 +215,17 @@ final class NettyPeerLink implements PeerLink {
     connection = null;
     dial = null;
     dropWaiting();
-    if (become(State.PAUSING)) {
-      LOG.log(Level.DEBUG, "link to {0}: {1}", endpoint, why);
-      long jitter = Long.remainderUnsigned(settings.platform().random().nextLong(), pauseMillis);
-      loop.schedule(this::connect, pauseMillis + jitter, TimeUnit.MILLISECONDS);
-      pauseMillis = Math.min(longestPauseMillis(), pauseMillis * 2);
+    if (transitionTo(State.BACKING_OFF)) {
+      LOG.log(Level.DEBUG, "the link to {0} is down and will reconnect: {1}", endpoint, why);
+      long jitter = Long.remainderUnsigned(settings.platform().random().nextLong(), backoffMillis);
+      loop.schedule(this::connect, backoffMillis + jitter, TimeUnit.MILLISECONDS);
+      backoffMillis = Math.min(maxBackoffMillis(), backoffMillis * 2);
     }
   }
 
-  private long longestPauseMillis() {
+  private long maxBackoffMillis() {
     Duration longest = settings.longestPause();
-    return Math.max(SHORTEST_PAUSE_MILLIS, longest.toMillis());
+    return Math.max(MIN_BACKOFF_MILLIS, longest.toMillis());
   }
 
   private void dropWaiting() {
@@ -232,7 +235,7 @@ final class NettyPeerLink implements PeerLink {
     waiting.clear();
   }
 
-  /** A message on its way to the loop, and then waiting there. */
+  /** An outgoing message, which is also the mailbox task that adds it to the send queue. */
   private final class Message extends Mailbox.Task {
     private final long group;
     private final Bytes payload;
@@ -251,7 +254,7 @@ final class NettyPeerLink implements PeerLink {
       if (state == State.UNUSED) {
         connect();
       }
-      if (state == State.CLOSED || state == State.PAUSING) {
+      if (state == State.CLOSED || state == State.BACKING_OFF) {
         queuedBytes.addAndGet(-bytes());
       } else {
         waiting.add(this);

@@ -4,9 +4,9 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
@@ -20,16 +20,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * The listeners and links of a node, on event loops that no client shares. Thread-safe.
+ * The node-to-node transport: a node's peer listeners and links, on event loops that are separate
+ * from client traffic. Thread-safe.
  *
- * <p>Links take turns on the loops, so that the two lanes to a node, which are made one after the
- * other, are on different ones where there are two.
+ * <p>Links are assigned to loops round-robin. The two links to a node are created consecutively, so
+ * they use different loops if there is more than one.
  */
 public final class NettyPeers implements PeerTransport {
   private static final RequestHandler NO_CLIENTS =
       (context, request, responder) ->
           responder.fail(
-              KvException.notApplied(ErrorCode.UNSUPPORTED, "this port is for other nodes"));
+              KvException.notApplied(
+                  ErrorCode.UNSUPPORTED, "this port accepts connections only from other nodes"));
 
   private final Function<String, EventLoops> loopsByName;
   private final PeerSettings settings;
@@ -38,9 +40,9 @@ public final class NettyPeers implements PeerTransport {
   private final Set<NettyPeerLink> links = ConcurrentHashMap.newKeySet();
 
   /**
-   * Makes a transport without listeners and links.
+   * Creates a transport.
    *
-   * @param loopsByName makes event loops, whose threads have this name
+   * @param loopsByName creates event loops with the given thread name prefix
    */
   public NettyPeers(Function<String, EventLoops> loopsByName, PeerSettings settings) {
     this.loopsByName = loopsByName;
@@ -50,13 +52,13 @@ public final class NettyPeers implements PeerTransport {
 
   @Override
   public Listener listen(ListenOptions options, PeerHandler handler) {
-    Service service =
-        new Service(
+    ListenerContext service =
+        new ListenerContext(
             NO_CLIENTS,
             settings.tls() == null ? options : options.tls(settings.tls()),
             settings.platform().clock(),
             Kv.DEFAULT_KEYSPACE,
-            Memory.of(0, options.maxFrameBytes()));
+            MemoryBudget.of(0, options.maxFrameBytes()));
     Listener listener =
         new NettyServer(List.of(new PeerProtocol(handler)))
             .listen(loopsByName.apply("quoin-netty-peer"), service);

@@ -12,35 +12,35 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One connection of a link. Not thread-safe: for its event loop. */
+/** The sending side of one connection of a peer link. Not thread-safe: runs on the event loop. */
 final class PeerClientHandler extends FrameHandler {
   private final int nodeFrameBytes;
-  private final Runnable hasRoom;
-  private final Consumer<String> over;
+  private final Runnable onWritable;
+  private final Consumer<String> onClosed;
   private @Nullable ChannelHandlerContext ctx;
   private @Nullable Outbox outbox;
   private boolean ended;
 
   /**
-   * Makes the handler of a connection that was welcomed.
+   * Creates the handler of a connection whose handshake has completed.
    *
-   * @param nodeFrameBytes the longest frame that the node takes
-   * @param hasRoom is run when more can be written
-   * @param over is told, once, why the connection has ended
+   * @param nodeFrameBytes the maximum frame size that the remote node accepts
+   * @param onWritable runs when the channel becomes writable
+   * @param onClosed called once with the reason when the connection closes
    */
   PeerClientHandler(
-      int maxFrameBytes, int nodeFrameBytes, Runnable hasRoom, Consumer<String> over) {
+      int maxFrameBytes, int nodeFrameBytes, Runnable onWritable, Consumer<String> onClosed) {
     super(maxFrameBytes);
     this.nodeFrameBytes = nodeFrameBytes;
-    this.hasRoom = hasRoom;
-    this.over = over;
+    this.onWritable = onWritable;
+    this.onClosed = onClosed;
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
     ctx = added;
     outbox = new Outbox(added, nodeFrameBytes);
-    added.executor().execute(hasRoom);
+    added.executor().execute(onWritable);
   }
 
   ChannelHandlerContext ctx() {
@@ -52,9 +52,9 @@ final class PeerClientHandler extends FrameHandler {
   }
 
   /**
-   * Writes a message.
+   * Writes a message without flushing.
    *
-   * @throws KvException TOO_LARGE if the node does not take it
+   * @throws KvException TOO_LARGE if it exceeds the remote node's maximum frame size
    */
   void write(long group, Bytes payload) {
     Outbox out = Objects.requireNonNull(outbox);
@@ -64,7 +64,7 @@ final class PeerClientHandler extends FrameHandler {
       frame.rest(payload);
       out.end();
     } catch (KvException e) {
-      frame.takeBack();
+      frame.discard();
       throw e;
     }
   }
@@ -80,24 +80,24 @@ final class PeerClientHandler extends FrameHandler {
       frame.varInt();
       end("the node closed the link: " + frame.text());
     } else if (frame.kind() != Frame.PONG) {
-      throw Frame.malformed("kind " + frame.kind() + " (expected: 7 pong or 8 go away)");
+      throw Frame.malformed("unexpected kind " + frame.kind() + " (expected: 7 pong or 8 go away)");
     }
   }
 
   @Override
   protected void broken(ChannelHandlerContext handlerContext, KvException why) {
-    end("the node answers with a " + why.getMessage());
+    end("the node sent invalid data: " + why.getMessage());
   }
 
   @Override
   protected void batchEnded(ChannelHandlerContext handlerContext) {
-    // Nothing is written because something was read.
+    // Incoming frames need no reply, so there is nothing to flush.
   }
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext handlerContext) {
     if (handlerContext.channel().isWritable()) {
-      handlerContext.executor().execute(hasRoom);
+      handlerContext.executor().execute(onWritable);
     }
   }
 
@@ -109,17 +109,17 @@ final class PeerClientHandler extends FrameHandler {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext handlerContext, Throwable cause) {
-    end("the link broke: " + cause.getMessage());
+    end("the link failed: " + cause.getMessage());
   }
 
-  /** Ends the connection; does nothing the second time. */
+  /** Closes the connection. Idempotent. */
   void end(String why) {
     if (!ended) {
       ended = true;
       end();
       Objects.requireNonNull(outbox).release();
       ctx().close();
-      over.accept(why);
+      onClosed.accept(why);
     }
   }
 }

@@ -15,7 +15,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
 import java.util.concurrent.CompletableFuture;
 
-/** The native binary protocol between nodes: a handshake, then messages one way. */
+/** The server side of the protocol between nodes: a handshake followed by one-way messages. */
 final class PeerProtocol implements WireProtocol {
   private final PeerHandler handler;
 
@@ -44,7 +44,7 @@ final class PeerProtocol implements WireProtocol {
             Hello.PEER,
             hello -> CompletableFuture.completedFuture(Identity.NOBODY),
             hello -> {
-              context.establish();
+              context.markEstablished();
               return new PeerServerHandler(context, hello.node(), handler);
             }));
   }

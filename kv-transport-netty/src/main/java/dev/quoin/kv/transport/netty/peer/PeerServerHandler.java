@@ -14,7 +14,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/** Hears one link of another node. Not thread-safe: for the connection's event loop. */
+/** Receives the messages of one link from another node. Not thread-safe: runs on the event loop. */
 final class PeerServerHandler extends FrameHandler {
   private static final Logger LOG = System.getLogger(PeerServerHandler.class.getName());
 
@@ -42,7 +42,7 @@ final class PeerServerHandler extends FrameHandler {
       out.end();
       ctx.write(pong);
     } else {
-      throw Frame.malformed("kind " + frame.kind() + " (expected: 6 ping or 9 peer)");
+      throw Frame.malformed("unexpected kind " + frame.kind() + " (expected: 6 ping or 9 peer)");
     }
   }
 
@@ -50,7 +50,7 @@ final class PeerServerHandler extends FrameHandler {
     try {
       handler.received(node, group, payload);
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.WARNING, "a handler of messages from " + node + " has failed", e);
+      LOG.log(Level.WARNING, "failed to handle a message from node " + node, e);
     }
   }
 
@@ -61,14 +61,14 @@ final class PeerServerHandler extends FrameHandler {
 
   @Override
   protected void broken(ChannelHandlerContext ctx, KvException why) {
-    LOG.log(Level.WARNING, "the link of node " + node + " is closed: " + why.getMessage());
-    ByteBuf lastWords = ctx.alloc().buffer(128);
+    LOG.log(Level.WARNING, "closing the link from node " + node + ": " + why.getMessage());
+    ByteBuf finalMessage = ctx.alloc().buffer(128);
     FrameWriter out = new FrameWriter();
-    out.begin(lastWords, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
+    out.begin(finalMessage, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
     out.varInt(why.code().number());
     out.text(String.valueOf(why.getMessage()));
     out.end();
-    context.close(lastWords);
+    context.close(finalMessage);
   }
 
   @Override

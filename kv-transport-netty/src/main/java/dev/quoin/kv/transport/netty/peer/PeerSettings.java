@@ -6,15 +6,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all links of a node have in common.
+ * The settings shared by all peer links of a node.
  *
- * @param platform the world they live in
- * @param maxFrameBytes the longest frame that is taken
- * @param keepAlive after how long without a word the other side is asked whether it is there
- * @param connectTimeout how long an attempt to connect may take
- * @param longestPause the longest pause between two attempts
- * @param maxQueuedBytes how many bytes may wait on a link
- * @param tls by which certificates links speak TLS, or null for none
+ * @param platform supplies the clock, scheduler and randomness
+ * @param maxFrameBytes the maximum size of an incoming frame
+ * @param keepAlive the idle time after which a ping is sent
+ * @param connectTimeout the timeout of one connection attempt
+ * @param longestPause the upper bound of the reconnect backoff, before jitter
+ * @param maxQueuedBytes the maximum number of bytes queued on a link
+ * @param tls the TLS configuration, or null for plaintext
  */
 public record PeerSettings(
     Platform platform,

@@ -1,8 +1,9 @@
 /**
- * What nodes say to each other: links that connect by themselves, and the protocol that hears them.
+ * Traffic between nodes: outgoing links that reconnect automatically, and the listener that
+ * receives their messages.
  *
- * <p>Start at {@link dev.quoin.kv.transport.netty.peer.NettyPeers}. May use {@code kv-spi}, Netty,
- * and the packages {@code server}, {@code client}, {@code codec} and {@code loop} of this module.
+ * <p>Start at {@link dev.quoin.kv.transport.netty.peer.NettyPeers}. May depend on kv-spi, kv-netty,
+ * Netty, {@code client} and {@code codec}.
  */
 @NullMarked
 package dev.quoin.kv.transport.netty.peer;

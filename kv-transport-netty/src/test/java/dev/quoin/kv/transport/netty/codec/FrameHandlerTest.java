@@ -48,7 +48,7 @@ final class FrameHandlerTest {
     }
 
     void goOn() {
-      readOn(channel.pipeline().firstContext());
+      resume(channel.pipeline().firstContext());
     }
   }
 

@@ -31,7 +31,7 @@ final class FrameReaderTest {
     try {
       return how.apply(reader);
     } catch (KvException e) {
-      assertThat(e).hasMessage("malformed frame: a text that is no UTF-8");
+      assertThat(e).hasMessage("malformed frame: a string is not valid UTF-8");
       return null;
     }
   }

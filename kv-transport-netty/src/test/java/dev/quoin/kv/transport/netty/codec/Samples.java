@@ -43,7 +43,7 @@ final class Samples {
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("hello-client", Hello.of(20 << 20, Hello.CLIENT, "", ""));
     Credentials caller = new Credentials("ann", "secret");
-    all.put("hello-caller", Hello.of(20 << 20, Hello.CLIENT, "", "").by(caller));
+    all.put("hello-caller", Hello.of(20 << 20, Hello.CLIENT, "", "").withCredentials(caller));
     all.put("hello-peer", Hello.of(20 << 20, Hello.PEER, "cluster-7", "node-ä"));
     all.put("welcome", new Welcome(0, Hello.VERSION, 0, 20 << 20, "cluster-7", "", ""));
     all.put(

@@ -3,8 +3,8 @@ package dev.quoin.kv.transport.netty.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.netty.server.EmbeddedListener;
-import dev.quoin.kv.netty.server.Memory;
-import dev.quoin.kv.netty.server.Service;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
@@ -83,13 +83,13 @@ final class MalformedInputTest {
     SplittableRandom random = new SplittableRandom(Seeds.next("malformed " + wire));
     UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     ListenOptions options = ListenOptions.at(new Endpoint("localhost", 0)).maxFrameBytes(1 << 20);
-    Service service =
-        new Service(
+    ListenerContext service =
+        new ListenerContext(
             new CannedNode(),
             options,
             Platform.system().clock(),
             "default",
-            Memory.of(0, options.maxFrameBytes()));
+            MemoryBudget.of(0, options.maxFrameBytes()));
     EmbeddedListener listener = new EmbeddedListener(wire.protocol(), service, allocator);
     Mutator mutator = new Mutator(random, wire.messages(), wire.isBinary());
     byte[] hello = wire.hello();
@@ -136,7 +136,7 @@ final class MalformedInputTest {
       last = next;
     }
     String words = last.toString(StandardCharsets.ISO_8859_1);
-    if (words.contains("frame cannot be read") || words.contains("the node has failed")) {
+    if (words.contains("cannot decode a frame") || words.contains("internal error in the node")) {
       defects.add(words);
     }
     last.release();

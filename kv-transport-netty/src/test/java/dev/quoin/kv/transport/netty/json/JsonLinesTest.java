@@ -126,40 +126,42 @@ final class JsonLinesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{'Set':{'key':'a','value':'\\ud800'}}",
-        "{'Set':{'key':'a','value':{'base64':'*'}}}",
-        "{'Set':{'key':'a','value':{'base64':1}}}",
-        "{'Set':{'key':'a','value':{'base64':'','x':1}}}",
-        "{'Set':{'key':'a','value':{}}}",
-        "{'Set':{'key':'a','value':1}}",
-        "{'Set':{'key':'a','value':null}}",
-        "{'Set':{'key':'a'}}",
-        "{'Set':{'value':'a'}}",
-        "{'Set':{'key':'a','value':'b','ttl':0}}",
-        "{'Set':{'key':'a','value':'b','ttl':'5'}}",
-        "{'Set':{'key':'a','value':'b','ttl':'-5m'}}",
-        "{'Set':{'key':'a','value':'b','ttl':1.5}}",
-        "{'Set':{'key':'a','value':'b','until':1}}",
-        "{'Incr':{'key':'a','by':'1'}}",
-        "{'Incr':{'key':'a','by':99999999999999999999}}",
-        "{'Get':'a'}",
-        "{'Get':{'key':'a','keyspace':1}}",
-        "{'Scan':{'limit':-1}}",
-        "{'Scan':{'limit':1.5}}",
-        "{'Scan':{'limit':'1'}}",
-        "{'Scan':{'limit':99999999999999999999}}",
-        "{'Get':{'key':'a'},'Get':{'key':'b'}}",
-        "{'Get':{'key':'a','key':'b'}}",
-        "{}",
-        "[]",
-        "1",
-        "'text'",
-        "null"
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{'Set':{'key':'a','value':'\\ud800'}} | unpaired surrogate",
+        "{'Set':{'key':'a','value':{'base64':'*'}}} | is not valid base64",
+        "{'Set':{'key':'a','value':{'base64':1}}} | must be a string or",
+        "{'Set':{'key':'a','value':{'base64':'','x':1}}} | must be a string or",
+        "{'Set':{'key':'a','value':{}}} | must be a string or",
+        "{'Set':{'key':'a','value':1}} | must be a string or",
+        "{'Set':{'key':'a','value':null}} | must be a string or",
+        "{'Set':{'key':'a'}} | missing field",
+        "{'Set':{'value':'a'}} | missing field",
+        "{'Set':{'key':'a','value':'b','ttl':0}} | must be a positive number",
+        "{'Set':{'key':'a','value':'b','ttl':'5'}} | must be a positive number",
+        "{'Set':{'key':'a','value':'b','ttl':'-5m'}} | must be a positive number",
+        "{'Set':{'key':'a','value':'b','ttl':1.5}} | must be a positive number",
+        "{'Set':{'key':'a','value':'b','until':1}} | the valid fields are",
+        "{'Incr':{'key':'a','by':'1'}} | must be a 64-bit integer",
+        "{'Incr':{'key':'a','by':99999999999999999999}} | must be a 64-bit integer",
+        "{'Get':'a'} | must be an object",
+        "{'Get':{'key':'a','keyspace':1}} | must be a string",
+        "{'Scan':{'limit':-1}} | must be an integer >= 0",
+        "{'Scan':{'limit':1.5}} | must be an integer >= 0",
+        "{'Scan':{'limit':'1'}} | must be an integer >= 0",
+        "{'Scan':{'limit':99999999999999999999}} | must be an integer >= 0",
+        "{'Get':{'key':'a'},'Get':{'key':'b'}} | only one request",
+        "{'Get':{'key':'a','key':'b'}} | duplicate field",
+        "{} | the request is empty",
+        "[] | must be a JSON object",
+        "1 | must be a JSON object",
+        "'text' | must be a JSON object",
+        "null | must be a JSON object"
       })
-  void whatIsNoRequestIsToldAndTheConnectionGoesOn(String line) {
-    assertThat(ask(line)).startsWith("{'Err':").contains("expected").endsWith("}");
+  void whatIsNoRequestIsToldAndTheConnectionGoesOn(String line, String error) {
+    assertThat(ask(line)).startsWith("{'Err':").contains(error).endsWith("}");
     assertThat(node.requests()).isEmpty();
     assertThat(ask("{'Get':{'key':'a'}}")).isEqualTo("{'Ok':null}");
   }
@@ -169,7 +171,7 @@ final class JsonLinesTest {
   @ValueSource(strings = {"\u00c0\u00af", "\u00ed\u00a0\u0080", "\u00ff"})
   void bytesThatAreNoUtf8AreNoKey(String bytes) {
     assertThat(client.ask("{\"Set\":{\"key\":\"" + bytes + "\",\"value\":\"1\"}}\n"))
-        .startsWith("{\"Err\":\"not JSON: bytes that are no UTF-8");
+        .startsWith("{\"Err\":\"invalid JSON: the line is not valid UTF-8");
     assertThat(client.isOpen()).isFalse();
     assertThat(node.requests()).isEmpty();
   }
@@ -181,9 +183,8 @@ final class JsonLinesTest {
             "{'Err':'unknown request \\'Put\\' (expected: Set, Get, Remove, Scan, Incr, Append,"
                 + " Expire, Expiry, Login)'}");
     assertThat(ask("{'Get':{'k':1}}"))
-        .isEqualTo("{'Err':'unknown field \\'k\\' of Get (expected: [key, keyspace])'}");
-    assertThat(ask("{'Set':{'key':'a'}}"))
-        .isEqualTo("{'Err':'no field \\'value\\' (expected in Set)'}");
+        .isEqualTo("{'Err':'unknown field \\'k\\' in Get; the valid fields are [key, keyspace]'}");
+    assertThat(ask("{'Set':{'key':'a'}}")).isEqualTo("{'Err':'missing field \\'value\\' in Set'}");
   }
 
   @ParameterizedTest
@@ -196,14 +197,14 @@ final class JsonLinesTest {
         "[[[[[[[[[[[[[[[[[[[["
       })
   void whatIsNotJsonIsToldAndEndsTheConnection(String line) {
-    assertThat(ask(line)).startsWith("{'Err':'not JSON: ").endsWith("}");
+    assertThat(ask(line)).startsWith("{'Err':'invalid JSON: ").endsWith("}");
     assertThat(client.isOpen()).isFalse();
   }
 
   @Test
   void bytesThatAreNotUtf8AreNotJson() {
     client.say("{\"Get\":{\"key\":\"\u00ff\"}}\n");
-    assertThat(client.hear()).startsWith("{\"Err\":\"not JSON: ");
+    assertThat(client.hear()).startsWith("{\"Err\":\"invalid JSON: ");
     assertThat(client.isOpen()).isFalse();
   }
 
@@ -212,7 +213,7 @@ final class JsonLinesTest {
     try (Conversation small = new Conversation(protocol, node, 20)) {
       assertThat(small.ask("{\"Get\":{\"key\":")).isEmpty();
       assertThat(small.ask("\"aaaaaaaaaaaaa"))
-          .isEqualTo("{\"Err\":\"too long a line (expected: at most 20 bytes)\"}\n");
+          .isEqualTo("{\"Err\":\"the request line exceeds the limit of 20 bytes\"}\n");
       assertThat(small.isOpen()).isFalse();
     }
   }

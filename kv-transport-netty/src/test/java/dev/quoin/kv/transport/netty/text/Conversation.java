@@ -3,8 +3,8 @@ package dev.quoin.kv.transport.netty.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.Memory;
-import dev.quoin.kv.netty.server.Service;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -39,12 +39,12 @@ public final class Conversation implements AutoCloseable {
     context =
         new ConnectionContext(
             channel,
-            new Service(
+            new ListenerContext(
                 handler,
                 options,
                 Platform.system().clock(),
                 "default",
-                Memory.of(0, maxFrameBytes)));
+                MemoryBudget.of(0, maxFrameBytes)));
     protocol.install(channel.pipeline(), context);
     channel
         .pipeline()

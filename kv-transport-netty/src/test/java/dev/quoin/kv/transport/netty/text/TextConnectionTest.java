@@ -145,7 +145,7 @@ final class TextConnectionTest {
   void aDefectOfTheHandlerIsAnError() {
     try (Conversation conversation = with(new MemoryHandler())) {
       assertThat(conversation.ask("GET throw:\r\nPING\r\n"))
-          .startsWith("-ERR the node has failed: java.lang.IllegalStateException")
+          .startsWith("-ERR internal error in the node: java.lang.IllegalStateException")
           .endsWith("a defect of the handler\r\n+PONG\r\n");
       assertThat(conversation.ask("SET throw: 1\r\nPING\r\n")).endsWith("(in doubt)\r\n+PONG\r\n");
     }

@@ -1,9 +1,9 @@
 package dev.quoin.kv.transport.netty.text;
 
 import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -25,13 +25,13 @@ final class TextServerMain {
         arguments.length > 1
             ? Executors.newFixedThreadPool(Integer.parseInt(arguments[1]))
             : Runnable::run;
-    Service service =
-        new Service(
+    ListenerContext service =
+        new ListenerContext(
             new MemoryHandler(executor),
             ListenOptions.at(new Endpoint("localhost", port)),
             Platform.system().clock(),
             "default",
-            Memory.of(0, ListenOptions.DEFAULT_MAX_FRAME_BYTES));
+            MemoryBudget.of(0, ListenOptions.DEFAULT_MAX_FRAME_BYTES));
     try (Listener listener =
         new NettyServer(
                 List.of(

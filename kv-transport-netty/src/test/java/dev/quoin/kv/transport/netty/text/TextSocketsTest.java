@@ -3,9 +3,9 @@ package dev.quoin.kv.transport.netty.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.kv.netty.loop.EventLoops;
-import dev.quoin.kv.netty.server.Memory;
+import dev.quoin.kv.netty.server.ListenerContext;
+import dev.quoin.kv.netty.server.MemoryBudget;
 import dev.quoin.kv.netty.server.NettyServer;
-import dev.quoin.kv.netty.server.Service;
 import dev.quoin.kv.netty.text.TextConnection;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -52,13 +52,13 @@ final class TextSocketsTest {
   }
 
   private void listen(RequestHandler handler) {
-    Service service =
-        new Service(
+    ListenerContext service =
+        new ListenerContext(
             handler,
             ListenOptions.at(new Endpoint("localhost", 0)),
             Platform.system().clock(),
             "default",
-            Memory.of(0, ListenOptions.DEFAULT_MAX_FRAME_BYTES));
+            MemoryBudget.of(0, ListenOptions.DEFAULT_MAX_FRAME_BYTES));
     listener =
         new NettyServer(
                 List.of(
@@ -242,7 +242,7 @@ final class TextSocketsTest {
       asked.get(30, TimeUnit.SECONDS);
       assertThat(listener.drain(Duration.ofMillis(20))).isFalse();
       assertThat(rest(socket))
-          .isEqualTo("-ERR the node has stopped before there was an answer (in doubt)\r\n");
+          .isEqualTo("-ERR the node shut down before the request completed (in doubt)\r\n");
     }
   }
 }

@@ -1,0 +1,46 @@
+package dev.quoin.kv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.tck.Awaits;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that asks who calls. */
+final class AuthenticationStepTest {
+  private static final String ENTRY = "/v1/keyspaces/default/entries/a";
+
+  private static String basic(String credentials) {
+    byte[] bytes = credentials.getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(bytes);
+  }
+
+  @Test
+  void eachRequestSaysWhoCalls(@TempDir Path directory) throws Exception {
+    String security =
+        "}, quoin.security { enabled = true, administrator { name = root, password = \"pass:word\""
+            + " }";
+    try (WebNode node = WebNode.start(directory, security)) {
+      String root = basic("root:pass:word");
+      Awaits.until(
+          "the first user is there",
+          () -> node.ask("PUT", ENTRY, "x", "Authorization", root).statusCode() == 204);
+      assertThat(node.get(ENTRY, "Authorization", root).statusCode()).isEqualTo(200);
+
+      // On the connection on which the administrator has just called.
+      HttpResponse<byte[]> nobody = node.get(ENTRY);
+      assertThat(nobody.statusCode()).isEqualTo(401);
+      assertThat(nobody.headers().firstValue("WWW-Authenticate").orElseThrow())
+          .startsWith("Basic realm=");
+      assertThat(WebNode.json(nobody).get("code").asText()).isEqualTo("UNAUTHENTICATED");
+      for (String wrong : new String[] {basic("root:word"), basic("root"), "Basic ?", "Bearer x"}) {
+        assertThat(node.get(ENTRY, "Authorization", wrong).statusCode()).isEqualTo(401);
+      }
+      assertThat(node.get("/readyz").statusCode()).isEqualTo(200);
+    }
+  }
+}

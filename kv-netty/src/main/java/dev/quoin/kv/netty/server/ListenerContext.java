@@ -1,0 +1,21 @@
+package dev.quoin.kv.netty.server;
+
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.spi.transport.RequestHandler;
+
+/**
+ * The state that all connections of a listener share.
+ *
+ * @param handler executes requests
+ * @param options the listener's options and limits
+ * @param clock the clock used for deadlines
+ * @param defaultKeyspace the keyspace for requests that do not specify one
+ * @param memory the shared memory budget
+ */
+public record ListenerContext(
+    RequestHandler handler,
+    ListenOptions options,
+    Clock clock,
+    String defaultKeyspace,
+    MemoryBudget memory) {}

@@ -1,0 +1,76 @@
+package dev.quoin.kv.netty.server;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory that all connections of a listener may use for incomplete requests and unsent
+ * responses. Callers reserve bytes before they allocate them. Thread-safe.
+ */
+public final class MemoryBudget {
+  /**
+   * Reservations up to this size always succeed, so clients with small requests are unaffected when
+   * others exhaust the budget.
+   */
+  static final int SMALL_BYTES = 4 << 10;
+
+  /**
+   * The default limit is the maximum heap size divided by this. Direct memory, which holds the
+   * buffers, is by default as large as the heap.
+   */
+  private static final int HEAP_DIVISOR = 4;
+
+  private final long limitBytes;
+  private final AtomicLong held = new AtomicLong();
+
+  /** Creates an unused budget. */
+  public MemoryBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /**
+   * Returns a budget for a listener.
+   *
+   * @param limitBytes the limit, or 0 for a quarter of the maximum heap size
+   * @param maxRequestBytes the size of the largest request; the limit is at least twice this
+   */
+  public static MemoryBudget of(long limitBytes, int maxRequestBytes) {
+    long defaultLimit = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    return new MemoryBudget(
+        Math.max(2L * maxRequestBytes, limitBytes == 0 ? defaultLimit : limitBytes));
+  }
+
+  long limitBytes() {
+    return limitBytes;
+  }
+
+  long heldBytes() {
+    return held.get();
+  }
+
+  /** Returns whether {@code bytes} more would currently fit. */
+  boolean hasRoom(long bytes) {
+    return bytes <= limitBytes - held.get();
+  }
+
+  /** Returns whether more than half of the budget is in use. */
+  boolean isLow() {
+    return held.get() > limitBytes / 2;
+  }
+
+  /** Reserves bytes; returns false if they do not fit. */
+  boolean tryReserve(long bytes) {
+    long now = held.get();
+    while (bytes <= limitBytes - now) {
+      if (held.compareAndSet(now, now + bytes)) {
+        return true;
+      }
+      now = held.get();
+    }
+    return false;
+  }
+
+  /** Reserves bytes regardless of the limit, or releases them if negative. */
+  void add(long bytes) {
+    held.addAndGet(bytes);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.quoin.kv.netty.text;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the unsent replies of a connection in one buffer. The buffer is allocated on demand, so
+ * an idle connection holds no memory.
+ */
+final class ReplyBuffer {
+  /** The buffer is flushed once it reaches this size. */
+  private static final int FLUSH_BYTES = 64 << 10;
+
+  private static final int INITIAL_BYTES = 1 << 10;
+
+  private @Nullable ByteBuf unsent;
+
+  /** Returns the buffer to write the next reply to. */
+  ByteBuf buffer(ChannelHandlerContext ctx) {
+    ByteBuf buffer = unsent;
+    if (buffer == null) {
+      buffer = ctx.alloc().ioBuffer(INITIAL_BYTES);
+      unsent = buffer;
+    }
+    return buffer;
+  }
+
+  /** Flushes the buffer if it is full, and returns whether the channel is still writable. */
+  boolean hasRoom(ChannelHandlerContext ctx) {
+    if (unsent != null && unsent.readableBytes() >= FLUSH_BYTES) {
+      send(ctx);
+    }
+    return ctx.channel().isWritable();
+  }
+
+  /** Flushes the buffered replies. */
+  void send(ChannelHandlerContext ctx) {
+    if (unsent != null) {
+      ctx.writeAndFlush(take(), ctx.voidPromise());
+    }
+  }
+
+  /** Removes and returns the buffered replies. The caller must release them. */
+  ByteBuf take() {
+    ByteBuf taken = unsent;
+    unsent = null;
+    return taken == null ? Unpooled.EMPTY_BUFFER : taken;
+  }
+
+  /** Discards the buffered replies. */
+  void release() {
+    take().release();
+  }
+}

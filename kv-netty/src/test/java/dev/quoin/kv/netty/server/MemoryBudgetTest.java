@@ -1,0 +1,72 @@
+package dev.quoin.kv.netty.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.spi.message.Response;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What connections hold is counted, and small things always have room. */
+final class MemoryBudgetTest {
+  private static KvException refusal() {
+    return KvException.notApplied(ErrorCode.OVERLOADED, "no room");
+  }
+
+  private static Response found(int bytes) {
+    Bytes value = Bytes.copyOf(new byte[bytes]);
+    return new Response.Found(new Entry(Bytes.utf8("k"), value, new Version(1, 0)));
+  }
+
+  private static Response transacted(Response... parts) {
+    return new Response.Transacted(Response.Transacted.SUCCEEDED, List.of(parts));
+  }
+
+  @Test
+  void nobodyGetsMoreThanThereIs() {
+    MemoryBudget memory = new MemoryBudget(100_000);
+    MemoryReservation first = new MemoryReservation(memory);
+    MemoryReservation second = new MemoryReservation(memory);
+    assertThat(first.resize(80_000)).isTrue();
+    assertThat(memory.isLow()).isTrue();
+    assertThat(second.resize(20_001)).isFalse();
+    assertThat(second.bytes()).isZero();
+    assertThat(second.resize(MemoryBudget.SMALL_BYTES)).as("a small request").isTrue();
+    assertThat(first.resize(70_000)).isTrue();
+    assertThat(second.resize(20_001)).isTrue();
+    first.record(0);
+    second.record(0);
+    assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void anAnswerThatHasNoRoomIsAFailure() {
+    MemoryBudget memory = new MemoryBudget(10_000);
+    assertThat(ResponseBudget.admit(memory, found(9_000), MemoryBudgetTest::refusal))
+        .isEqualTo(found(9_000));
+    Response refused = Response.Failed.of(refusal());
+    assertThat(ResponseBudget.admit(memory, found(10_000), MemoryBudgetTest::refusal))
+        .isEqualTo(refused);
+    Response written = new Response.Written(new Version(1, 0));
+    assertThat(
+            ResponseBudget.admit(
+                memory,
+                new Response.Many(List.of(written, found(9_000), found(9_000), found(10))),
+                MemoryBudgetTest::refusal))
+        .isEqualTo(new Response.Many(List.of(written, found(9_000), refused, found(10))));
+    assertThat(ResponseBudget.admit(memory, transacted(found(10_000)), MemoryBudgetTest::refusal))
+        .isEqualTo(refused);
+    assertThat(
+            ResponseBudget.admit(
+                memory,
+                transacted(Response.Done.INSTANCE, found(10_000)),
+                MemoryBudgetTest::refusal))
+        .as("it has written something as well")
+        .isEqualTo(new Response.Failed(ErrorCode.OVERLOADED, Outcome.IN_DOUBT, "no room"));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.quoin.kv.resp.command;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.RespErrors;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import io.netty.buffer.ByteBuf;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads many keys in chunks, to bound the memory that their values use. The chunk size is halved
+ * whenever a response is too large.
+ *
+ * @param keyspace the name of the keyspace
+ * @param keys all keys to read
+ * @param from the index of the first unread key
+ * @param chunkSize the number of keys per request
+ * @param reader receives the entries
+ */
+record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, Reader reader)
+    implements Step.Call {
+  /** The initial chunk size. */
+  static final int CHUNK_KEYS = 32;
+
+  /** Builds the reply of one command from the chunks. */
+  interface Reader {
+    /** Receives a chunk: the requested keys, and the entries of those that exist. */
+    void read(List<Bytes> next, Map<Bytes, Entry> found, ByteBuf out);
+
+    /** Completes the reply. */
+    void end(ByteBuf out);
+
+    /**
+     * Completes the reply with an error.
+     *
+     * @param from the number of keys that were read successfully
+     */
+    void fail(int from, String error, ByteBuf out);
+  }
+
+  static Step of(RespSession session, List<Bytes> keys, Reader reader) {
+    return new ChunkedRead(session.keyspace(), keys, 0, CHUNK_KEYS, reader);
+  }
+
+  private List<Bytes> next() {
+    return keys.subList(from, Math.min(keys.size(), from + chunkSize));
+  }
+
+  @Override
+  public Request request() {
+    return new Request.GetAll(keyspace, next(), ReadOptions.DEFAULT);
+  }
+
+  @Override
+  public @Nullable Step onResponse(Response response, ByteBuf out) {
+    List<Bytes> next = next();
+    if (response instanceof Response.Entries entries) {
+      // Index by key, because a key that was requested twice may be returned only once.
+      Map<Bytes, Entry> found = new HashMap<>();
+      entries.entries().forEach(entry -> found.put(entry.key(), entry));
+      reader.read(next, found, out);
+      int to = from + next.size();
+      if (to < keys.size()) {
+        return new ChunkedRead(keyspace, keys, to, chunkSize, reader);
+      }
+      reader.end(out);
+    } else if (response instanceof Response.Failed failed) {
+      if (failed.code() == ErrorCode.TOO_LARGE && next.size() > 1) {
+        return new ChunkedRead(keyspace, keys, from, next.size() / 2, reader);
+      }
+      reader.fail(from, RespErrors.of(failed), out);
+    } else {
+      reader.fail(from, RespErrors.unexpected(response), out);
+    }
+    return null;
+  }
+}
