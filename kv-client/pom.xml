@@ -29,7 +29,7 @@
       <artifactId>resilience4j-circuitbreaker</artifactId>
     </dependency>
     <dependency>
-      <!-- What Resilience4j logs by. -->
+      <!-- Resilience4j logs through SLF4J. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -39,7 +39,7 @@
       <artifactId>grpc-services</artifactId>
     </dependency>
     <dependency>
-      <!-- With a Netty of its own inside, so that it does not meet ours. -->
+      <!-- Bundles a relocated Netty, which cannot conflict with the version that Quoin uses. -->
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
     </dependency>
@@ -57,7 +57,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The messages of the .proto files, into target/generated-sources. -->
+        <!-- Generates the message classes into target/generated-sources. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
@@ -65,7 +65,7 @@
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
-          <!-- Whoever has the jar has the .proto files too. -->
+          <!-- Ships the .proto files in the jar. -->
           <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
         </configuration>
         <executions>

@@ -1,6 +1,7 @@
 package dev.quoin.kv.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -14,7 +15,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import dev.quoin.kv.architecture.Modules.Module;
+import dev.quoin.kv.client.ClusterAdmin;
+import dev.quoin.kv.client.KvClient;
+import dev.quoin.kv.client.KvClientBuilder;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.GrpcTransport;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.List;
@@ -136,7 +141,12 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
-  /** Endpoints have been where they are since programs use them; they are plain values. */
+  /**
+   * Forbids package cycles, with two exceptions that keep public types in their packages. Routing
+   * may use {@link Endpoint}, a plain value. And the entry points of the client and the gRPC
+   * transport may assemble their subpackages, which use the public options next to those entry
+   * points.
+   */
   static ArchRule packagesHaveNoCircles() {
     return SlicesRuleDefinition.slices()
         .matching("dev.quoin.(**)")
@@ -144,6 +154,11 @@ final class Rules {
         .beFreeOfCycles()
         .ignoreDependency(
             resideInAPackage("dev.quoin.kv.spi.routing"), equivalentTo(Endpoint.class))
+        .ignoreDependency(
+            belongToAnyOf(KvClient.class, KvClientBuilder.class, ClusterAdmin.class),
+            resideInAPackage("dev.quoin.kv.client.*"))
+        .ignoreDependency(
+            equivalentTo(GrpcTransport.class), resideInAPackage("dev.quoin.kv.transport.grpc.*"))
         .allowEmptyShould(true);
   }
 

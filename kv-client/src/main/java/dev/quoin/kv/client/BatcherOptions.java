@@ -3,23 +3,28 @@ package dev.quoin.kv.client;
 import java.time.Duration;
 
 /**
- * How gets, puts and deletes of many callers travel together. Those that come while others are
- * under way to the same node wait for them, and then go as one; each has its own answer. Pays where
- * many threads make small calls; a call that is alone is sent at once. Immutable.
+ * Options for batching the gets, puts and deletes of concurrent callers. Immutable.
  *
- * @param maxCalls how many travel together at most; 128 unless told otherwise
- * @param maxBytes how many bytes of keys and values travel together at most, and how large a call
- *     may be to travel with others; 256 KiB unless told otherwise
- * @param sends how many such sends to a node are under way at once before calls wait; 2 unless told
- *     otherwise
- * @param linger how long a call waits for company though nothing is under way; 0 unless told
- *     otherwise
+ * <p>Once {@code sends} batches are in flight to a node, further calls to that node are queued and
+ * then sent as one request. Each call still gets its own result. Batching helps when many threads
+ * make small calls. With the default {@code linger}, it does not delay a call to an idle node.
+ *
+ * @param maxCalls the maximum number of calls in a batch; 128 by default
+ * @param maxBytes the maximum total size of the keys and values in a batch; a larger call is sent
+ *     by itself; 256 KiB by default
+ * @param sends the maximum number of batches in flight to one node; 2 by default
+ * @param linger how long to wait for more calls before sending a batch that is not full; zero by
+ *     default
  */
 public record BatcherOptions(int maxCalls, int maxBytes, int sends, Duration linger) {
   private static final BatcherOptions DEFAULTS =
       new BatcherOptions(128, 256 << 10, 2, Duration.ZERO);
 
-  /** Refuses what makes no sense: INVALID_ARGUMENT. */
+  /**
+   * Validates the options.
+   *
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if a value is out of range
+   */
   public BatcherOptions {
     Settings.atLeast("maxCalls", maxCalls, 1);
     Settings.atLeast("maxBytes", maxBytes, 1);
@@ -27,17 +32,17 @@ public record BatcherOptions(int maxCalls, int maxBytes, int sends, Duration lin
     Settings.atLeast("linger", linger.toNanos(), 0);
   }
 
-  /** Returns what holds unless told otherwise. */
+  /** Returns the default options. */
   public static BatcherOptions defaults() {
     return DEFAULTS;
   }
 
-  /** Returns the same options with another number of sends under way. */
+  /** Returns a copy with the given maximum number of batches in flight to one node. */
   public BatcherOptions sends(int inFlight) {
     return new BatcherOptions(maxCalls, maxBytes, inFlight, linger);
   }
 
-  /** Returns the same options with a time that calls wait for company. */
+  /** Returns a copy with the given time to wait for more calls before sending a batch. */
   public BatcherOptions linger(Duration time) {
     return new BatcherOptions(maxCalls, maxBytes, sends, time);
   }

@@ -3,17 +3,17 @@ package dev.quoin.kv.client;
 import java.time.Duration;
 
 /**
- * When a client takes a node to be ill. Counted are connections that could not be made and calls
- * that ended with UNAVAILABLE or DEADLINE_EXCEEDED; a node that answers, be it with a refusal, is
- * well. Immutable.
+ * Options for the circuit breaker that the client keeps for each node. Immutable.
  *
- * @param window over how many of the last calls the rate of failures is taken; 50 unless told
- *     otherwise
- * @param minimumCalls how many calls there must be before it is judged; 10 unless told otherwise
- * @param failurePercent from which rate of failures on no more calls are made; 50 unless told
- *     otherwise
- * @param openFor how long no calls are made before a few try again; 500 ms unless told otherwise
- * @param probes how many calls try again; 2 unless told otherwise
+ * <p>Failed connection attempts, unanswered pings and calls that end with {@code UNAVAILABLE} or
+ * {@code DEADLINE_EXCEEDED} count as failures. Calls that end with {@code OVERLOADED} or are
+ * cancelled are not counted. Any other response counts as a success, even an error.
+ *
+ * @param window the number of recent calls over which the failure rate is computed; 50 by default
+ * @param minimumCalls the number of calls needed before the breaker can open; 10 by default
+ * @param failurePercent the failure rate, in percent, at which the breaker opens; 50 by default
+ * @param openFor how long the breaker stays open before it permits probe calls; 500 ms by default
+ * @param probes the number of probe calls that decide whether the breaker closes; 2 by default
  */
 public record BreakerOptions(
     int window, int minimumCalls, int failurePercent, Duration openFor, int probes) {
@@ -22,34 +22,38 @@ public record BreakerOptions(
   private static final BreakerOptions DEFAULTS =
       new BreakerOptions(50, 10, 50, Duration.ofMillis(500), 2);
 
-  /** Refuses what makes no sense: INVALID_ARGUMENT. */
+  /**
+   * Validates the options.
+   *
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if a value is out of range
+   */
   public BreakerOptions {
     Settings.atLeast("minimumCalls", minimumCalls, 1);
     Settings.atLeast("window", window, minimumCalls);
     Settings.atLeast("failurePercent", failurePercent, 1);
     if (failurePercent > ALL_PERCENT) {
-      throw Settings.refused("failurePercent", failurePercent, "<= 100");
+      throw Settings.invalid("failurePercent", failurePercent, "<= 100");
     }
     Settings.positive("openFor", openFor);
     Settings.atLeast("probes", probes, 1);
   }
 
-  /** Returns what holds unless told otherwise. */
+  /** Returns the default options. */
   public static BreakerOptions defaults() {
     return DEFAULTS;
   }
 
-  /** Returns the same options judged over other numbers of calls. */
+  /** Returns a copy with the given window size and minimum number of calls. */
   public BreakerOptions calls(int newWindow, int newMinimum) {
     return new BreakerOptions(newWindow, newMinimum, failurePercent, openFor, probes);
   }
 
-  /** Returns the same options with another rate of failures. */
+  /** Returns a copy with the given failure rate threshold, from 1 to 100. */
   public BreakerOptions failurePercent(int percent) {
     return new BreakerOptions(window, minimumCalls, percent, openFor, probes);
   }
 
-  /** Returns the same options with another time without calls, and another number of probes. */
+  /** Returns a copy with the given open duration and number of probe calls. */
   public BreakerOptions recovery(Duration newOpenFor, int newProbes) {
     return new BreakerOptions(window, minimumCalls, failurePercent, newOpenFor, newProbes);
   }

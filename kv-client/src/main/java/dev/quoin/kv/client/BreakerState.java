@@ -1,11 +1,11 @@
 package dev.quoin.kv.client;
 
-/** What a node's breaker does with calls. */
+/** The state of a node's circuit breaker. */
 public enum BreakerState {
-  /** The node is well: calls are made. */
+  /** The node is healthy, and calls are sent to it. */
   CLOSED,
-  /** The node was ill lately: calls are refused at once, so that nobody waits for it in vain. */
+  /** The node failed too often recently, and calls to it are rejected immediately. */
   OPEN,
-  /** A few calls are made to see whether the node has recovered. */
+  /** A few probe calls are sent to find out whether the node has recovered. */
   HALF_OPEN
 }

@@ -1,22 +1,26 @@
 package dev.quoin.kv.client;
 
 /**
- * How many calls a client lets in. Immutable.
+ * Limits on the number of concurrent calls of a client. Immutable.
  *
- * @param maxCalls how many are under way at once; 4,096 unless told otherwise
- * @param maxWaiting how many more may wait, within their deadline, to be let in; further ones fail
- *     with OVERLOADED at once; none unless told otherwise
+ * @param maxCalls the maximum number of calls in flight; 4,096 by default
+ * @param maxWaiting how many further calls may wait for a free slot, each until its deadline; calls
+ *     beyond that fail immediately with {@code OVERLOADED}; 0 by default
  */
 public record BulkheadOptions(int maxCalls, int maxWaiting) {
   private static final BulkheadOptions DEFAULTS = new BulkheadOptions(4096, 0);
 
-  /** Refuses what makes no sense: INVALID_ARGUMENT. */
+  /**
+   * Validates the options.
+   *
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if a value is out of range
+   */
   public BulkheadOptions {
     Settings.atLeast("maxCalls", maxCalls, 1);
     Settings.atLeast("maxWaiting", maxWaiting, 0);
   }
 
-  /** Returns what holds unless told otherwise. */
+  /** Returns the default options. */
   public static BulkheadOptions defaults() {
     return DEFAULTS;
   }

@@ -6,56 +6,62 @@ import dev.quoin.kv.spi.transport.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who watches a client. Told on any thread, several at once, which it must not block. What it
- * throws is logged, and changes nothing. {@link KvClientMetrics} is one.
+ * Receives the events of a {@link KvClient}, for example to record metrics as {@link
+ * KvClientMetrics} does.
+ *
+ * <p>Methods are called concurrently on any thread, including I/O threads, and must not block.
+ * Exceptions that they throw are logged and otherwise ignored.
  */
 public interface ClientListener {
-  /** Who watches nothing. */
+  /** A listener that ignores all events. */
   ClientListener NONE = new ClientListener() {};
 
-  /** A client was made; {@link KvClient#status} may be asked from now on. */
+  /** Called when the client has been built. {@link KvClient#status} is available from then on. */
   default void opened(KvClient client) {}
 
-  /** The client was closed, and has no calls and connections any more. */
+  /** Called when the client has been closed and has no calls or connections left. */
   default void closed(KvClient client) {}
 
   /**
-   * A call has ended.
+   * Called when a call completes.
    *
-   * @param failure why it failed, or null if it was answered
-   * @param nanos how long it took, with all its waiting and repeating
+   * @param failure the error code, or null if the call succeeded
+   * @param nanos the call's total duration, including queueing and retries
    */
   default void called(Verb verb, @Nullable ErrorCode failure, long nanos) {}
 
-  /** A call will be repeated because of a failure. */
+  /** Called when an attempt has failed and the call will be retried. */
   default void retried(Verb verb, ErrorCode failure) {}
 
-  /** A read was slow and a second one was sent. */
+  /** Called when a second request is sent for a slow read. */
   default void hedged(Verb verb) {}
 
-  /** The second one of a slow read was answered first. */
+  /** Called when the second request of a hedged read completes before the first. */
   default void hedgeWon(Verb verb) {}
 
   /**
-   * A connection was made.
+   * Called when a connection has been established.
    *
-   * @param again whether it takes the place of one that was lost
+   * @param again whether the connection replaces one that was lost
    */
   default void connected(Endpoint endpoint, boolean again) {}
 
-  /** A connection could not be made. */
+  /** Called when a connection attempt fails. */
   default void connectFailed(Endpoint endpoint, KvException failure) {}
 
   /**
-   * A connection has ended.
+   * Called when a connection ends.
    *
-   * @param failure what broke it, or null if it was closed or the node drains
+   * @param failure the cause, or null if the client closed the connection or the node is draining
    */
   default void disconnected(Endpoint endpoint, @Nullable KvException failure) {}
 
-  /** A node's breaker has changed. */
+  /** Called when a node's circuit breaker changes state. */
   default void breakerChanged(Endpoint endpoint, BreakerState state) {}
 
-  /** The node no longer knows the client's session; the next write opens another. */
+  /**
+   * Called when a node reports that the client's session has expired. The next write opens a new
+   * session.
+   */
   default void sessionExpired() {}
 }

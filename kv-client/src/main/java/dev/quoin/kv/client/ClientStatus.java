@@ -3,14 +3,14 @@ package dev.quoin.kv.client;
 import java.util.List;
 
 /**
- * What a client does at one moment.
+ * A snapshot of a client's activity, returned by {@link KvClient#status}.
  *
- * @param callsUnderWay how many calls have been let in and have not ended
- * @param callsWaiting how many calls wait to be let in
- * @param nodes the nodes: those that were named, and those that the cluster's map has
+ * @param callsUnderWay the number of calls in flight
+ * @param callsWaiting the number of calls waiting for a free slot; see {@link BulkheadOptions}
+ * @param nodes the status of the configured endpoints and of the nodes in the cluster's shard map
  */
 public record ClientStatus(int callsUnderWay, int callsWaiting, List<NodeStatus> nodes) {
-  /** Keeps a copy. */
+  /** Makes an immutable copy of {@code nodes}. */
   public ClientStatus {
     nodes = List.copyOf(nodes);
   }

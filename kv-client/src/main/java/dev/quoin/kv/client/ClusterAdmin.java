@@ -2,6 +2,10 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.Bulkhead;
+import dev.quoin.kv.client.call.CallFuture;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -14,35 +18,37 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * What somebody who looks after a cluster asks and tells it: where everything lives, how the
- * replicas are doing, which keyspaces and nodes there are to be. Thread-safe; every method blocks,
- * for at most the client's timeout. From {@link KvClient#admin}.
+ * Administers a cluster: reads the shard map and the status of the replicas, and manages pools,
+ * keyspaces and nodes. Obtained from {@link KvClient#admin}. Thread-safe. Every method blocks, and
+ * each request that it sends is limited by the client's timeout.
  *
- * <p>Failures are {@link KvException}s. UNSUPPORTED says that the client is connected to a node
- * that is its own store and no part of a cluster. A change that is IN_DOUBT may have happened: look
- * before you repeat it.
+ * <p>Methods throw {@link KvException}. {@code UNSUPPORTED} usually means that the client is
+ * connected to a standalone node. A change that fails with the outcome {@code IN_DOUBT} may have
+ * been applied, so check before retrying it.
  */
 public final class ClusterAdmin {
-  /** How long one of several nodes may take to answer; one that is well takes no time. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /** The timeout per node when all nodes are queried. A healthy node responds much sooner. */
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Calls calls;
-  private final Bulkhead entrance;
+  private final Bulkhead bulkhead;
   private final Nodes nodes;
-  private final String wire;
+  private final String transportName;
   private final long timeoutNanos;
 
-  ClusterAdmin(Calls calls, Bulkhead entrance, Nodes nodes, String wire, long timeoutNanos) {
+  ClusterAdmin(
+      Calls calls, Bulkhead bulkhead, Nodes nodes, String transportName, long timeoutNanos) {
     this.calls = calls;
-    this.entrance = entrance;
+    this.bulkhead = bulkhead;
     this.nodes = nodes;
-    this.wire = wire;
+    this.transportName = transportName;
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Returns where everything lives, as a node knows it now. */
+  /** Fetches the current shard map from one of the nodes. */
   public ShardMap map() {
     return Calls.await(
         calls.call(
@@ -50,52 +56,56 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Makes a pool of shards over all nodes. On return it exists on every node.
+   * Creates a pool of shards spread over all nodes. When this method returns, the pool exists on
+   * every node.
    *
-   * @param shards how many shards it has; 0 for as many as the first one
-   * @param engine the engine of its replicas, or empty for that of the nodes
-   * @throws KvException CONDITION_FAILED if there is one of this name; UNSUPPORTED for another
-   *     engine than that of the nodes
+   * @param shards the number of shards, or 0 for as many as the cluster's first pool has
+   * @param engine the storage engine of the replicas, or empty for the engine that the nodes use
+   * @throws KvException {@code CONDITION_FAILED} if the pool already exists; {@code UNSUPPORTED} if
+   *     the nodes use a different engine
    */
   public void createPool(String name, PoolMode mode, int shards, String engine) {
     change(new Request.CreatePool(name, mode, shards, engine));
   }
 
   /**
-   * Makes a keyspace. On return it exists on every node.
+   * Creates a keyspace. When this method returns, the keyspace exists on every node.
    *
-   * @param pool the name of its pool, or empty for the first one
-   * @throws KvException CONDITION_FAILED if there is one of this name; NOT_FOUND if there is no
-   *     such pool
+   * @param pool the pool that stores the keyspace, or empty for the cluster's first pool
+   * @param rule how keys are assigned to shards
+   * @throws KvException {@code CONDITION_FAILED} if the keyspace already exists; {@code NOT_FOUND}
+   *     if the pool does not exist
    */
   public void createKeyspace(String name, String pool, RouteRule rule) {
     change(new Request.CreateKeyspace(name, pool, rule));
   }
 
   /**
-   * Drops a keyspace with all its entries.
+   * Drops a keyspace and all its entries.
    *
-   * @throws KvException NOT_FOUND
+   * @throws KvException {@code NOT_FOUND} if the keyspace does not exist
    */
   public void dropKeyspace(String name) {
     change(new Request.DropKeyspace(name));
   }
 
   /**
-   * Decides what is to become of a node. On return that is written down; replicas move afterwards.
+   * Adds, drains or removes a node. Returns once the change is recorded; replicas move in the
+   * background afterwards.
    *
-   * @param force to drain it even if groups then have fewer copies than they should
-   * @throws KvException NOT_FOUND; CONDITION_FAILED if the node is not in a state for it, or too
-   *     few would be left
+   * @param force whether to drain the node even if that leaves groups with too few replicas
+   * @throws KvException {@code NOT_FOUND} if the node is unknown; {@code CONDITION_FAILED} if the
+   *     node's state does not allow the change, or too few nodes would remain
    */
   public void changeNode(String node, Request.NodeChange change, boolean force) {
     change(new Request.ChangeNode(node, change, force));
   }
 
   /**
-   * Has the cluster use what only its newest nodes understand; no older node can join it any more.
+   * Completes a rolling upgrade by enabling the features of the new release. Nodes of older
+   * releases cannot join the cluster afterwards.
    *
-   * @throws KvException CONDITION_FAILED if a node is still too old
+   * @throws KvException {@code CONDITION_FAILED} if a node still runs an older release
    */
   public void finishUpgrade() {
     change(new Request.FinishUpgrade());
@@ -108,29 +118,29 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Returns how the replicas are doing, as each node of the map sees its own; empty for a node that
-   * does not answer within two seconds.
+   * Returns the status of each node's replicas, keyed by node name. The value is empty for a node
+   * that fails to respond within two seconds.
    */
   public Map<String, Optional<List<ReplicaStatus>>> replicas() {
     ShardMap map = map();
-    Map<String, CallFuture<List<ReplicaStatus>>> asked = new LinkedHashMap<>();
+    Map<String, CallFuture<List<ReplicaStatus>>> futures = new LinkedHashMap<>();
     for (ShardMap.Node node : map.nodes().values()) {
       Request request = new Request.ListReplicas();
-      asked.put(
+      futures.put(
           node.name(),
-          ask(
+          callNode(
               node,
-              Math.min(timeoutNanos, TIMEOUT.toNanos()),
+              Math.min(timeoutNanos, NODE_TIMEOUT.toNanos()),
               request,
               Response.Replicas.class,
               Response.Replicas::replicas));
     }
     Map<String, Optional<List<ReplicaStatus>>> all = new LinkedHashMap<>();
-    asked.forEach((node, answer) -> all.put(node, answerOf(answer)));
+    futures.forEach((node, pending) -> all.put(node, resultOf(pending)));
     return all;
   }
 
-  private static <T> Optional<T> answerOf(CallFuture<T> future) {
+  private static <T> Optional<T> resultOf(CallFuture<T> future) {
     try {
       return Optional.of(Calls.await(future));
     } catch (KvException e) {
@@ -142,10 +152,10 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Asks one node what it says of itself, in the order in which it is to be shown.
+   * Returns the properties that a node reports about itself, in display order.
    *
-   * @param node its name in the map
-   * @throws KvException NOT_FOUND if the map has no such node
+   * @param node the node's name in the shard map
+   * @throws KvException {@code NOT_FOUND} if the node is not in the shard map
    */
   public Map<String, String> describe(String node) {
     ShardMap map = map();
@@ -153,10 +163,10 @@ public final class ClusterAdmin {
     if (found == null) {
       throw KvException.notApplied(
           ErrorCode.NOT_FOUND,
-          "node: %s (expected: one of %s)".formatted(node, map.nodes().keySet()));
+          "node %s is not in the cluster; its nodes are %s".formatted(node, map.nodes().keySet()));
     }
     return Calls.await(
-        ask(
+        callNode(
             found,
             timeoutNanos,
             new Request.Describe(),
@@ -164,21 +174,17 @@ public final class ClusterAdmin {
             Response.Described::facts));
   }
 
-  /** Asks this very node, once. */
-  private <R extends Response, T> CallFuture<T> ask(
-      ShardMap.Node node,
-      long nanos,
-      Request request,
-      Class<R> kind,
-      java.util.function.Function<R, T> reader) {
-    Endpoint endpoint = node.endpoints().get(wire);
+  /** Sends a request to a specific node, without routing or retries. */
+  private <R extends Response, T> CallFuture<T> callNode(
+      ShardMap.Node node, long nanos, Request request, Class<R> kind, Function<R, T> decoder) {
+    Endpoint endpoint = node.endpoints().get(transportName);
     if (endpoint == null) {
       return CallFuture.refused(
           KvException.notApplied(
               ErrorCode.UNAVAILABLE,
-              "node %s does not listen to %s (expected: one of %s)"
-                  .formatted(node.name(), wire, node.endpoints().keySet())));
+              "node %s has no listener for transport %s; it listens on %s"
+                  .formatted(node.name(), transportName, node.endpoints().keySet())));
     }
-    return calls.by(entrance.to(nodes.at(endpoint))).call(nanos, request, kind, reader);
+    return calls.via(bulkhead.to(nodes.at(endpoint))).call(nanos, request, kind, decoder);
   }
 }

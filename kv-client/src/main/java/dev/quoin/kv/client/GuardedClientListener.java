@@ -6,7 +6,7 @@ import dev.quoin.kv.spi.event.ListenerGuard;
 import dev.quoin.kv.spi.transport.Endpoint;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener that is not ours, so that no call depends on it. */
+/** Wraps the application's listener so that its exceptions cannot affect a call. */
 record GuardedClientListener(ClientListener listener, ListenerGuard guard)
     implements ClientListener {
   GuardedClientListener(ClientListener listener) {

@@ -7,6 +7,13 @@ import dev.quoin.kv.Lease;
 import dev.quoin.kv.Transaction;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
+import dev.quoin.kv.client.call.Bulkhead;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.keyspace.ClientAsyncKeyspace;
+import dev.quoin.kv.client.keyspace.ClientKeyspace;
+import dev.quoin.kv.client.keyspace.ClientTransactions;
+import dev.quoin.kv.client.keyspace.ClientWatches;
+import dev.quoin.kv.client.pool.Nodes;
 import dev.quoin.kv.spi.backup.BackupSource;
 import dev.quoin.kv.spi.lease.Leases;
 import dev.quoin.kv.spi.message.Arguments;
@@ -29,7 +36,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value API over a network: the drop-in for an embedded store.
+ * A client for a Quoin server or cluster. It implements the same {@link Kv} API as an embedded
+ * store.
  *
  * <pre>{@code
  * try (Kv kv = KvClient.builder().transport(transport).endpoints("localhost:7400").build()) {
@@ -37,14 +45,15 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Thread-safe; made once and shared. Connects when it is first called, and again by itself
- * whenever a connection breaks. Calls are repeated within their deadline where that is safe, and
- * writes belong to a session, so that one that is sent twice happens once. Blocking calls may be
- * made on virtual threads; an interrupt gives the call up, with CANCELLED and the outcome it then
- * has.
+ * <p>The client is thread-safe; create one and share it. It connects on first use and reconnects
+ * automatically. Failed calls are retried until their deadline when that is safe. Writes belong to
+ * a session, so a write that is sent twice is applied only once.
  *
- * <p>The client owns the transport it was built with, unless {@link KvClientBuilder#keepTransport}
- * was asked for.
+ * <p>Blocking methods may be called on virtual threads. An interrupt cancels the call, which fails
+ * with {@code CANCELLED}; the exception's outcome says whether a write may have been applied.
+ *
+ * <p>Closing the client also closes its transport, unless the client was built with {@link
+ * KvClientBuilder#keepTransport}.
  */
 public final class KvClient implements Kv, BackupSource {
   private final Calls calls;
@@ -84,7 +93,7 @@ public final class KvClient implements Kv, BackupSource {
     this.transactions = new Transactions(blocking, platform, timeout);
   }
 
-  /** Returns a builder with what holds unless told otherwise. */
+  /** Returns a new builder with the default settings. */
   public static KvClientBuilder builder() {
     return new KvClientBuilder();
   }
@@ -95,7 +104,7 @@ public final class KvClient implements Kv, BackupSource {
     bulkhead.checkOpen();
     return new ClientKeyspace(
         new ClientAsyncKeyspace(calls, name, timeout),
-        new ClientAsyncKeyspace(calls.handingOut(callbacks), name, timeout),
+        new ClientAsyncKeyspace(calls.withCallbacks(callbacks), name, timeout),
         platform);
   }
 
@@ -134,28 +143,31 @@ public final class KvClient implements Kv, BackupSource {
   }
 
   /**
-   * Carries a transaction out, for those who wait for futures in a way of their own; others have
-   * {@link #transact}.
+   * Sends a transaction request without blocking. This is a low-level method for callers that
+   * manage their own waiting; most applications should use {@link #transact}.
+   *
+   * @param time the timeout of the call
    */
   public CompletableFuture<Response.Transacted> commit(Request.Transact request, Duration time) {
     return calls
-        .handingOut(callbacks)
+        .withCallbacks(callbacks)
         .call(Arguments.nanos(time), request, Response.Transacted.class, done -> done);
   }
 
   /**
-   * Asks what has changed, for those who wait for futures in a way of their own; others have {@link
-   * Keyspace#watch}.
+   * Polls once for changes without blocking. This is a low-level method for callers that manage
+   * their own waiting; most applications should use {@link Keyspace#watch}.
    */
   public CompletableFuture<Response.Changes> changes(Request.Watch request) {
-    return new ClientWatches(calls.handingOut(callbacks), scheduler, Arguments.nanos(timeout))
+    return new ClientWatches(calls.withCallbacks(callbacks), scheduler, Arguments.nanos(timeout))
         .ask(request);
   }
 
   /**
-   * Asks a node what it says of itself, in the order in which it is to be shown. Blocks.
+   * Returns the properties that one of the nodes reports about itself, in display order. Blocks.
    *
-   * @throws dev.quoin.kv.KvException UNAVAILABLE, DEADLINE_EXCEEDED, CLOSED
+   * @throws dev.quoin.kv.KvException {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED} if no node
+   *     responds; {@code CLOSED} if the client is closed
    */
   public Map<String, String> describe() {
     return Calls.await(
@@ -167,9 +179,10 @@ public final class KvClient implements Kv, BackupSource {
   }
 
   /**
-   * Asks a node whether it is there. Blocks.
+   * Checks that a node is reachable. Blocks until one responds.
    *
-   * @throws dev.quoin.kv.KvException UNAVAILABLE, DEADLINE_EXCEEDED, CLOSED
+   * @throws dev.quoin.kv.KvException {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED} if no node
+   *     responds; {@code CLOSED} if the client is closed
    */
   public void ping() {
     Response.Done done =
@@ -189,20 +202,21 @@ public final class KvClient implements Kv, BackupSource {
             Response.Exported::answer));
   }
 
-  /** Returns what somebody who looks after the cluster needs; as long as this client is open. */
+  /** Returns the cluster administration API, which is usable until this client is closed. */
   public ClusterAdmin admin() {
     return new ClusterAdmin(calls, bulkhead, nodes, transport.name(), Arguments.nanos(timeout));
   }
 
-  /** Returns what the client does now; also of a closed one. */
+  /** Returns a snapshot of the client's calls and connections. Also works after {@link #close}. */
   public ClientStatus status() {
     return new ClientStatus(bulkhead.inFlight(), bulkhead.waiting(), nodes.status());
   }
 
   /**
-   * Lets no new calls in, waits for those under way for at most the patience it was built with,
-   * ends the others with CLOSED, and closes the connections, and the transport if it is the
-   * client's. On an interrupt nothing more is waited for, and the thread stays interrupted.
+   * Closes the client. Rejects new calls, waits up to {@link KvClientBuilder#closePatience} for
+   * in-flight calls, and fails the remaining ones with {@code CLOSED}. Then closes the connections
+   * and, if the client owns it, the transport. An interrupt ends the wait early, and the interrupt
+   * status is preserved.
    */
   @Override
   public void close() {
@@ -239,7 +253,7 @@ public final class KvClient implements Kv, BackupSource {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("never completed with a failure", e);
+      throw new IllegalStateException("unexpected failure while closing the client", e);
     }
   }
 }

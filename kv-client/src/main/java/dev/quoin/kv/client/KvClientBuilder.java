@@ -2,6 +2,21 @@ package dev.quoin.kv.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.Bulkhead;
+import dev.quoin.kv.client.call.CallTimer;
+import dev.quoin.kv.client.call.CallTracer;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.keyspace.SharedWatches;
+import dev.quoin.kv.client.pool.AuthenticatingTransport;
+import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.client.retry.EventualCalls;
+import dev.quoin.kv.client.retry.Hedge;
+import dev.quoin.kv.client.retry.Retry;
+import dev.quoin.kv.client.routing.Router;
+import dev.quoin.kv.client.session.ReadTokens;
+import dev.quoin.kv.client.session.Sessions;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.trace.Tracer;
@@ -15,7 +30,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects how a {@link KvClient} is to be. Not thread-safe; used once. */
+/**
+ * Builds a {@link KvClient}. A transport and at least one endpoint are required. A builder is not
+ * thread-safe and should build only one client.
+ */
 public final class KvClientBuilder {
   final Set<Endpoint> endpoints = new LinkedHashSet<>();
   @Nullable ClientTransport transport;
@@ -36,86 +54,96 @@ public final class KvClientBuilder {
 
   KvClientBuilder() {}
 
-  /** Sets the wire, which then belongs to the client; there is none unless told. */
-  public KvClientBuilder transport(ClientTransport wire) {
-    transport = Objects.requireNonNull(wire, "transport");
+  /**
+   * Sets the transport. Required. The client closes it, unless {@link #keepTransport} is called.
+   */
+  public KvClientBuilder transport(ClientTransport clientTransport) {
+    transport = Objects.requireNonNull(clientTransport, "transport");
     return this;
   }
 
-  /** Leaves the transport open when the client is closed; for several clients on one. */
+  /** Leaves the transport open when the client is closed, so that several clients can share it. */
   public KvClientBuilder keepTransport() {
     ownsTransport = false;
     return this;
   }
 
-  /** Sets who calls, for nodes that ask; nobody unless told. */
+  /**
+   * Sets the user name and password for nodes that require authentication. By default no
+   * credentials are sent.
+   */
   public KvClientBuilder credentials(String name, String password) {
     Credentials fixed = new Credentials(name, password);
     return credentials(() -> fixed);
   }
 
-  /** Sets who calls, which is asked for each connection, so that a password can change. */
-  public KvClientBuilder credentials(Supplier<Credentials> caller) {
-    credentials = Objects.requireNonNull(caller, "credentials");
+  /**
+   * Sets a supplier of credentials. It is called for each new connection, so a password or token
+   * can be rotated.
+   */
+  public KvClientBuilder credentials(Supplier<Credentials> supplier) {
+    credentials = Objects.requireNonNull(supplier, "credentials");
     return this;
   }
 
   /**
-   * Adds nodes, as {@code host:port}; there are none unless told.
+   * Adds node addresses of the form {@code host:port}. At least one is required. The client
+   * discovers the other nodes of a cluster from the shard map.
    *
-   * @throws KvException INVALID_ARGUMENT if one is not of this form
+   * @throws KvException {@code INVALID_ARGUMENT} if an address is malformed
    */
   public KvClientBuilder endpoints(String... hostsAndPorts) {
     for (String text : hostsAndPorts) {
       Endpoint endpoint = Endpoint.parse(text);
       if (endpoint.port() == 0) {
-        throw Settings.refused("endpoint", text, "a port from 1 to 65535");
+        throw Settings.invalid("endpoint", text, "a port from 1 to 65535");
       }
       endpoints.add(endpoint);
     }
     return this;
   }
 
-  /** Sets the time a call may take; 10 seconds unless told otherwise. */
-  public KvClientBuilder timeout(Duration ofCalls) {
-    Arguments.checkTimeout(ofCalls);
-    timeout = ofCalls;
+  /** Sets the timeout of a call, including its retries. The default is 10 seconds. */
+  public KvClientBuilder timeout(Duration callTimeout) {
+    Arguments.checkTimeout(callTimeout);
+    timeout = callTimeout;
     return this;
   }
 
-  /** Sets how connections are kept. */
+  /** Sets the options of each node's connection pool. */
   public KvClientBuilder pool(PoolOptions options) {
     pool = Objects.requireNonNull(options, "pool");
     return this;
   }
 
-  /** Sets when a node is taken to be ill. */
+  /** Sets the options of each node's circuit breaker. */
   public KvClientBuilder breaker(BreakerOptions options) {
     breaker = Objects.requireNonNull(options, "breaker");
     return this;
   }
 
-  /** Sets how calls are repeated. */
+  /** Sets how failed calls are retried. */
   public KvClientBuilder retry(RetryOptions options) {
     retry = Objects.requireNonNull(options, "retry");
     return this;
   }
 
-  /** Sets how many calls are let in. */
+  /** Sets the limits on concurrent calls. */
   public KvClientBuilder bulkhead(BulkheadOptions options) {
     bulkhead = Objects.requireNonNull(options, "bulkhead");
     return this;
   }
 
-  /** Has small calls of many callers travel together; they do not unless told. */
+  /** Enables batching of small calls from concurrent callers. Disabled by default. */
   public KvClientBuilder batching(BatcherOptions options) {
     batching = Objects.requireNonNull(options, "batching");
     return this;
   }
 
   /**
-   * Has reads asked a second time when they were not answered within {@code delay}; they are not
-   * unless told. Needs several endpoints, or room for several connections.
+   * Enables hedging: a read that has no response after {@code delay} is sent a second time, and the
+   * first response wins. Disabled by default. Takes effect only with several endpoints or a pool
+   * that allows several connections.
    */
   public KvClientBuilder hedgeReadsAfter(Duration delay) {
     Settings.positive("hedgeReadsAfter", delay);
@@ -124,65 +152,68 @@ public final class KvClientBuilder {
   }
 
   /**
-   * Sets whether writes belong to a session; they do unless told otherwise. Without one a write
-   * whose fate is not known is not repeated but fails with the outcome IN_DOUBT.
+   * Sets whether writes use sessions, which make retries safe. Enabled by default. Without
+   * sessions, a write whose outcome is unknown is not retried and fails with the outcome {@code
+   * IN_DOUBT}.
    */
-  public KvClientBuilder sessions(boolean used) {
-    sessions = used;
+  public KvClientBuilder sessions(boolean enabled) {
+    sessions = enabled;
     return this;
   }
 
-  /** Sets how long closing waits for calls under way; 5 seconds unless told otherwise. */
-  public KvClientBuilder closePatience(Duration patience) {
-    Settings.atLeast("closePatience", patience.toNanos(), 0);
-    closePatience = patience;
-    return this;
-  }
-
-  /** Sets who watches the client, such as {@link KvClientMetrics}; nobody unless told. */
-  public KvClientBuilder listener(ClientListener watcher) {
-    listener = new GuardedClientListener(Objects.requireNonNull(watcher, "listener"));
+  /** Sets how long {@link KvClient#close} waits for in-flight calls. The default is 5 seconds. */
+  public KvClientBuilder closePatience(Duration maxWait) {
+    Settings.atLeast("closePatience", maxWait.toNanos(), 0);
+    closePatience = maxWait;
     return this;
   }
 
   /**
-   * Sets who records calls as parts of traces, such as {@code OpenTelemetryTracer} of module
-   * kv-opentelemetry; nobody unless told.
+   * Sets the listener for the client's events, such as {@link KvClientMetrics}. There is none by
+   * default.
    */
-  public KvClientBuilder tracer(Tracer recorder) {
-    tracer = Objects.requireNonNull(recorder, "tracer");
+  public KvClientBuilder listener(ClientListener clientListener) {
+    listener = new GuardedClientListener(Objects.requireNonNull(clientListener, "listener"));
     return this;
   }
 
   /**
-   * Sets the time, the threads and the randomness; the system's unless told otherwise. The
-   * transport goes by the same clock.
+   * Sets the tracer that records a span for each call, such as {@code OpenTelemetryTracer} from
+   * kv-opentelemetry. The default is the platform's tracer, which normally records nothing.
    */
-  public KvClientBuilder platform(Platform world) {
-    platform = Objects.requireNonNull(world, "platform");
+  public KvClientBuilder tracer(Tracer callTracer) {
+    tracer = Objects.requireNonNull(callTracer, "tracer");
     return this;
   }
 
   /**
-   * Makes the client. Nothing is connected yet.
+   * Sets the source of time, threads and randomness. The default is {@link Platform#system}. The
+   * transport must use the same clock.
+   */
+  public KvClientBuilder platform(Platform runtime) {
+    platform = Objects.requireNonNull(runtime, "platform");
+    return this;
+  }
+
+  /**
+   * Builds the client. No connection is opened until the first call.
    *
-   * @throws KvException INVALID_ARGUMENT if there is no transport or no endpoint; the transport
-   *     then stays open
+   * @throws KvException {@code INVALID_ARGUMENT} if the transport or the endpoints are missing; the
+   *     transport is left open
    */
   public KvClient build() {
-    ClientTransport given = transport;
-    if (given == null) {
+    ClientTransport configured = transport;
+    if (configured == null) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
-          "transport: none (expected: one, as in KvClient.builder().transport(…))");
+          ErrorCode.INVALID_ARGUMENT, "no transport is set; call KvClient.builder().transport(…)");
     }
     if (endpoints.isEmpty()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "endpoints: none (expected: at least one host:port, such as localhost:7400)");
+          "no endpoints are set; add at least one host:port, such as localhost:7400");
     }
-    ClientTransport wire =
-        credentials == null ? given : new AuthenticatingTransport(given, credentials);
+    ClientTransport effective =
+        credentials == null ? configured : new AuthenticatingTransport(configured, credentials);
     ReadTokens tokens = new ReadTokens();
     Nodes nodes =
         new Nodes(
@@ -190,7 +221,7 @@ public final class KvClientBuilder {
             (endpoint, isAnyAvailable) ->
                 new Node(
                     endpoint,
-                    wire,
+                    effective,
                     pool,
                     breaker,
                     batching,
@@ -198,28 +229,28 @@ public final class KvClientBuilder {
                     tokens,
                     listener,
                     retry.attempts() > 1 ? isAnyAvailable : () -> false));
-    Router router = new Router(nodes, wire.name(), tokens, platform);
-    Bulkhead entrance = new Bulkhead(way(router), bulkhead, platform);
+    Router router = new Router(nodes, effective.name(), tokens, platform);
+    Bulkhead admission = new Bulkhead(chain(router), bulkhead, platform);
     Calls calls =
         new Calls(
-            new SharedWatches(new Measured(entrance, platform.clock(), listener), platform),
+            new SharedWatches(new CallTimer(admission, platform.clock(), listener), platform),
             platform.clock(),
-            new Traces(tracer == Tracer.NONE ? platform.tracer() : tracer));
-    KvClient client = new KvClient(this, wire, calls, entrance, nodes);
+            new CallTracer(tracer == Tracer.NONE ? platform.tracer() : tracer));
+    KvClient client = new KvClient(this, effective, calls, admission, nodes);
     listener.opened(client);
     return client;
   }
 
-  /** What lies between the entrance and the nodes. */
-  private Interceptor way(Router router) {
+  /** Builds the interceptor chain between the bulkhead and the router. */
+  private Interceptor chain(Router router) {
     boolean hedging = endpoints.size() > 1 || pool.maxConnections() > 1;
-    Interceptor way =
+    Interceptor chain =
         hedgeAfter != null && hedging
             ? new Hedge(router, hedgeAfter, platform.scheduler(), listener)
             : router;
-    Retry retrying = new Retry(way, retry, platform, listener);
+    Retry retrying = new Retry(chain, retry, platform, listener);
     Interceptor strict =
-        sessions ? new Sessions(retrying, router::ownerOf, platform, listener) : retrying;
+        sessions ? new Sessions(retrying, router::sessionKey, platform, listener) : retrying;
     return new EventualCalls(strict, retrying, router, platform.scheduler());
   }
 }

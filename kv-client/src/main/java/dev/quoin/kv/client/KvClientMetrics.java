@@ -18,23 +18,24 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Meters of a client in a Micrometer registry: {@code
- * KvClient.builder().listener(KvClientMetrics.in(registry))}. For one client at a time: gauges are
- * those of the client that was opened last, and go when it is closed. Counters and timers stay, and
- * go on counting for the next one.
+ * Records a client's metrics in a Micrometer registry. Install it with {@code
+ * KvClient.builder().listener(KvClientMetrics.in(registry))}.
+ *
+ * <p>An instance serves one client at a time. Gauges describe the most recently opened client and
+ * are removed when it closes. Counters and timers remain and keep counting for the next client.
  *
  * <ul>
- *   <li>{@code quoin.client.calls}: latency of calls by {@code verb} and {@code outcome}, which is
+ *   <li>{@code quoin.client.calls}: call latency by {@code verb} and {@code outcome}, which is
  *       {@code ok} or an error code
- *   <li>{@code quoin.client.calls.active}, {@code quoin.client.calls.waiting}: calls let in, and
- *       those that wait to be
+ *   <li>{@code quoin.client.calls.active}, {@code quoin.client.calls.waiting}: calls in flight and
+ *       calls waiting for a free slot
  *   <li>{@code quoin.client.retries} by {@code verb} and {@code cause}; {@code quoin.client.hedges}
  *       and {@code quoin.client.hedges.won} by {@code verb}
  *   <li>by {@code node}: {@code quoin.client.pool.connections}, {@code quoin.client.pool.active},
- *       {@code quoin.client.pool.waiting}, {@code quoin.client.breaker.state} (1 for the {@code
- *       state} it is in, else 0), {@code quoin.client.overloads}, {@code quoin.client.connects},
- *       {@code quoin.client.reconnects}, {@code quoin.client.connects.failed}, {@code
- *       quoin.client.disconnects}
+ *       {@code quoin.client.pool.waiting}, {@code quoin.client.breaker.state} (1 for the current
+ *       {@code state}, 0 for the others), {@code quoin.client.overloads}, {@code
+ *       quoin.client.connects}, {@code quoin.client.reconnects}, {@code
+ *       quoin.client.connects.failed}, {@code quoin.client.disconnects}
  *   <li>{@code quoin.client.sessions.expired}
  * </ul>
  */
@@ -42,19 +43,18 @@ public final class KvClientMetrics implements ClientListener {
   private static final String PREFIX = "quoin.client.";
 
   private final MeterRegistry registry;
-  private final ConcurrentHashMap<Ended, Timer> timers = new ConcurrentHashMap<>();
-  private final Set<Endpoint> watched = ConcurrentHashMap.newKeySet();
+  private final ConcurrentHashMap<TimerKey, Timer> timers = new ConcurrentHashMap<>();
+  private final Set<Endpoint> nodesWithGauges = ConcurrentHashMap.newKeySet();
   private final Queue<Gauge> gauges = new ConcurrentLinkedQueue<>();
   private volatile @Nullable KvClient client;
 
-  /** What calls have in common that share a timer. */
-  private record Ended(Verb verb, @Nullable ErrorCode failure) {}
+  private record TimerKey(Verb verb, @Nullable ErrorCode failure) {}
 
   private KvClientMetrics(MeterRegistry registry) {
     this.registry = registry;
   }
 
-  /** Returns a listener that keeps its meters in a registry. */
+  /** Returns a listener that registers its meters in {@code registry}. */
   public static KvClientMetrics in(MeterRegistry registry) {
     return new KvClientMetrics(registry);
   }
@@ -65,7 +65,7 @@ public final class KvClientMetrics implements ClientListener {
     client = opened;
     gauge(opened, "calls.active", Tags.empty(), it -> it.status().callsUnderWay());
     gauge(opened, "calls.waiting", Tags.empty(), it -> it.status().callsWaiting());
-    opened.status().nodes().forEach(node -> watch(opened, node.endpoint()));
+    opened.status().nodes().forEach(node -> registerNodeGauges(opened, node.endpoint()));
   }
 
   @Override
@@ -76,30 +76,30 @@ public final class KvClientMetrics implements ClientListener {
     }
   }
 
-  /** Leaves alone what another client has put in the place of ours. */
+  /** Removes this listener's gauges, except those that another client has since replaced. */
   private void removeGauges() {
-    watched.clear();
+    nodesWithGauges.clear();
     for (Gauge gauge = gauges.poll(); gauge != null; gauge = gauges.poll()) {
-      Gauge ours = gauge;
+      Gauge own = gauge;
       Meter.Id id = gauge.getId();
       if (registry.find(id.getName()).tags(id.getTags()).gauges().stream()
-          .anyMatch(registered -> registered == ours)) {
+          .anyMatch(registered -> registered == own)) {
         registry.remove(gauge);
       }
     }
   }
 
-  private void watch(KvClient whose, Endpoint endpoint) {
-    if (!watched.add(endpoint)) {
+  private void registerNodeGauges(KvClient owner, Endpoint endpoint) {
+    if (!nodesWithGauges.add(endpoint)) {
       return;
     }
-    gauge(whose, endpoint, "pool.connections", Tags.empty(), NodeStatus::connections);
-    gauge(whose, endpoint, "pool.active", Tags.empty(), NodeStatus::callsUnderWay);
-    gauge(whose, endpoint, "pool.waiting", Tags.empty(), NodeStatus::callsWaiting);
-    gauge(whose, endpoint, "overloads", Tags.empty(), NodeStatus::overloads);
+    gauge(owner, endpoint, "pool.connections", Tags.empty(), NodeStatus::connections);
+    gauge(owner, endpoint, "pool.active", Tags.empty(), NodeStatus::callsUnderWay);
+    gauge(owner, endpoint, "pool.waiting", Tags.empty(), NodeStatus::callsWaiting);
+    gauge(owner, endpoint, "overloads", Tags.empty(), NodeStatus::overloads);
     for (BreakerState state : BreakerState.values()) {
       gauge(
-          whose,
+          owner,
           endpoint,
           "breaker.state",
           Tags.of("state", lowerCase(state)),
@@ -108,18 +108,21 @@ public final class KvClientMetrics implements ClientListener {
   }
 
   private void gauge(
-      KvClient whose,
+      KvClient owner,
       Endpoint endpoint,
       String name,
       Tags tags,
       ToDoubleFunction<NodeStatus> value) {
-    gauge(whose, name, node(endpoint).and(tags), it -> valueOf(it, endpoint, value));
+    gauge(owner, name, node(endpoint).and(tags), it -> valueOf(it, endpoint, value));
   }
 
-  /** A registry keeps the gauge that it has, which is of a client from before. */
-  private void gauge(KvClient whose, String name, Tags tags, ToDoubleFunction<KvClient> value) {
+  /**
+   * Registers a gauge. An earlier client's gauge with the same ID is removed first, or the registry
+   * would keep it.
+   */
+  private void gauge(KvClient owner, String name, Tags tags, ToDoubleFunction<KvClient> value) {
     registry.removeByPreFilterId(new Meter.Id(PREFIX + name, tags, null, null, Meter.Type.GAUGE));
-    gauges.add(Gauge.builder(PREFIX + name, whose, value).tags(tags).register(registry));
+    gauges.add(Gauge.builder(PREFIX + name, owner, value).tags(tags).register(registry));
   }
 
   /** Returns 0 for a node that has left the cluster. */
@@ -135,11 +138,11 @@ public final class KvClientMetrics implements ClientListener {
   @Override
   public void called(Verb verb, @Nullable ErrorCode failure, long nanos) {
     timers
-        .computeIfAbsent(new Ended(verb, failure), this::timer)
+        .computeIfAbsent(new TimerKey(verb, failure), this::timer)
         .record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  private Timer timer(Ended call) {
+  private Timer timer(TimerKey call) {
     ErrorCode failure = call.failure();
     return Timer.builder(PREFIX + "calls")
         .tag("verb", lowerCase(call.verb()))
@@ -164,9 +167,9 @@ public final class KvClientMetrics implements ClientListener {
 
   @Override
   public void connected(Endpoint endpoint, boolean again) {
-    KvClient whose = client;
-    if (whose != null) {
-      watch(whose, endpoint);
+    KvClient owner = client;
+    if (owner != null) {
+      registerNodeGauges(owner, endpoint);
     }
     count(again ? "reconnects" : "connects", node(endpoint));
   }

@@ -8,29 +8,30 @@ import dev.quoin.kv.spi.transport.ClientTransport;
 import java.util.function.Supplier;
 
 /**
- * Binds {@link Kv} and {@link KvClient} to one client, made when it is first asked for, in every
- * {@link com.google.inject.Stage}. Whoever asks for it closes it, and with it its transport.
+ * A Guice module that binds {@link Kv} and {@link KvClient} to a single client. The client is built
+ * on first injection, in every {@link com.google.inject.Stage}. The application must close the
+ * client, which also closes its transport.
  *
- * <p>If the builder has no transport the client takes the {@link ClientTransport} that another
- * module binds, which is made no sooner than the client.
+ * <p>If the builder has no transport, the client uses the {@link ClientTransport} bound by another
+ * module, which is not requested until the client is built.
  */
 public final class KvClientModule extends AbstractModule {
   private final KvClientBuilder builder;
 
-  /** Makes the module of a client that is built as {@code builder} says. */
+  /** Creates a module whose client is built by {@code builder}. */
   public KvClientModule(KvClientBuilder builder) {
     this.builder = builder;
   }
 
   @Override
   protected void configure() {
-    // A singleton of Guice would be made with an injector of Stage.PRODUCTION.
-    Provider<KvClient> client = new Once<>(maker())::get;
+    // Not a Guice singleton, which Stage.PRODUCTION would create eagerly.
+    Provider<KvClient> client = new Once<>(clientFactory())::get;
     bind(KvClient.class).toProvider(client);
     bind(Kv.class).to(KvClient.class);
   }
 
-  private Supplier<KvClient> maker() {
+  private Supplier<KvClient> clientFactory() {
     if (builder.transport != null) {
       return builder::build;
     }

@@ -3,14 +3,14 @@ package dev.quoin.kv.client;
 import dev.quoin.kv.spi.transport.Endpoint;
 
 /**
- * What a client knows of a node at one moment.
+ * A snapshot of the client's view of one node.
  *
- * @param endpoint where the node is
- * @param breaker what its breaker does
- * @param connections how many connections are open
- * @param callsUnderWay how many calls are on them
- * @param callsWaiting how many calls wait for one
- * @param overloads how often it has turned a call away because it had too much to do
+ * @param endpoint the node's address
+ * @param breaker the state of the node's circuit breaker
+ * @param connections the number of open connections
+ * @param callsUnderWay the number of calls in flight on those connections
+ * @param callsWaiting the number of calls waiting for a connection
+ * @param overloads the total number of calls that the node rejected with {@code OVERLOADED}
  */
 public record NodeStatus(
     Endpoint endpoint,

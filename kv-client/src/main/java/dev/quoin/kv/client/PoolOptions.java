@@ -3,24 +3,24 @@ package dev.quoin.kv.client;
 import java.time.Duration;
 
 /**
- * How many connections a client has to each node, and how it looks after them. Immutable; read as
+ * Options for the connection pool that the client keeps for each node. Immutable. For example:
  * {@code PoolOptions.defaults().connections(1, 8)}.
  *
- * @param minConnections how many are kept open once the node has been called; 1 unless told
- *     otherwise
- * @param maxConnections how many there are at most: another is made when all that are open are
- *     full; 4 unless told otherwise
- * @param callsPerConnection how many calls are under way on one before it is full; 256 unless told
- *     otherwise
- * @param connectTimeout how long making one may take; 5 seconds unless told otherwise
- * @param pingAfter how long one may be silent before the node is asked whether it is there, and one
- *     beyond the minimum idle before it is closed; 10 seconds unless told otherwise. While calls
- *     wait for an answer, a fortieth of it
- * @param pingTimeout how long the node may take to say so before the connection is given up, and
- *     its calls are made elsewhere; 1 second unless told otherwise
- * @param firstPause how long to wait before the second attempt to connect; it doubles with every
- *     further one; 50 ms unless told otherwise
- * @param longestPause the longest such pause; 1 second unless told otherwise
+ * @param minConnections the number of connections kept open after the first call to the node; 1 by
+ *     default
+ * @param maxConnections the maximum number of connections; another is opened when all open ones are
+ *     full; 4 by default
+ * @param callsPerConnection the number of in-flight calls at which a connection is full; 256 by
+ *     default
+ * @param connectTimeout the timeout for opening a connection; 5 seconds by default
+ * @param pingAfter how long an idle connection may be silent before it is pinged, or closed if the
+ *     pool is above its minimum size; 10 seconds by default. A connection with calls in flight is
+ *     pinged after one fortieth of this time
+ * @param pingTimeout how long to wait for the response to a ping before closing the connection,
+ *     which fails its calls so that they can be retried; 1 second by default
+ * @param firstPause the backoff after the first failed connection attempt, which doubles with each
+ *     further failure; 50 ms by default
+ * @param longestPause the maximum backoff; 1 second by default
  */
 public record PoolOptions(
     int minConnections,
@@ -42,7 +42,11 @@ public record PoolOptions(
           Duration.ofMillis(50),
           Duration.ofSeconds(1));
 
-  /** Refuses what makes no sense: INVALID_ARGUMENT. */
+  /**
+   * Validates the options.
+   *
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if a value is out of range
+   */
   public PoolOptions {
     Settings.atLeast("minConnections", minConnections, 0);
     Settings.atLeast("maxConnections", maxConnections, Math.max(1, minConnections));
@@ -54,17 +58,12 @@ public record PoolOptions(
     Settings.atMost("firstPause", firstPause, "longestPause", longestPause);
   }
 
-  /** Returns what holds unless told otherwise. */
+  /** Returns the default options. */
   public static PoolOptions defaults() {
     return DEFAULTS;
   }
 
-  /** Returns how long a connection may be silent on which calls wait for an answer. */
-  Duration pingAfterCall() {
-    return pingAfter.dividedBy(40);
-  }
-
-  /** Returns the same options with other numbers of connections. */
+  /** Returns a copy with the given minimum and maximum number of connections. */
   public PoolOptions connections(int min, int max) {
     return new PoolOptions(
         min,
@@ -77,7 +76,7 @@ public record PoolOptions(
         longestPause);
   }
 
-  /** Returns the same options with another number of calls under way on a connection. */
+  /** Returns a copy with the given limit on in-flight calls per connection. */
   public PoolOptions callsPerConnection(int calls) {
     return new PoolOptions(
         minConnections,
@@ -90,7 +89,7 @@ public record PoolOptions(
         longestPause);
   }
 
-  /** Returns the same options with another time that connecting may take. */
+  /** Returns a copy with the given connect timeout. */
   public PoolOptions connectTimeout(Duration timeout) {
     return new PoolOptions(
         minConnections,
@@ -103,7 +102,7 @@ public record PoolOptions(
         longestPause);
   }
 
-  /** Returns the same options with other times for pings. */
+  /** Returns a copy with the given {@link #pingAfter} and {@link #pingTimeout}. */
   public PoolOptions ping(Duration after, Duration timeout) {
     return new PoolOptions(
         minConnections,
@@ -116,7 +115,7 @@ public record PoolOptions(
         longestPause);
   }
 
-  /** Returns the same options with other pauses between attempts to connect. */
+  /** Returns a copy with the given initial and maximum backoff between connection attempts. */
   public PoolOptions pauses(Duration first, Duration longest) {
     return new PoolOptions(
         minConnections,

@@ -4,24 +4,29 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How calls are repeated, always within their deadline. Repeated is what is safe: reads, calls that
- * were certainly not carried out, and writes of a session, which the node carries out once however
- * often it is asked. Immutable.
+ * Options for retrying failed calls. Immutable.
  *
- * @param attempts how often a call is made at most; without a bound but its deadline unless told
- *     otherwise
- * @param firstPause how long to wait before the second attempt; it doubles with every further one;
- *     10 ms unless told otherwise
- * @param longestPause the longest such pause; 500 ms unless told otherwise
- * @param attemptTimeout how long one attempt of a call that can be repeated may take, or null for
- *     as long as the call; null unless told otherwise
+ * <p>Retries never extend a call's deadline, and only safe calls are retried: reads, calls that
+ * were definitely not applied, and writes that the nodes deduplicate, such as those in a session.
+ *
+ * @param attempts the maximum number of attempts, including the first; by default limited only by
+ *     the deadline
+ * @param firstPause the backoff before the second attempt, which doubles with each further attempt;
+ *     10 ms by default
+ * @param longestPause the maximum backoff; 500 ms by default
+ * @param attemptTimeout the timeout for each attempt of a call that is safe to resend, or null (the
+ *     default) to use only the call's deadline
  */
 public record RetryOptions(
     int attempts, Duration firstPause, Duration longestPause, @Nullable Duration attemptTimeout) {
   private static final RetryOptions DEFAULTS =
       new RetryOptions(Integer.MAX_VALUE, Duration.ofMillis(10), Duration.ofMillis(500), null);
 
-  /** Refuses what makes no sense: INVALID_ARGUMENT. */
+  /**
+   * Validates the options.
+   *
+   * @throws dev.quoin.kv.KvException {@code INVALID_ARGUMENT} if a value is out of range
+   */
   public RetryOptions {
     Settings.atLeast("attempts", attempts, 1);
     Settings.positive("firstPause", firstPause);
@@ -31,27 +36,27 @@ public record RetryOptions(
     }
   }
 
-  /** Returns what holds unless told otherwise. */
+  /** Returns the default options. */
   public static RetryOptions defaults() {
     return DEFAULTS;
   }
 
-  /** Returns options under which no call is repeated. */
+  /** Returns options that disable retries. */
   public static RetryOptions never() {
     return DEFAULTS.attempts(1);
   }
 
-  /** Returns the same options with another number of attempts. */
-  public RetryOptions attempts(int most) {
-    return new RetryOptions(most, firstPause, longestPause, attemptTimeout);
+  /** Returns a copy with the given maximum number of attempts. */
+  public RetryOptions attempts(int maxAttempts) {
+    return new RetryOptions(maxAttempts, firstPause, longestPause, attemptTimeout);
   }
 
-  /** Returns the same options with other pauses between attempts. */
+  /** Returns a copy with the given initial and maximum backoff. */
   public RetryOptions pauses(Duration first, Duration longest) {
     return new RetryOptions(attempts, first, longest, attemptTimeout);
   }
 
-  /** Returns the same options with a time that one attempt may take. */
+  /** Returns a copy with the given timeout for each attempt. */
   public RetryOptions attemptTimeout(Duration timeout) {
     return new RetryOptions(attempts, firstPause, longestPause, timeout);
   }

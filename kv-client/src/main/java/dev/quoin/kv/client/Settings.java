@@ -4,29 +4,29 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import java.time.Duration;
 
-/** Refuses settings that make no sense, with what was found and what was expected. */
+/** Range checks for options. A failed check throws {@code INVALID_ARGUMENT}. */
 final class Settings {
   private Settings() {}
 
   static void positive(String name, Duration value) {
     if (value.isNegative() || value.isZero()) {
-      throw refused(name, value, "> 0");
+      throw invalid(name, value, "> 0");
     }
   }
 
-  static void atLeast(String name, long value, long least) {
-    if (value < least) {
-      throw refused(name, value, ">= " + least);
+  static void atLeast(String name, long value, long min) {
+    if (value < min) {
+      throw invalid(name, value, ">= " + min);
     }
   }
 
   static void atMost(String name, Duration value, String otherName, Duration other) {
     if (value.compareTo(other) > 0) {
-      throw refused(name, value, "<= " + otherName + " " + other);
+      throw invalid(name, value, "<= " + otherName + " " + other);
     }
   }
 
-  static KvException refused(String name, Object value, String expected) {
+  static KvException invalid(String name, Object value, String expected) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT, name + ": " + value + " (expected: " + expected + ")");
   }

@@ -14,12 +14,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a rolling upgrade has come, and whether its next step is safe. Immutable.
+ * The progress of a rolling upgrade, and whether its next step is safe. Immutable.
  *
  * @param nodes the nodes, ordered by name
- * @param featureLevel the level that the cluster uses; 0 if no node is new enough to report it
- * @param stopObstacles why no node should be stopped now
- * @param finishObstacles why {@link ClusterAdmin#finishUpgrade} should not be called now
+ * @param featureLevel the cluster's feature level; 0 if no node is new enough to report it
+ * @param stopObstacles the reasons why no node should be stopped now
+ * @param finishObstacles the reasons why {@link ClusterAdmin#finishUpgrade} should not be called
+ *     now
  */
 public record UpgradeStatus(
     List<Member> nodes,
@@ -34,15 +35,15 @@ public record UpgradeStatus(
   private static final String REGISTERED_LEVELS = "node_feature_levels";
 
   /**
-   * One node.
+   * The upgrade status of one node.
    *
-   * @param name its name
-   * @param release its version; null if it does not answer
-   * @param featureLevel the highest level that it understands; 0 if unknown
+   * @param name the node's name
+   * @param release the node's version, or null if the node does not respond
+   * @param featureLevel the highest feature level that the node supports; 0 if unknown
    */
   public record Member(String name, @Nullable String release, int featureLevel) {}
 
-  /** Keeps copies of the lists. */
+  /** Makes immutable copies of the lists. */
   public UpgradeStatus {
     nodes = List.copyOf(nodes);
     stopObstacles = List.copyOf(stopObstacles);
@@ -50,9 +51,10 @@ public record UpgradeStatus(
   }
 
   /**
-   * Asks every node, using only requests that all releases understand. Blocks; changes nothing.
+   * Queries every node, using only requests that all releases support. Blocks, and does not modify
+   * the cluster.
    *
-   * @throws KvException as {@link ClusterAdmin#map}
+   * @throws KvException if {@link ClusterAdmin#map} fails
    */
   public static UpgradeStatus of(ClusterAdmin admin) {
     ClusterStatus status = ClusterStatus.of(admin.map(), admin.replicas());
@@ -63,7 +65,7 @@ public record UpgradeStatus(
     return of(status.groups().values(), facts);
   }
 
-  /** Judges what the nodes said; one that did not answer has no facts. */
+  /** Computes the status from each node's properties, which are empty if it did not respond. */
   static UpgradeStatus of(
       Collection<ClusterStatus.Group> groups, Map<String, Map<String, String>> facts) {
     Map<String, String> newest =
@@ -72,7 +74,8 @@ public record UpgradeStatus(
             .max(Comparator.comparingLong(each -> Long.parseLong(each.getOrDefault("epoch", "0"))))
             .orElse(Map.of());
     Map<String, Integer> registered = registeredLevels(newest);
-    // A node that waits to be added is not in the map, but can keep the level from rising.
+    // A node that is waiting to be added is not in the map, but can still block a higher feature
+    // level.
     TreeSet<String> names = new TreeSet<>(facts.keySet());
     names.addAll(registered.keySet());
     List<Member> nodes = new ArrayList<>();
@@ -95,12 +98,12 @@ public record UpgradeStatus(
     return stopObstacles.isEmpty();
   }
 
-  /** Returns whether all nodes answer and understand the same feature level. */
+  /** Returns whether all nodes respond and support the same feature level. */
   public boolean canFinish() {
     return finishObstacles.isEmpty();
   }
 
-  /** Returns whether the cluster already uses everything that its nodes understand. */
+  /** Returns whether the cluster already runs at the feature level that all its nodes support. */
   public boolean isFinished() {
     return featureLevel > 0 && nodes.stream().allMatch(node -> node.featureLevel() == featureLevel);
   }
@@ -131,9 +134,9 @@ public record UpgradeStatus(
     return levels;
   }
 
-  private static List<String> absences(Map<String, Map<String, String>> facts) {
+  private static List<String> unresponsiveNodes(Map<String, Map<String, String>> facts) {
     if (facts.isEmpty()) {
-      return List.of("the cluster has not been founded yet");
+      return List.of("the cluster has not been formed yet");
     }
     return facts.entrySet().stream()
         .filter(node -> node.getValue().isEmpty())
@@ -143,9 +146,9 @@ public record UpgradeStatus(
 
   private static List<String> stopObstacles(
       Collection<ClusterStatus.Group> groups, Map<String, Map<String, String>> facts) {
-    List<String> absences = absences(facts);
-    if (!absences.isEmpty()) {
-      return absences;
+    List<String> unresponsiveNodes = unresponsiveNodes(facts);
+    if (!unresponsiveNodes.isEmpty()) {
+      return unresponsiveNodes;
     }
     if (groups.size() < 2) {
       return List.of("the cluster has no shards yet");
@@ -153,8 +156,8 @@ public record UpgradeStatus(
     Map<String, Integer> counts = new TreeMap<>();
     for (ClusterStatus.Group group : groups) {
       String obstacle = obstacle(group);
-      // Until a move ends, the replica that it replaces counts towards the majority, even if it is
-      // lost.
+      // Until a move completes, the replica being replaced counts towards the majority, even if it
+      // is lost.
       String move = ClusterStatus.MOVE_FACT + group.number();
       if (obstacle == null && facts.values().stream().anyMatch(each -> each.containsKey(move))) {
         obstacle = "a replica is moving";
@@ -196,7 +199,7 @@ public record UpgradeStatus(
 
   private static List<String> finishObstacles(
       List<Member> nodes, Map<String, Map<String, String>> facts, Map<String, Integer> registered) {
-    List<String> obstacles = new ArrayList<>(absences(facts));
+    List<String> obstacles = new ArrayList<>(unresponsiveNodes(facts));
     int highest = nodes.stream().mapToInt(Member::featureLevel).max().orElse(0);
     for (Member node : nodes) {
       // Right after a rollback the catalog still has the level of the newer release.
@@ -206,7 +209,7 @@ public record UpgradeStatus(
       if (isOld || node.featureLevel() < highest) {
         obstacles.add("node " + node.name() + " runs an older release");
       } else if (registered.getOrDefault(node.name(), 0) < highest) {
-        obstacles.add("node " + node.name() + " has not registered its new level yet");
+        obstacles.add("node " + node.name() + " has not registered its new feature level yet");
       }
     }
     return obstacles;

@@ -1,88 +1,55 @@
 package dev.quoin.kv.client;
 
-import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.RequestType;
-
-/** What kind of call a client makes, for those who watch it. */
+/** The type of a call, as reported to a {@link ClientListener} and in metrics. */
 public enum Verb {
-  /** Is somebody there? */
+  /** Checks that a node is reachable. */
   PING,
-  /** What does the node say of itself? */
+  /** Reads the properties that a node reports about itself. */
   DESCRIBE,
-  /** Which keyspaces are there? */
+  /** Lists the keyspaces. */
   KEYSPACES,
-  /** The registration of the client's session. */
+  /** Opens a client session. */
   OPEN_SESSION,
-  /** The read of one entry. */
+  /** Reads one entry. */
   GET,
-  /** The read of several entries. */
+  /** Reads several entries. */
   GET_ALL,
-  /** The write of a value, with or without a condition. */
+  /** Writes a value, with or without a condition. */
   PUT,
-  /** The question when an entry expires. */
+  /** Reads the expiry time of an entry. */
   GET_EXPIRY,
-  /** The change of an entry from what it is. */
+  /** Modifies an entry atomically, for example by an increment or an append. */
   UPDATE,
-  /** The removal of an entry. */
+  /** Deletes an entry. */
   DELETE,
-  /** A step of the removal of a range. */
+  /** Performs one step of a range deletion. */
   DELETE_RANGE,
-  /** Several writes together. */
+  /** Applies a batch of writes. */
   BATCH,
-  /** The read of a page. */
+  /** Reads one page of a scan. */
   SCAN,
-  /** The count of a range. */
+  /** Counts the entries in a range. */
   COUNT,
-  /** Several calls that travel together. */
+  /** Sends several independent calls in one request. */
   MANY,
-  /** Checks, and what is done if they hold or not. */
+  /** Commits a transaction. */
   TRANSACT,
-  /** What has changed? It waits until something has. */
+  /** Long-polls for changes. */
   WATCH,
-  /** Where does everything live? */
+  /** Fetches the shard map. */
   SHARD_MAP,
-  /** How are the replicas doing? */
+  /** Reads the status of a node's replicas. */
   REPLICAS,
-  /** The making of a keyspace. */
+  /** Creates a keyspace. */
   CREATE_KEYSPACE,
-  /** The making of a pool. */
+  /** Creates a pool of shards. */
   CREATE_POOL,
-  /** The end of a keyspace. */
+  /** Drops a keyspace. */
   DROP_KEYSPACE,
-  /** A decision on a node. */
+  /** Adds, drains or removes a node. */
   CHANGE_NODE,
-  /** The end of an upgrade. */
+  /** Completes a rolling upgrade. */
   FINISH_UPGRADE,
-  /** A read for a backup. */
-  EXPORT;
-
-  static Verb of(Request request) {
-    return switch (RequestType.of(request)) {
-      case PING, GET_OVERVIEW -> PING;
-      case LIST_KEYSPACES -> KEYSPACES;
-      case GET_SHARD_MAP -> SHARD_MAP;
-      case LIST_REPLICAS -> REPLICAS;
-      case DESCRIBE -> DESCRIBE;
-      case OPEN_SESSION -> OPEN_SESSION;
-      case GET -> GET;
-      case GET_ALL -> GET_ALL;
-      case PUT -> PUT;
-      case GET_EXPIRY -> GET_EXPIRY;
-      case UPDATE -> UPDATE;
-      case DELETE -> DELETE;
-      case DELETE_RANGE -> DELETE_RANGE;
-      case BATCH -> BATCH;
-      case SCAN -> SCAN;
-      case COUNT -> COUNT;
-      case MANY -> MANY;
-      case TRANSACT -> TRANSACT;
-      case WATCH -> WATCH;
-      case CREATE_KEYSPACE -> CREATE_KEYSPACE;
-      case CREATE_POOL -> CREATE_POOL;
-      case DROP_KEYSPACE -> DROP_KEYSPACE;
-      case CHANGE_NODE -> CHANGE_NODE;
-      case FINISH_UPGRADE -> FINISH_UPGRADE;
-      case EXPORT -> EXPORT;
-    };
-  }
+  /** Reads data for a backup. */
+  EXPORT
 }

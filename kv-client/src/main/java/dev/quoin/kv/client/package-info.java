@@ -1,18 +1,24 @@
 /**
- * The client of a node or a cluster behind the same API as the embedded store.
+ * The client for a Quoin server or cluster, with the same API as the embedded store. Start at
+ * {@link dev.quoin.kv.client.KvClient}.
  *
- * <p>Start at {@link dev.quoin.kv.client.KvClient}. A call travels through {@code Interceptor}s,
- * each of which does one thing and hands it on: counted and bounded ({@code Bulkhead}), numbered so
- * that a retry happens once ({@code Sessions}), repeated within its deadline ({@code Retry}), asked
- * a second time if it is slow ({@code Hedge}), sent to a node that is well ({@code Nodes}),
- * together with others ({@code Batcher}), on a pooled connection ({@code Pool}) if the node's
- * breaker lets it.
+ * <p>The subpackages are internal. {@link dev.quoin.kv.client.KvClientBuilder} assembles them into
+ * a chain of interceptors, which a call passes in this order:
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api}; Resilience4j stays behind {@code
- * NodeBreaker}, Micrometer in {@link dev.quoin.kv.client.KvClientMetrics}, Guice in {@link
- * dev.quoin.kv.client.KvClientModule}. It sees a transport only through its contract and never an
- * engine or the layers of a server. Nothing here blocks or owns a thread, except the blocking view
- * of a keyspace and closing.
+ * <ol>
+ *   <li>{@code keyspace} turns an operation into a request;
+ *   <li>{@code call} traces and times it, and limits the number of concurrent calls;
+ *   <li>{@code session} gives a write a sequence number, so that it is applied only once;
+ *   <li>{@code retry} retries failed calls and hedges slow reads;
+ *   <li>{@code routing} chooses a node from the shard map;
+ *   <li>{@code batching} combines small calls to that node;
+ *   <li>{@code pool} checks the node's circuit breaker and picks a connection.
+ * </ol>
+ *
+ * <p>The module depends only on {@code kv-spi} and {@code kv-api}, never on an engine, a server or
+ * a specific transport. Resilience4j is confined to {@code NodeBreaker}, Micrometer to {@link
+ * dev.quoin.kv.client.KvClientMetrics} and Guice to {@link dev.quoin.kv.client.KvClientModule}. The
+ * client owns no threads, and only its synchronous API blocks.
  */
 @NullMarked
 package dev.quoin.kv.client;

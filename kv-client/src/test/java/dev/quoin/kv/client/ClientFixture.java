@@ -8,6 +8,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
+import dev.quoin.kv.client.keyspace.BlockingCalls;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -19,17 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A client in virtual time, before nodes that do what the test says. */
-final class ClientFixture {
-  static final String NODE = "one:7400";
-  static final Bytes KEY = Bytes.utf8("k");
-  static final Bytes VALUE = Bytes.utf8("v");
-  static final Response WRITTEN = new Response.Written(new Version(1, 0));
+public final class ClientFixture {
+  public static final String NODE = "one:7400";
+  public static final Bytes KEY = Bytes.utf8("k");
+  public static final Bytes VALUE = Bytes.utf8("v");
+  public static final Response WRITTEN = new Response.Written(new Version(1, 0));
 
-  final VirtualTime time = new VirtualTime(42);
-  final ScriptedTransport transport = new ScriptedTransport(time);
-  final ScriptedNode node = transport.node(NODE);
-  final Told told = new Told();
-  final KvClientBuilder builder =
+  public final VirtualTime time = new VirtualTime(42);
+  public final ScriptedTransport transport = new ScriptedTransport(time);
+  public final ScriptedNode node = transport.node(NODE);
+  public final Told told = new Told();
+  public final KvClientBuilder builder =
       KvClient.builder()
           .transport(transport)
           .endpoints(NODE)
@@ -38,7 +39,7 @@ final class ClientFixture {
   private @Nullable KvClient client;
   private @Nullable AsyncKeyspace keyspace;
 
-  KvClient client() {
+  public KvClient client() {
     if (client == null) {
       client = builder.build();
     }
@@ -46,28 +47,28 @@ final class ClientFixture {
   }
 
   /** The one whose futures end with the answer, not on threads for what is hung on them. */
-  AsyncKeyspace keyspace() {
+  public AsyncKeyspace keyspace() {
     if (keyspace == null) {
-      keyspace = ((ClientKeyspace) client().keyspace("users")).awaited;
+      keyspace = BlockingCalls.of(client().keyspace("users"));
     }
     return keyspace;
   }
 
-  AsyncKeyspace within(Duration timeout) {
+  public AsyncKeyspace within(Duration timeout) {
     return keyspace().withTimeout(timeout);
   }
 
   /** Lets some milliseconds pass. */
-  void pass(long millis) {
+  public void pass(long millis) {
     time.advance(Duration.ofMillis(millis));
   }
 
   /** Has the node answer whatever comes. */
-  void nodeAnswers() {
+  public void nodeAnswers() {
     node.behaviour = ClientFixture::answer;
   }
 
-  static void answer(ScriptedCall call) {
+  public static void answer(ScriptedCall call) {
     call.answer(answerTo(call.request));
   }
 
@@ -78,32 +79,32 @@ final class ClientFixture {
     return request.isWrite() ? WRITTEN : Response.Found.NOTHING;
   }
 
-  static KvException failure(CompletableFuture<?> future) {
+  public static KvException failure(CompletableFuture<?> future) {
     assertThat(future).isDone();
     Throwable failure = future.handle((answer, thrown) -> thrown).join();
     assertThat(failure).isInstanceOf(KvException.class);
     return (KvException) failure;
   }
 
-  static void assertFailed(CompletableFuture<?> future, ErrorCode code, Outcome outcome) {
+  public static void assertFailed(CompletableFuture<?> future, ErrorCode code, Outcome outcome) {
     KvException failure = failure(future);
     assertThat(failure.code()).as("%s", failure).isEqualTo(code);
     assertThat(failure.outcome()).as("%s", failure).isEqualTo(outcome);
   }
 
   /** For calls whose end is of no interest. */
-  static void ignored(CompletableFuture<?> call) {
+  public static void ignored(CompletableFuture<?> call) {
     assertThat(call).isNotNull();
   }
 
-  static void assertAnswered(CompletableFuture<?> future) {
+  public static void assertAnswered(CompletableFuture<?> future) {
     assertThat(future).isDone();
     future.join();
   }
 
   /** What the client told its listener. */
-  static final class Told implements ClientListener {
-    final List<String> events = new ArrayList<>();
+  public static final class Told implements ClientListener {
+    public final List<String> events = new ArrayList<>();
 
     @Override
     public void retried(Verb verb, ErrorCode failure) {
@@ -130,7 +131,7 @@ final class ClientFixture {
       events.add("session expired");
     }
 
-    long count(String event) {
+    public long count(String event) {
       return events.stream().filter(event::equals).count();
     }
   }

@@ -105,7 +105,7 @@ class ClusterAdminTest {
     assertThatThrownBy(() -> client.admin().describe("n4"))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE))
-        .hasMessageContaining("n4 does not listen to loopback (expected: one of [grpc])");
+        .hasMessageContaining("n4 has no listener for transport loopback; it listens on [grpc]");
     assertThatThrownBy(() -> client.admin().describe("n5"))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND));

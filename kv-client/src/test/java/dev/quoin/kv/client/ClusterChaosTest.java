@@ -152,7 +152,7 @@ class ClusterChaosTest {
     FakeGroup group = groups.get(number);
     String leader = world.leaders.get(number);
     if (request instanceof Request.Get get && get.options().equals(SEQUENTIAL)) {
-      return group.follow(context, get, random);
+      return group.attach(context, get, random);
     } else if (context.mapEpoch() > 0 && !name.equals(leader)) {
       return new Response.Moved(number, leader, world.epoch);
     }

@@ -25,68 +25,68 @@ import org.jspecify.annotations.Nullable;
  * the node of that number, and each node has a replica of each. Nodes answer as those of a cluster
  * do, unless a test has them do something else.
  */
-final class ClusterFixture {
-  static final Bytes VALUE = Bytes.utf8("v");
-  static final int GROUPS = 3;
+public final class ClusterFixture {
+  public static final Bytes VALUE = Bytes.utf8("v");
+  public static final int GROUPS = 3;
 
   final VirtualTime time = new VirtualTime(42);
   final ScriptedTransport transport = new ScriptedTransport(time);
 
   /** The names of the nodes that lead, by group; without one, nobody leads. */
-  final Map<Long, String> leaders = new TreeMap<>(Map.of(1L, "n1", 2L, "n2", 3L, "n3"));
+  public final Map<Long, String> leaders = new TreeMap<>(Map.of(1L, "n1", 2L, "n2", 3L, "n3"));
 
-  final List<String> members = new ArrayList<>(List.of("n1", "n2", "n3"));
-  final KvClientBuilder builder =
+  public final List<String> members = new ArrayList<>(List.of("n1", "n2", "n3"));
+  public final KvClientBuilder builder =
       KvClient.builder().transport(transport).endpoints("n1:7400").platform(time.platform());
-  long epoch = 7;
+  public long epoch = 7;
 
   /** The hybrid time of the pool if it is eventual, or else 0. */
-  long poolTime;
+  public long poolTime;
 
   /** The only keyspace in the map. */
-  String keyspace = "users";
+  public String keyspace = "users";
 
   private long index = 100;
   private @Nullable KvClient client;
 
-  ClusterFixture() {
+  public ClusterFixture() {
     members.forEach(name -> node(name).behaviour = call -> answer(name, call));
     publish();
   }
 
-  ScriptedNode node(String name) {
+  public ScriptedNode node(String name) {
     return transport.node(name + ":7400");
   }
 
-  KvClient client() {
+  public KvClient client() {
     if (client == null) {
       client = builder.build();
     }
     return client;
   }
 
-  AsyncKeyspace keyspace() {
+  public AsyncKeyspace keyspace() {
     return client().keyspace("users").async();
   }
 
   /** Has the client learn the map; all that nodes were sent until then is forgotten. */
-  ClusterFixture started() {
+  public ClusterFixture started() {
     ClientFixture.ignored(keyspace().get(key(1)));
     pass(20);
     forget();
     return this;
   }
 
-  void forget() {
+  public void forget() {
     members.forEach(name -> node(name).calls.clear());
   }
 
-  void pass(long millis) {
+  public void pass(long millis) {
     time.advance(Duration.ofMillis(millis));
   }
 
   /** Has all nodes know what is so now. */
-  void publish() {
+  public void publish() {
     ShardMap map = map();
     members.forEach(name -> node(name).map = map);
   }
@@ -112,7 +112,7 @@ final class ClusterFixture {
   }
 
   /** Returns a key of a group. */
-  Bytes key(long group) {
+  public Bytes key(long group) {
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> Bytes.utf8("key" + i))
         .filter(key -> groupOf(key) == group)
@@ -126,7 +126,7 @@ final class ClusterFixture {
   }
 
   /** Answers as a node does that knows who leads. */
-  void answer(String name, ScriptedCall call) {
+  public void answer(String name, ScriptedCall call) {
     Response response = answerTo(name, call.context.mapEpoch(), call.request);
     boolean tells = call.context.readToken() != null && !(response instanceof Response.Moved);
     call.answer(
@@ -150,7 +150,7 @@ final class ClusterFixture {
   }
 
   /** Returns the only call that a node was sent, which no other node was, and forgets it. */
-  ScriptedCall only(String name) {
+  public ScriptedCall only(String name) {
     for (String other : members) {
       assertThat(node(other).calls).as("calls to %s", other).hasSize(other.equals(name) ? 1 : 0);
     }

@@ -36,7 +36,7 @@ final class FakeGroup {
   }
 
   /** Reads as a replica that has seen what the token says and perhaps more. */
-  Response follow(RequestContext context, Request.Get get, SplittableRandom random) {
+  Response attach(RequestContext context, Request.Get get, SplittableRandom random) {
     long least = ReadToken.decode(context.readToken()).index(number);
     long index = random.nextLong(least, latest + 1);
     Map.Entry<Long, Entry> found =

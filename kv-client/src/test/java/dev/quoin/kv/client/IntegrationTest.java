@@ -11,6 +11,7 @@ import com.google.inject.Stage;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.call.Verbs;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import io.micrometer.core.instrument.Gauge;
@@ -129,9 +130,9 @@ class IntegrationTest {
 
   @Test
   void aVerbHasItsName() {
-    assertThat(Verb.of(new Request.Ping())).isEqualTo(Verb.PING);
-    assertThat(Verb.of(new Request.OpenSession(1))).isEqualTo(Verb.OPEN_SESSION);
-    assertThat(Verb.of(new Request.Many(List.of()))).isEqualTo(Verb.MANY);
+    assertThat(Verbs.of(new Request.Ping())).isEqualTo(Verb.PING);
+    assertThat(Verbs.of(new Request.OpenSession(1))).isEqualTo(Verb.OPEN_SESSION);
+    assertThat(Verbs.of(new Request.Many(List.of()))).isEqualTo(Verb.MANY);
   }
 
   @ParameterizedTest

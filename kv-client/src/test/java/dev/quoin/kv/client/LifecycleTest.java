@@ -32,9 +32,9 @@ class LifecycleTest {
   @Test
   void saysWhatIsMissing() {
     assertThat(refusal(() -> KvClient.builder().endpoints("a:1").build()))
-        .hasMessageStartingWith("transport: none (expected: ");
+        .hasMessageStartingWith("no transport is set; ");
     assertThat(refusal(() -> KvClient.builder().transport(world.transport).build()))
-        .hasMessage("endpoints: none (expected: at least one host:port, such as localhost:7400)");
+        .hasMessage("no endpoints are set; add at least one host:port, such as localhost:7400");
     assertThat(world.transport.closed).isFalse();
   }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /**
  * A node in memory that carries a write of a session out once, as the contract of sessions says.
  */
-final class MemoryNode implements RequestHandler {
+public final class MemoryNode implements RequestHandler {
   static final int WINDOW = 1024;
 
   private final MemoryStore store = new MemoryStore();
@@ -40,7 +40,7 @@ final class MemoryNode implements RequestHandler {
   }
 
   /** Returns the answer, or a failure in its place. */
-  synchronized Response execute(RequestContext context, Request request) {
+  public synchronized Response execute(RequestContext context, Request request) {
     if (request instanceof Request.OpenSession open) {
       sessions.computeIfAbsent(open.session(), number -> new Remembered());
       return Response.Done.INSTANCE;
@@ -62,7 +62,7 @@ final class MemoryNode implements RequestHandler {
   }
 
   /** Returns how many requests travelled together at most. */
-  synchronized int largestMany() {
+  public synchronized int largestMany() {
     return largestMany;
   }
 

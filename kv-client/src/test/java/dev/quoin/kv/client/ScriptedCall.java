@@ -13,14 +13,14 @@ import dev.quoin.kv.tck.reference.VirtualTime;
 import java.time.Duration;
 
 /** A call that a {@link ScriptedNode} was sent, for a test to answer or not. */
-final class ScriptedCall implements Call {
-  final ScriptedConnection connection;
-  final RequestContext context;
-  final Request request;
+public final class ScriptedCall implements Call {
+  public final ScriptedConnection connection;
+  public final RequestContext context;
+  public final Request request;
   private final AnswerListener listener;
   private Scheduler.Cancellable timer = () -> {};
   boolean ended;
-  boolean cancelled;
+  public boolean cancelled;
 
   ScriptedCall(
       ScriptedConnection connection,
@@ -41,17 +41,17 @@ final class ScriptedCall implements Call {
             Duration.ofNanos(Math.max(0, context.remainingNanos(time.nanos()))));
   }
 
-  void answer(Response response) {
+  public void answer(Response response) {
     if (leave()) {
       listener.answered(response, true);
     }
   }
 
-  void fail(ErrorCode code, Outcome outcome) {
+  public void fail(ErrorCode code, Outcome outcome) {
     fail(new KvException(code, outcome, "the node says " + code));
   }
 
-  void fail(KvException failure) {
+  public void fail(KvException failure) {
     if (leave()) {
       listener.failed(failure);
     }

@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a {@link ScriptedNode}. */
-final class ScriptedConnection implements Connection {
+public final class ScriptedConnection implements Connection {
   final ScriptedNode node;
   final List<ScriptedCall> inFlight = new ArrayList<>();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
   private boolean open = true;
-  boolean closedByClient;
+  public boolean closedByClient;
 
   ScriptedConnection(ScriptedNode node) {
     this.node = node;

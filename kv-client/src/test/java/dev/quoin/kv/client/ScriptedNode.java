@@ -21,27 +21,27 @@ import org.jspecify.annotations.Nullable;
  * map are answered by itself unless the test takes them too; everything else is kept in {@link
  * #calls} and handed to {@link #behaviour}, a millisecond after it was sent.
  */
-final class ScriptedNode {
+public final class ScriptedNode {
   final VirtualTime time;
-  final Endpoint endpoint;
+  public final Endpoint endpoint;
 
   /** The calls that arrived and that the test is to answer, oldest first. */
-  final List<ScriptedCall> calls = new ArrayList<>();
+  public final List<ScriptedCall> calls = new ArrayList<>();
 
-  final List<ScriptedConnection> connections = new ArrayList<>();
-  final List<Long> sessions = new ArrayList<>();
-  Consumer<ScriptedCall> behaviour = call -> {};
-  boolean answersPings = true;
-  boolean opensSessions = true;
+  public final List<ScriptedConnection> connections = new ArrayList<>();
+  public final List<Long> sessions = new ArrayList<>();
+  public Consumer<ScriptedCall> behaviour = call -> {};
+  public boolean answersPings = true;
+  public boolean opensSessions = true;
 
   /** The map that the node has; a node without one is its own store. */
-  @Nullable ShardMap map;
+  public @Nullable ShardMap map;
 
-  int mapsAsked;
-  KvException refusal;
-  boolean mute;
-  int connects;
-  int pings;
+  public int mapsAsked;
+  public KvException refusal;
+  public boolean mute;
+  public int connects;
+  public int pings;
 
   ScriptedNode(VirtualTime time, Endpoint endpoint) {
     this.time = time;
@@ -93,30 +93,30 @@ final class ScriptedNode {
   }
 
   /** Is not there any more: connections break, and none can be made. */
-  void die() {
+  public void die() {
     refusal = KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + ": connection refused");
     breakConnections();
   }
 
-  void comeBack() {
+  public void comeBack() {
     refusal = null;
   }
 
-  void breakConnections() {
+  public void breakConnections() {
     List<ScriptedConnection> all = List.copyOf(connections);
     connections.clear();
     all.forEach(ScriptedConnection::breakNow);
   }
 
   /** Tells its clients to make no more calls; those under way may still be answered. */
-  void drain() {
+  public void drain() {
     List<ScriptedConnection> all = List.copyOf(connections);
     connections.clear();
     all.forEach(ScriptedConnection::drain);
   }
 
   /** Returns the only call that arrived, and forgets it. */
-  ScriptedCall take() {
+  public ScriptedCall take() {
     return calls.remove(0);
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A wire to nodes that do what a test says, in virtual time. For the test's thread. */
-final class ScriptedTransport implements ClientTransport {
+public final class ScriptedTransport implements ClientTransport {
   final VirtualTime time;
   private final Map<String, ScriptedNode> nodes = new TreeMap<>();
   boolean closed;
@@ -22,7 +22,7 @@ final class ScriptedTransport implements ClientTransport {
   }
 
   /** Returns the node at an endpoint, which is up and answers nothing unless told. */
-  ScriptedNode node(String endpoint) {
+  public ScriptedNode node(String endpoint) {
     return nodes.computeIfAbsent(endpoint, name -> new ScriptedNode(time, Endpoint.parse(name)));
   }
 

@@ -66,7 +66,7 @@ class UpgradeStatusTest {
     String registered = "a=2,b=2,c=1,d=1";
     assertThat(status(FOLLOWING, facts(registered), registered).finishObstacles())
         .containsExactly(
-            "node c has not registered its new level yet", "node d runs an older release");
+            "node c has not registered its new feature level yet", "node d runs an older release");
   }
 
   private static UpgradeStatus status(

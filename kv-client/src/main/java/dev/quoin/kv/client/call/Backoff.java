@@ -4,26 +4,26 @@ import dev.quoin.kv.spi.runtime.RandomSource;
 import java.time.Duration;
 
 /**
- * Pauses that double up to a longest one; of each, the second half is random, so that clients that
- * failed together do not come back together.
+ * Exponential backoff with jitter. The delay doubles up to a maximum, and the actual value is drawn
+ * from the upper half of that range, so that clients that failed together do not retry together.
  */
 public final class Backoff {
   private static final int MAX_DOUBLINGS = 30;
 
   private final long firstNanos;
-  private final long longestNanos;
+  private final long maxNanos;
   private final RandomSource random;
 
-  public Backoff(Duration first, Duration longest, RandomSource random) {
+  public Backoff(Duration first, Duration max, RandomSource random) {
     this.firstNanos = first.toNanos();
-    this.longestNanos = longest.toNanos();
+    this.maxNanos = max.toNanos();
     this.random = random;
   }
 
-  /** Returns the pause after so many failures in a row, from 1. */
+  /** Returns the delay after the given number of consecutive failures, which is at least 1. */
   public long pauseNanos(int failures) {
     int doublings = Math.min(failures - 1, MAX_DOUBLINGS);
-    long whole = firstNanos > longestNanos >> doublings ? longestNanos : firstNanos << doublings;
+    long whole = firstNanos > maxNanos >> doublings ? maxNanos : firstNanos << doublings;
     long half = whole / 2;
     return half + Math.floorMod(random.nextLong(), whole - half + 1);
   }

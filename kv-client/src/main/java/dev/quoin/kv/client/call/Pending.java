@@ -1,14 +1,14 @@
 package dev.quoin.kv.client.call;
 
-/** A call under way, seen by the step before. */
+/** A handle for cancelling a call in progress. */
 @FunctionalInterface
 public interface Pending {
-  /** What is left of a call that has ended. */
+  /** The handle of a call that has already completed. */
   Pending ENDED = () -> {};
 
   /**
-   * Gives up: unless the call has ended, its reply is told CANCELLED, with the outcome IN_DOUBT if
-   * a write may have left.
+   * Cancels the call. Unless it has already completed, it fails with {@code CANCELLED}, and with
+   * the outcome {@code IN_DOUBT} if a write may have been sent.
    */
   void cancel();
 }

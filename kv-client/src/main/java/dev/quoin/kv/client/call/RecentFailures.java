@@ -6,52 +6,53 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What went wrong lately, so that a call whose time is up can say what stood in its way: of those
- * failures that differ the last few. Thread-safe.
+ * The last few distinct failures, kept so that a timeout message can say what delayed the call.
+ * Thread-safe.
  */
 public final class RecentFailures {
-  private static final int MAX = 4;
+  private static final int MAX_FAILURES = 4;
 
-  /** By what was said first, as the same is told again and again in other words around it. */
-  private final Map<String, KvException> met = new LinkedHashMap<>();
+  /**
+   * Keyed by the message of the root cause, because one cause can recur with different wrappers.
+   */
+  private final Map<String, KvException> failures = new LinkedHashMap<>();
 
-  public synchronized void met(KvException failure) {
-    String key = origin(failure);
-    met.remove(key);
-    met.put(key, failure);
-    if (met.size() > MAX) {
-      Iterator<String> oldest = met.keySet().iterator();
+  public synchronized void add(KvException failure) {
+    String key = rootMessage(failure);
+    failures.remove(key);
+    failures.put(key, failure);
+    if (failures.size() > MAX_FAILURES) {
+      Iterator<String> oldest = failures.keySet().iterator();
       oldest.next();
       oldest.remove();
     }
   }
 
-  /** Forgets all, as what was in the way is so no more. */
   public synchronized void clear() {
-    met.clear();
+    failures.clear();
   }
 
-  /** Returns the failure of a call whose time is up, with what it met. */
-  public synchronized KvException explain(KvException timeUp) {
-    StringBuilder message = new StringBuilder(String.valueOf(timeUp.getMessage()));
+  /** Returns the timeout failure with the recorded failures appended to its message. */
+  public synchronized KvException explain(KvException timeout) {
+    StringBuilder message = new StringBuilder(String.valueOf(timeout.getMessage()));
     KvException last = null;
-    for (Map.Entry<String, KvException> setback : met.entrySet()) {
-      if (!setback.getKey().equals(origin(timeUp))) {
-        last = setback.getValue();
-        message.append("; met before: ").append(last.getMessage());
+    for (Map.Entry<String, KvException> entry : failures.entrySet()) {
+      if (!entry.getKey().equals(rootMessage(timeout))) {
+        last = entry.getValue();
+        message.append("; earlier failure: ").append(last.getMessage());
       }
     }
     if (last == null) {
-      return timeUp;
+      return timeout;
     }
     return new KvException(
-        timeUp.code(),
-        timeUp.outcome(),
+        timeout.code(),
+        timeout.outcome(),
         message.toString(),
-        timeUp.getCause() == null ? last : timeUp);
+        timeout.getCause() == null ? last : timeout);
   }
 
-  private static String origin(KvException failure) {
+  private static String rootMessage(KvException failure) {
     KvException first = failure;
     while (first.getCause() instanceof KvException cause) {
       first = cause;

@@ -1,8 +1,8 @@
 /**
- * What the calls of a client have in common, whatever they ask and whom: how one is given up, how
- * long it pauses, how often it has failed, and the sequences that let a write happen once.
+ * The building blocks of the interceptor chain, and its first stages: futures, tracing, timing and
+ * the limit on concurrent calls. Start at {@link dev.quoin.kv.client.call.Interceptor}.
  *
- * <p>For {@code dev.quoin.kv.client} only; knows neither nodes nor options.
+ * <p>Internal to kv-client. Depends on no other subpackage.
  */
 @NullMarked
 package dev.quoin.kv.client.call;

@@ -7,23 +7,22 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the transport works, beyond what its contract has a say in. Immutable; read as {@code
+ * Options for the gRPC transport. Immutable. For example: {@code
  * GrpcOptions.defaults().threads(2)}.
  *
- * @param platform its clock is the one on which the deadlines of requests are
- * @param threads how many event loops a client, or a listener, has; one for each processor, but no
- *     more than eight, unless told otherwise
- * @param maxFrameBytes the longest answer a client takes; 20 MiB unless told otherwise. The longest
- *     request is up to {@link ListenOptions#maxFrameBytes}
- * @param clusterId the cluster that a client means; a node of another one refuses it; empty unless
- *     told otherwise, for any
- * @param keepAlive after which silence the other side is asked whether it is still there; it is
- *     given 10 seconds to answer; 30 seconds unless told otherwise
- * @param defaultTimeout how much time a call has whose client sent no deadline; 10 seconds unless
- *     told otherwise
- * @param tls by which certificates a client, or all that nodes say to each other, speaks TLS; null,
- *     as it is unless told otherwise, for none. A listener for clients goes by {@link
- *     ListenOptions#tls}
+ * @param platform the source of time, threads and randomness; request deadlines refer to its clock
+ * @param threads the number of event loops of each client or listener; by default one per
+ *     processor, up to 8
+ * @param maxFrameBytes the largest response that a client accepts; 20 MiB by default. Requests are
+ *     limited by {@link ListenOptions#maxFrameBytes}
+ * @param clusterId the cluster that a client expects; nodes of other clusters refuse the
+ *     connection. Empty by default, which accepts any cluster
+ * @param keepAlive how long a connection may be silent before it is pinged; 30 seconds by default.
+ *     A client waits 10 seconds for the response
+ * @param defaultTimeout the timeout that a server applies to calls without a deadline; 10 seconds
+ *     by default
+ * @param tls the TLS configuration for a client or for connections between nodes, or null (the
+ *     default) for plaintext. A listener for clients uses {@link ListenOptions#tls} instead
  */
 public record GrpcOptions(
     Platform platform,
@@ -35,7 +34,11 @@ public record GrpcOptions(
     @Nullable Tls tls) {
   private static final int MAX_THREADS = 8;
 
-  /** Refuses what makes no sense with an IllegalArgumentException. */
+  /**
+   * Validates the options.
+   *
+   * @throws IllegalArgumentException if a number or duration is not positive
+   */
   public GrpcOptions {
     positive("threads", threads);
     positive("maxFrameBytes", maxFrameBytes);
@@ -43,7 +46,7 @@ public record GrpcOptions(
     positive("defaultTimeout", defaultTimeout.toNanos());
   }
 
-  /** Makes options without TLS. */
+  /** Creates options without TLS. */
   public GrpcOptions(
       Platform platform,
       int threads,
@@ -60,7 +63,7 @@ public record GrpcOptions(
     }
   }
 
-  /** Returns what is used unless told otherwise, in the real world. */
+  /** Returns the default options, which use {@link Platform#system}. */
   public static GrpcOptions defaults() {
     return new GrpcOptions(
         Platform.system(),
@@ -71,40 +74,40 @@ public record GrpcOptions(
         Duration.ofSeconds(10));
   }
 
-  /** Returns the same options in another world. */
+  /** Returns a copy with the given platform. */
   public GrpcOptions platform(Platform other) {
     return new GrpcOptions(
         other, threads, maxFrameBytes, clusterId, keepAlive, defaultTimeout, tls);
   }
 
-  /** Returns the same options with another number of event loops. */
+  /** Returns a copy with the given number of event loops. */
   public GrpcOptions threads(int number) {
     return new GrpcOptions(
         platform, number, maxFrameBytes, clusterId, keepAlive, defaultTimeout, tls);
   }
 
-  /** Returns the same options with another limit for answers. */
+  /** Returns a copy with the given maximum response size. */
   public GrpcOptions maxFrameBytes(int bytes) {
     return new GrpcOptions(platform, threads, bytes, clusterId, keepAlive, defaultTimeout, tls);
   }
 
-  /** Returns the same options for a client that means one cluster. */
+  /** Returns a copy for a client that connects only to the given cluster. */
   public GrpcOptions clusterId(String id) {
     return new GrpcOptions(platform, threads, maxFrameBytes, id, keepAlive, defaultTimeout, tls);
   }
 
-  /** Returns the same options with another patience with silence. */
+  /** Returns a copy with the given keepalive interval. */
   public GrpcOptions keepAlive(Duration silence) {
     return new GrpcOptions(
         platform, threads, maxFrameBytes, clusterId, silence, defaultTimeout, tls);
   }
 
-  /** Returns the same options with another deadline for calls without one. */
+  /** Returns a copy with the given timeout for calls without a deadline. */
   public GrpcOptions defaultTimeout(Duration timeout) {
     return new GrpcOptions(platform, threads, maxFrameBytes, clusterId, keepAlive, timeout, tls);
   }
 
-  /** Returns the same options with other certificates, or null for no TLS. */
+  /** Returns a copy with the given TLS configuration, or without TLS if it is null. */
   public GrpcOptions tls(@Nullable Tls certificates) {
     return new GrpcOptions(
         platform, threads, maxFrameBytes, clusterId, keepAlive, defaultTimeout, certificates);

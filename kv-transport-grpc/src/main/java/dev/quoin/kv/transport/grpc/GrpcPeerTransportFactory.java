@@ -5,9 +5,9 @@ import dev.quoin.kv.spi.tls.Tls;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
 
-/** Makes {@link GrpcTransport#peer} by name, with the default options. */
+/** Provides {@link GrpcTransport#peer} with the default options under the name {@code grpc}. */
 public final class GrpcPeerTransportFactory implements PeerTransportFactory {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory. Called by {@link java.util.ServiceLoader}. */
   public GrpcPeerTransportFactory() {}
 
   @Override

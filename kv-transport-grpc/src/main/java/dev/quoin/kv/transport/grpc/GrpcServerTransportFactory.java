@@ -8,11 +8,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Makes the answering end by settings: {@code threads}, {@code keep-alive-seconds}, {@code
- * default-timeout-millis}; each means what the method of that name of {@link GrpcOptions} says.
+ * Creates the gRPC server transport from configuration. The settings {@code threads}, {@code
+ * keep-alive-seconds} and {@code default-timeout-millis} correspond to the components of {@link
+ * GrpcOptions}.
  */
 public final class GrpcServerTransportFactory implements ServerTransportFactory {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the factory. Called by {@link java.util.ServiceLoader}. */
   public GrpcServerTransportFactory() {}
 
   @Override

@@ -3,46 +3,49 @@ package dev.quoin.kv.transport.grpc;
 import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.ServerTransport;
+import dev.quoin.kv.transport.grpc.client.GrpcClientTransport;
+import dev.quoin.kv.transport.grpc.peer.GrpcPeerTransport;
+import dev.quoin.kv.transport.grpc.server.GrpcServerTransport;
 
 /**
- * The transport on gRPC: makes its three ends.
+ * Creates the gRPC transports for clients, servers and connections between nodes.
  *
- * <p>A write is NOT_APPLIED with certainty when its call was never given to a connection, or when
- * the node itself said so; see {@code docs/grpc.md}. The transparent retries of gRPC are turned
- * off, so that a call leaves at most once.
+ * <p>A failed write has the outcome {@code NOT_APPLIED} only if it was never handed to a connection
+ * or the node reported that outcome; see {@code docs/grpc.md}. gRPC's transparent retries are
+ * disabled, so each call is sent at most once.
  */
 public final class GrpcTransport {
-  /** The name of this wire. */
+  /** The name of this transport in configuration and shard maps. */
   public static final String NAME = "grpc";
 
   private GrpcTransport() {}
 
-  /** Returns a new calling end. */
+  /** Returns a new client transport with the default options. The caller must close it. */
   public static ClientTransport client() {
     return client(GrpcOptions.defaults());
   }
 
-  /** Returns a new calling end with these options. */
+  /** Returns a new client transport with the given options. The caller must close it. */
   public static ClientTransport client(GrpcOptions options) {
     return new GrpcClientTransport(options);
   }
 
-  /** Returns an answering end. */
+  /** Returns a server transport with the default options. */
   public static ServerTransport server() {
     return server(GrpcOptions.defaults());
   }
 
-  /** Returns an answering end with these options. */
+  /** Returns a server transport with the given options. */
   public static ServerTransport server(GrpcOptions options) {
     return new GrpcServerTransport(options);
   }
 
-  /** Returns a new end for what nodes say to each other. */
+  /** Returns a new node-to-node transport with the default options. The caller must close it. */
   public static PeerTransport peer() {
     return peer(GrpcOptions.defaults());
   }
 
-  /** Returns a new end with these options for what nodes say to each other. */
+  /** Returns a new node-to-node transport with the given options. The caller must close it. */
   public static PeerTransport peer(GrpcOptions options) {
     return new GrpcPeerTransport(options);
   }

@@ -9,15 +9,15 @@ import dev.quoin.kv.spi.transport.ServerTransport;
 import java.util.function.Supplier;
 
 /**
- * Binds a {@link ServerTransport}, a {@link ClientTransport} and a {@link PeerTransport} that are
- * those of {@link GrpcTransport} with given options. There is one of each, made when it is first
- * asked for, in every {@link com.google.inject.Stage}. Whoever asks for one of the latter two
- * closes it.
+ * A Guice module that binds {@link ServerTransport}, {@link ClientTransport} and {@link
+ * PeerTransport} to those of {@link GrpcTransport}. Each is created once, on first injection, in
+ * every {@link com.google.inject.Stage}. The application must close the client and peer transports
+ * if it uses them.
  */
 public final class GrpcTransportModule extends AbstractModule {
   private final GrpcOptions options;
 
-  /** Makes a module for transports with these options. */
+  /** Creates a module whose transports use the given options. */
   public GrpcTransportModule(GrpcOptions options) {
     this.options = options;
   }
@@ -29,7 +29,7 @@ public final class GrpcTransportModule extends AbstractModule {
     bindOnce(PeerTransport.class, () -> GrpcTransport.peer(options));
   }
 
-  /** A singleton of Guice would be made with an injector of Stage.PRODUCTION. */
+  /** Binds a lazy singleton. Stage.PRODUCTION would create a Guice singleton eagerly. */
   private <T> void bindOnce(Class<T> type, Supplier<T> maker) {
     Provider<T> provider = new Once<>(maker)::get;
     bind(type).toProvider(provider);

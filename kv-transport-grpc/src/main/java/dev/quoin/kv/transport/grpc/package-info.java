@@ -1,15 +1,14 @@
 /**
- * The transport on gRPC: the same messages as every other transport, in a published protocol
- * description that clients of other languages can compile.
+ * The gRPC transport. It carries the same requests as the other transports, in a published protocol
+ * from which clients in other languages can be generated. Start at {@link
+ * dev.quoin.kv.transport.grpc.GrpcTransport}; {@code docs/grpc.md} is the user guide.
  *
- * <p>Start at {@link dev.quoin.kv.transport.grpc.GrpcTransport}. {@code Verbs} is the table of
- * methods; a call is answered by {@code VerbHandler} and {@code GrpcResponder}, and made by {@code
- * GrpcConnection} and {@code GrpcCall}; {@code Requests}, {@code Responses}, {@code Values} and
- * {@code Failures} are the codec. {@code docs/grpc.md} is for users. The messages, in {@code
- * dev.quoin.kv.transport.grpc.v1}, are generated from {@code src/main/proto}.
+ * <p>The subpackages are internal: {@code client}, {@code server} and {@code peer} implement the
+ * three transports, {@code mapping} converts to and from protobuf, and {@code channel} has the
+ * shared networking code. The messages in {@code v1} are generated from {@code src/main/proto}.
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api} and on gRPC, whose types stay inside this
- * module; never on an engine, on another transport or on the layers above.
+ * <p>The module depends on {@code kv-spi}, {@code kv-api} and gRPC, never on an engine, a server or
+ * another transport. No gRPC type appears in its API.
  */
 @NullMarked
 package dev.quoin.kv.transport.grpc;

@@ -5,6 +5,8 @@ import com.google.protobuf.Message;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -15,30 +17,30 @@ import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
 /** A client that has nothing of ours but the {@code .proto}, with gRPC's own defaults. */
-final class ForeignClient implements AutoCloseable {
+public final class ForeignClient implements AutoCloseable {
   private final ManagedChannel channel;
 
-  ForeignClient(Endpoint endpoint) {
+  public ForeignClient(Endpoint endpoint) {
     channel =
         NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()).usePlaintext().build();
   }
 
-  ManagedChannel channel() {
+  public ManagedChannel channel() {
     return channel;
   }
 
-  static ByteString utf8(String text) {
+  public static ByteString utf8(String text) {
     return ByteString.copyFromUtf8(text);
   }
 
   /** Makes a call of the kind of the request's message: {@code GetRequest} is for {@code Get}. */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // So that tests read well.
-  <Q extends Message, A extends Message> A call(Q request) {
+  public <Q extends Message, A extends Message> A call(Q request) {
     return (A) ClientCalls.blockingUnaryCall(channel, method(request), options(), request);
   }
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-  <Q extends Message, A extends Message> Iterator<A> stream(Q request) {
+  public <Q extends Message, A extends Message> Iterator<A> stream(Q request) {
     return (Iterator<A>)
         ClientCalls.blockingServerStreamingCall(channel, method(request), options(), request);
   }
@@ -51,19 +53,19 @@ final class ForeignClient implements AutoCloseable {
   private static <Q extends Message> MethodDescriptor<Q, Message> method(Q request) {
     String name = request.getDescriptorForType().getName().replace("Request", "");
     return (MethodDescriptor<Q, Message>)
-        Verbs.ALL.stream()
-            .map(Verb::method)
+        RpcMethods.ALL.stream()
+            .map(RpcMethod::method)
             .filter(method -> name.equals(method.getBareMethodName()))
             .findFirst()
             .orElseThrow();
   }
 
   /** Reads the details of a failure as their documentation says. */
-  static ErrorInfo errorInfo(StatusRuntimeException failure) throws Exception {
+  public static ErrorInfo errorInfo(StatusRuntimeException failure) throws Exception {
     return details(failure).getDetails(0).unpack(ErrorInfo.class);
   }
 
-  static boolean maySimplyBeRepeated(StatusRuntimeException failure) {
+  public static boolean maySimplyBeRepeated(StatusRuntimeException failure) {
     return details(failure).getDetailsList().stream().anyMatch(any -> any.is(RetryInfo.class));
   }
 

@@ -15,6 +15,8 @@ import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.transport.grpc.mapping.Contexts;
+import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
 import dev.quoin.kv.transport.grpc.v1.BatchRequest;
 import dev.quoin.kv.transport.grpc.v1.Context;
 import dev.quoin.kv.transport.grpc.v1.CountRequest;
@@ -187,15 +189,15 @@ final class ForeignClientTest {
   void whatMakesNoSenseIsRefusedWithWhatWasExpected() throws Exception {
     refused(
         BatchRequest.newBuilder().addWrites(BatchRequest.Write.getDefaultInstance()).build(),
-        "expected: put or delete");
+        "expected put or delete");
     refused(
         ManyRequest.newBuilder().addOperations(ManyRequest.Operation.getDefaultInstance()).build(),
-        "expected: get, put, delete or update");
+        "expected get, put, delete or update");
     refused(
         CountRequest.newBuilder()
             .setRange(KeyRange.newBuilder().setPrefix(utf8("a")).setEnd(utf8("b")))
             .build(),
-        "expected: one or the other");
+        "cannot have both a prefix and a start or end");
     refused(GetRequest.newBuilder().setConsistencyValue(99).build(), "consistency");
     refused(OpenSessionRequest.getDefaultInstance(), "session: 0");
     refused(GetRequest.newBuilder().setKeyspace("").build(), "keyspace");
@@ -309,7 +311,7 @@ final class ForeignClientTest {
   @SuppressWarnings("unchecked")
   private static io.grpc.MethodDescriptor<PingRequest, PingResponse> ping() {
     return (io.grpc.MethodDescriptor<PingRequest, PingResponse>)
-        Verbs.of(new dev.quoin.kv.spi.message.Request.Ping()).method();
+        RpcMethods.of(new dev.quoin.kv.spi.message.Request.Ping()).method();
   }
 
   @Test

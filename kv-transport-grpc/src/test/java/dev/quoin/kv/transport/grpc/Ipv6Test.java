@@ -53,7 +53,7 @@ final class Ipv6Test {
       assertThat(connection.isOpen()).isTrue();
       listener.close();
       assertThatThrownBy(() -> client.connect(endpoint, LONG).get(30, TimeUnit.SECONDS))
-          .hasMessageContaining(endpoint + ": nobody listens there");
+          .hasMessageContaining(endpoint + ": connection refused");
     }
   }
 

@@ -27,7 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 
 /** A node of one thread's wit: sorted maps, answered where the request arrives. */
-final class MemoryNode implements RequestHandler {
+public final class MemoryNode implements RequestHandler {
   private final Map<String, Map<Bytes, Entry>> keyspaces = new TreeMap<>();
   private long index;
 

@@ -18,6 +18,7 @@ import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.PeerTransportFactory;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.spi.transport.ServerTransportFactory;
+import dev.quoin.kv.transport.grpc.mapping.Contexts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -106,7 +107,7 @@ final class OptionsTest {
           .isInstanceOf(ExecutionException.class)
           .cause()
           .isInstanceOf(KvException.class)
-          .hasMessage("cluster: two (expected: one)");
+          .hasMessage("cluster ID mismatch: the caller expects two, but this node belongs to one");
     }
   }
 

@@ -10,6 +10,7 @@ import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.Responder;
 import dev.quoin.kv.tck.Awaits;
+import dev.quoin.kv.transport.grpc.peer.LinkHandler;
 import dev.quoin.kv.transport.grpc.v1.PingRequest;
 import io.grpc.CallOptions;
 import io.grpc.Status;

@@ -1,0 +1,149 @@
+package dev.quoin.kv.client.call;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Starts calls at the head of the interceptor chain and returns their results as futures. */
+public final class Calls {
+  /**
+   * The executor for blocking calls. Their futures have no dependent actions, so any thread may
+   * complete them.
+   */
+  public static final Executor DIRECT = Runnable::run;
+
+  private final Interceptor first;
+  private final Clock clock;
+  private final CallTracer callTracer;
+  private final Executor callbacks;
+
+  private Calls(Interceptor first, Clock clock, CallTracer callTracer, Executor callbacks) {
+    this.first = first;
+    this.clock = clock;
+    this.callTracer = callTracer;
+    this.callbacks = callbacks;
+  }
+
+  /** Creates an instance for blocking calls. */
+  public Calls(Interceptor first, Clock clock, CallTracer callTracer) {
+    this(first, clock, callTracer, DIRECT);
+  }
+
+  /** Returns a copy for asynchronous calls, whose futures are completed on {@code executor}. */
+  public Calls withCallbacks(Executor executor) {
+    return new Calls(first, clock, callTracer, executor);
+  }
+
+  /** Returns a future for a call that has not started. */
+  <T> CallFuture<T> future(Function<Response, T> decoder) {
+    return new CallFuture<>(decoder, callbacks);
+  }
+
+  private RequestContext within(long timeoutNanos) {
+    return RequestContext.until(clock.nanos() + timeoutNanos);
+  }
+
+  /** Returns a copy for blocking calls that go through {@code chain} instead. */
+  public Calls via(Interceptor chain) {
+    return new Calls(chain, clock, callTracer);
+  }
+
+  /** Starts a call whose response must be an instance of {@code kind}. */
+  public <R extends Response, T> CallFuture<T> call(
+      long timeoutNanos, Request request, Class<R> kind, Function<R, T> decoder) {
+    return call(timeoutNanos, request, response -> decoder.apply(as(kind, response, request)));
+  }
+
+  /** Starts a call that can have several types of response. */
+  public <T> CallFuture<T> call(long timeoutNanos, Request request, Function<Response, T> decoder) {
+    RequestContext context = within(timeoutNanos);
+    return future(decoder).start(reply -> callTracer.call(first, context, request, reply));
+  }
+
+  /** Starts a compound call, which {@code chain} splits into several requests. */
+  public <T> CallFuture<T> call(
+      Interceptor chain, long timeoutNanos, Request request, Function<Response, T> decoder) {
+    RequestContext context = within(timeoutNanos);
+    return future(decoder).start(reply -> callTracer.call(chain, context, request, reply));
+  }
+
+  /** Sends one request of a compound call, without a span of its own. */
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    return first.call(context, request, reply);
+  }
+
+  /** Sleeps for {@code time}, as measured by the scheduler. */
+  public void pause(Scheduler scheduler, Duration time) {
+    CallFuture<Response> timer = future(response -> response);
+    scheduler.schedule(() -> timer.complete(Response.Done.INSTANCE), time);
+    await(timer);
+  }
+
+  /** Casts a response to {@code kind}, or throws {@code INTERNAL} if it has another type. */
+  public static <R extends Response> R as(Class<R> kind, Response response, Request request) {
+    if (kind.isInstance(response)) {
+      return kind.cast(response);
+    }
+    throw new KvException(
+        ErrorCode.INTERNAL,
+        request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED,
+        "the node responded to %s with %s instead of %s"
+            .formatted(
+                request.getClass().getSimpleName(),
+                response.getClass().getSimpleName(),
+                kind.getSimpleName()));
+  }
+
+  /**
+   * Waits for a call to complete. An interrupt cancels the call, which then completes promptly, and
+   * the interrupt status is preserved. {@link Bulkhead} guarantees completion even if the
+   * transport's threads are blocked.
+   *
+   * @throws KvException the call's failure; {@code CANCELLED} after an interrupt, unless the
+   *     response arrived first
+   */
+  public static <T> T await(CallFuture<T> result) {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return result.get();
+        } catch (InterruptedException e) {
+          interrupted = true;
+          result.abort();
+        }
+      }
+    } catch (ExecutionException e) {
+      throw rethrown(e.getCause() == null ? e : e.getCause(), interrupted);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Wraps a failure from an I/O thread so that it has the stack trace of the waiting thread. */
+  private static RuntimeException rethrown(Throwable cause, boolean interrupted) {
+    if (cause instanceof KvException failure) {
+      String message =
+          failure.code() == ErrorCode.CANCELLED
+                  && (interrupted || Thread.currentThread().isInterrupted())
+              ? "the calling thread was interrupted: " + failure.getMessage()
+              : String.valueOf(failure.getMessage());
+      return new KvException(failure.code(), failure.outcome(), message, failure);
+    }
+    if (cause instanceof Error error) {
+      throw error;
+    }
+    return new IllegalStateException("the call failed unexpectedly: " + cause, cause);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.quoin.kv.client.call;
+
+/**
+ * A call that goes through several stages, such as queued, sent, backing off and resent. Cancelling
+ * it cancels the current stage and every later one. Thread-safe.
+ */
+public class StagedCall implements Pending {
+  private Pending current = Pending.ENDED;
+  private int stage;
+  private boolean cancelled;
+
+  /**
+   * Ends the previous stage and returns the number of the new one, to be passed to {@link #attach}.
+   */
+  public final synchronized int nextStage() {
+    current = Pending.ENDED;
+    return ++stage;
+  }
+
+  /** Sets the handle that cancels a stage. Does nothing if a later stage has already begun. */
+  public final void attach(int stageNumber, Pending pending) {
+    boolean alreadyCancelled;
+    synchronized (this) {
+      if (stageNumber != stage) {
+        return;
+      }
+      current = pending;
+      alreadyCancelled = cancelled;
+    }
+    if (alreadyCancelled) {
+      pending.cancel();
+    }
+  }
+
+  @Override
+  public final void cancel() {
+    Pending handle;
+    synchronized (this) {
+      cancelled = true;
+      handle = current;
+    }
+    handle.cancel();
+  }
+}

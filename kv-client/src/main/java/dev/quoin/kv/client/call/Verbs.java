@@ -1,0 +1,40 @@
+package dev.quoin.kv.client.call;
+
+import dev.quoin.kv.client.Verb;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+
+/** Maps each request to the {@link Verb} that listeners see. */
+public final class Verbs {
+  private Verbs() {}
+
+  public static Verb of(Request request) {
+    return switch (RequestType.of(request)) {
+      case PING, GET_OVERVIEW -> Verb.PING;
+      case LIST_KEYSPACES -> Verb.KEYSPACES;
+      case GET_SHARD_MAP -> Verb.SHARD_MAP;
+      case LIST_REPLICAS -> Verb.REPLICAS;
+      case DESCRIBE -> Verb.DESCRIBE;
+      case OPEN_SESSION -> Verb.OPEN_SESSION;
+      case GET -> Verb.GET;
+      case GET_ALL -> Verb.GET_ALL;
+      case PUT -> Verb.PUT;
+      case GET_EXPIRY -> Verb.GET_EXPIRY;
+      case UPDATE -> Verb.UPDATE;
+      case DELETE -> Verb.DELETE;
+      case DELETE_RANGE -> Verb.DELETE_RANGE;
+      case BATCH -> Verb.BATCH;
+      case SCAN -> Verb.SCAN;
+      case COUNT -> Verb.COUNT;
+      case MANY -> Verb.MANY;
+      case TRANSACT -> Verb.TRANSACT;
+      case WATCH -> Verb.WATCH;
+      case CREATE_KEYSPACE -> Verb.CREATE_KEYSPACE;
+      case CREATE_POOL -> Verb.CREATE_POOL;
+      case DROP_KEYSPACE -> Verb.DROP_KEYSPACE;
+      case CHANGE_NODE -> Verb.CHANGE_NODE;
+      case FINISH_UPGRADE -> Verb.FINISH_UPGRADE;
+      case EXPORT -> Verb.EXPORT;
+    };
+  }
+}

@@ -1,0 +1,160 @@
+package dev.quoin.kv.client.call;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A FIFO queue of calls that cannot be sent yet. A call that reaches its deadline in the queue
+ * fails with the outcome {@code NOT_APPLIED}. The thread that removes a call from the queue is
+ * responsible for starting or failing it. Thread-safe.
+ */
+public final class WaitingCalls {
+  private final Platform platform;
+  private final String awaited;
+  private final Set<WaitingCall> queue = new LinkedHashSet<>();
+  private final RecentFailures recentFailures = new RecentFailures();
+
+  /** The queue's size, readable without the lock because every call checks it. */
+  private volatile int size;
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param awaited what the calls are waiting for, as shown in error messages
+   */
+  public WaitingCalls(Platform platform, String awaited) {
+    this.platform = platform;
+    this.awaited = awaited;
+  }
+
+  public Pending add(RequestContext context, Request request, Reply reply) {
+    long remaining = context.remainingNanos(platform.clock().nanos());
+    if (remaining <= 0) {
+      reply.failed(expired());
+      return Pending.ENDED;
+    }
+    WaitingCall call = new WaitingCall(context, request, reply);
+    call.attach(call.nextStage(), () -> drop(call, cancelled()));
+    synchronized (this) {
+      queue.add(call);
+      size = queue.size();
+      call.timer =
+          platform.scheduler().schedule(() -> drop(call, expired()), Duration.ofNanos(remaining));
+    }
+    return call;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  /** Records a failure that is delaying the queue, to be included in timeout messages. */
+  public void recordFailure(KvException failure) {
+    recentFailures.add(failure);
+  }
+
+  /** Forgets the recorded failures, because their cause is gone. */
+  public void clearFailures() {
+    recentFailures.clear();
+  }
+
+  /** Removes and returns the oldest call, or returns null if the queue is empty. */
+  public @Nullable WaitingCall poll() {
+    WaitingCall first;
+    synchronized (this) {
+      Iterator<WaitingCall> calls = queue.iterator();
+      if (!calls.hasNext()) {
+        return null;
+      }
+      first = calls.next();
+      calls.remove();
+      size = queue.size();
+    }
+    first.stopTimer();
+    return first;
+  }
+
+  /** Fails all queued calls. */
+  public void failAll(KvException failure) {
+    fail(request -> true, failure);
+  }
+
+  /** Fails the queued calls whose request matches {@code filter}. */
+  public void fail(Predicate<Request> filter, KvException failure) {
+    List<WaitingCall> all;
+    synchronized (this) {
+      all = List.copyOf(queue);
+    }
+    all.stream().filter(call -> filter.test(call.request)).forEach(call -> drop(call, failure));
+  }
+
+  private void drop(WaitingCall call, KvException failure) {
+    boolean waited;
+    synchronized (this) {
+      waited = queue.remove(call);
+      size = queue.size();
+    }
+    if (waited) {
+      call.stopTimer();
+      call.reply.failed(failure);
+    }
+  }
+
+  private KvException expired() {
+    return recentFailures.explain(
+        KvException.notApplied(
+            ErrorCode.DEADLINE_EXCEEDED,
+            "the deadline passed while the call was waiting for " + awaited));
+  }
+
+  private KvException cancelled() {
+    return KvException.notApplied(
+        ErrorCode.CANCELLED, "the call was cancelled while waiting for " + awaited);
+  }
+
+  /** A queued call. It remains the handle for cancellation after the call has started. */
+  public static final class WaitingCall extends StagedCall {
+    private final RequestContext context;
+    private final Request request;
+    private final Reply reply;
+    private volatile Scheduler.@Nullable Cancellable timer;
+
+    private WaitingCall(RequestContext context, Request request, Reply reply) {
+      this.context = context;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    /** Passes the call to {@code next}. */
+    public void start(Interceptor next) {
+      attach(nextStage(), next.call(context, request, reply));
+    }
+
+    /** Returns whether this call's deadline is later than that of {@code other}. */
+    public boolean outlives(RequestContext other) {
+      return context.deadlineNanos() - other.deadlineNanos() > 0;
+    }
+
+    public void fail(KvException failure) {
+      reply.failed(failure);
+    }
+
+    private void stopTimer() {
+      Scheduler.Cancellable current = timer;
+      if (current != null) {
+        current.cancel();
+      }
+    }
+  }
+}

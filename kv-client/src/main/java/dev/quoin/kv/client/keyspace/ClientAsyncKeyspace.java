@@ -1,0 +1,235 @@
+package dev.quoin.kv.client.keyspace;
+
+import dev.quoin.kv.Batch;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.DeleteOptions;
+import dev.quoin.kv.Entry;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Page;
+import dev.quoin.kv.PutOptions;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.client.call.CallFuture;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.spi.internal.Edits;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Edit;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The asynchronous API of a remote keyspace. Translates operations into requests and responses into
+ * results. Every future that it returns is a {@link CallFuture}.
+ */
+public final class ClientAsyncKeyspace implements Edits.Async {
+  private final Calls calls;
+  private final String name;
+  private final Duration timeout;
+  private final long timeoutNanos;
+
+  public ClientAsyncKeyspace(Calls calls, String name, Duration timeout) {
+    Arguments.checkTimeout(timeout);
+    this.calls = calls;
+    this.name = name;
+    this.timeout = timeout;
+    this.timeoutNanos = Arguments.nanos(timeout);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Duration timeout() {
+    return timeout;
+  }
+
+  @Override
+  public ClientAsyncKeyspace withTimeout(Duration other) {
+    return new ClientAsyncKeyspace(calls, name, other);
+  }
+
+  /** Returns the store that this keyspace's watches poll. */
+  ClientWatches watches(Scheduler scheduler) {
+    return new ClientWatches(calls, scheduler, timeoutNanos);
+  }
+
+  @Override
+  public CallFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
+    Objects.requireNonNull(options, "options");
+    return checked(
+        key,
+        () ->
+            calls.call(
+                timeoutNanos,
+                new Request.Get(name, key, options),
+                Response.Found.class,
+                found -> Optional.ofNullable(found.entry())));
+  }
+
+  @Override
+  public CallFuture<Map<Bytes, Entry>> getAll(Collection<Bytes> keys, ReadOptions options) {
+    Objects.requireNonNull(options, "options");
+    Request request = new Request.GetAll(name, List.copyOf(keys), options);
+    return calls.call(
+        timeoutNanos, request, Response.Entries.class, found -> byKey(found.entries()));
+  }
+
+  private static Map<Bytes, Entry> byKey(List<Entry> entries) {
+    Map<Bytes, Entry> found = new LinkedHashMap<>();
+    entries.forEach(entry -> found.put(entry.key(), entry));
+    return found;
+  }
+
+  @Override
+  public CallFuture<Version> put(Bytes key, Bytes value, PutOptions options) {
+    Request request = putRequest(key, value, options);
+    return checked(
+        key,
+        () ->
+            calls.call(
+                timeoutNanos,
+                request,
+                response -> {
+                  if (response instanceof Response.ConditionFailed failed) {
+                    throw failed.toException(name, key, options.expectedVersion());
+                  }
+                  return Calls.as(Response.Written.class, response, request).version();
+                }));
+  }
+
+  @Override
+  public CallFuture<Optional<Version>> putIfAbsent(Bytes key, Bytes value) {
+    return putIf(key, value, PutOptions.ifAbsent());
+  }
+
+  @Override
+  public CallFuture<Optional<Version>> compareAndSet(Bytes key, Version expected, Bytes value) {
+    Objects.requireNonNull(expected, "expected");
+    return putIf(key, value, PutOptions.ifVersion(expected));
+  }
+
+  private CallFuture<Optional<Version>> putIf(Bytes key, Bytes value, PutOptions options) {
+    Request request = putRequest(key, value, options);
+    return checked(
+        key,
+        () ->
+            calls.call(
+                timeoutNanos,
+                request,
+                response ->
+                    response instanceof Response.ConditionFailed
+                        ? Optional.<Version>empty()
+                        : Optional.of(
+                            Calls.as(Response.Written.class, response, request).version())));
+  }
+
+  private Request putRequest(Bytes key, Bytes value, PutOptions options) {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
+    Objects.requireNonNull(options, "options");
+    return new Request.Put(name, key, value, options);
+  }
+
+  @Override
+  public CallFuture<Optional<Instant>> expiry(Bytes key) {
+    Request request = new Request.GetExpiry(name, key, ReadOptions.DEFAULT);
+    return checked(
+        key,
+        () ->
+            calls.call(
+                timeoutNanos,
+                request,
+                Response.Lifetime.class,
+                found ->
+                    found.expiresAtMillis() == 0
+                        ? Optional.empty()
+                        : Optional.of(Instant.ofEpochMilli(found.expiresAtMillis()))));
+  }
+
+  @Override
+  public <T> CallFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> answer) {
+    Request request = new Request.Update(name, key, edit);
+    return checked(key, () -> calls.call(timeoutNanos, request, Response.Updated.class, answer));
+  }
+
+  @Override
+  public CallFuture<Boolean> delete(Bytes key, DeleteOptions options) {
+    Objects.requireNonNull(options, "options");
+    Request request = new Request.Delete(name, key, options);
+    return checked(
+        key,
+        () ->
+            calls.call(
+                timeoutNanos,
+                request,
+                response -> {
+                  if (response instanceof Response.ConditionFailed failed) {
+                    throw failed.toException(name, key, options.expectedVersion());
+                  }
+                  return Calls.as(Response.Counted.class, response, request).count() > 0;
+                }));
+  }
+
+  @Override
+  public CallFuture<Long> deleteRange(KeyRange range) {
+    Request.DeleteRange request =
+        new Request.DeleteRange(name, Objects.requireNonNull(range, "range"));
+    return calls.call(
+        (context, whole, reply) -> new RangeRemoval(calls, context, request, reply).start(),
+        timeoutNanos,
+        request,
+        response -> Calls.as(Response.Counted.class, response, request).count());
+  }
+
+  @Override
+  public CallFuture<Version> batch(Batch batch) {
+    Request request = new Request.Batch(name, Objects.requireNonNull(batch, "batch"));
+    return calls.call(timeoutNanos, request, Response.Written.class, Response.Written::version);
+  }
+
+  @Override
+  public CallFuture<Page> scan(Scan scan) {
+    Request request = new Request.Scan(name, Objects.requireNonNull(scan, "scan"), 1);
+    return calls.call(timeoutNanos, request, Response.Page.class, page -> page(scan, page));
+  }
+
+  private static Page page(Scan scan, Response.Page page) {
+    List<Entry> entries = page.entries();
+    int last = entries.size() - 1;
+    @Nullable Scan next =
+        page.more() && last >= 0 ? scan.after(entries.get(last).key(), entries.size()) : null;
+    return new Page(entries, next);
+  }
+
+  @Override
+  public CallFuture<Long> count(KeyRange range) {
+    Request request = new Request.Count(name, Objects.requireNonNull(range, "range"));
+    return calls.call(timeoutNanos, request, Response.Counted.class, Response.Counted::count);
+  }
+
+  /** Validates the key locally. An invalid key fails the returned future instead of throwing. */
+  private <T> CallFuture<T> checked(Bytes key, Supplier<CallFuture<T>> call) {
+    try {
+      Arguments.checkKey(name, key);
+    } catch (KvException e) {
+      return CallFuture.refused(e);
+    }
+    return call.get();
+  }
+}

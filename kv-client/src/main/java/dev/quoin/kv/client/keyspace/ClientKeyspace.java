@@ -1,0 +1,55 @@
+package dev.quoin.kv.client.keyspace;
+
+import dev.quoin.kv.AsyncKeyspace;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Watch;
+import dev.quoin.kv.WatchOptions;
+import dev.quoin.kv.client.call.CallFuture;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.spi.internal.BlockingKeyspace;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.watch.StoreWatch;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The blocking view of a client's keyspace. */
+public final class ClientKeyspace extends BlockingKeyspace {
+  final ClientAsyncKeyspace awaited;
+  private final ClientAsyncKeyspace async;
+  private final Platform platform;
+
+  /**
+   * Creates the view.
+   *
+   * @param awaited the keyspace that blocking calls are made on
+   * @param async the keyspace that {@link #async()} returns
+   */
+  public ClientKeyspace(ClientAsyncKeyspace awaited, ClientAsyncKeyspace async, Platform platform) {
+    super(awaited);
+    this.awaited = awaited;
+    this.async = async;
+    this.platform = platform;
+  }
+
+  @Override
+  protected <T> T await(CompletableFuture<T> call) {
+    return Calls.await((CallFuture<T>) call);
+  }
+
+  @Override
+  public Keyspace withTimeout(Duration timeout) {
+    return new ClientKeyspace(awaited.withTimeout(timeout), async.withTimeout(timeout), platform);
+  }
+
+  @Override
+  public AsyncKeyspace async() {
+    return async;
+  }
+
+  @Override
+  public Watch watch(KeyRange range, WatchOptions options) {
+    return StoreWatch.begin(
+        awaited.watches(platform.scheduler()), platform, name(), range, options);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.quoin.kv.client.keyspace;
+
+import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.transaction.TransactionalStore;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * Implements the operations that transactions need by calling the nodes.
+ *
+ * @param calls starts blocking calls
+ * @param keyspaces looks up a keyspace by name
+ */
+public record ClientTransactions(
+    Calls calls, Function<String, Keyspace> keyspaces, Scheduler scheduler)
+    implements TransactionalStore {
+  @Override
+  public Keyspace keyspace(String name) {
+    return keyspaces.apply(name);
+  }
+
+  @Override
+  public Response.Transacted commit(Request.Transact request, long nanos) {
+    return Calls.await(
+        calls.call(Math.max(0, nanos), request, Response.Transacted.class, done -> done));
+  }
+
+  @Override
+  public void pause(Duration time) {
+    calls.pause(scheduler, time);
+  }
+}

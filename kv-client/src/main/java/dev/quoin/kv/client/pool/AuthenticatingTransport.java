@@ -1,0 +1,33 @@
+package dev.quoin.kv.client.pool;
+
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Endpoint;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A transport that sends credentials on every connection it opens.
+ *
+ * @param delegate the transport that opens the connections
+ * @param credentials called once per connection, so that a password can be rotated
+ */
+public record AuthenticatingTransport(ClientTransport delegate, Supplier<Credentials> credentials)
+    implements ClientTransport {
+  @Override
+  public String name() {
+    return delegate.name();
+  }
+
+  @Override
+  public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
+    return delegate.connect(endpoint, timeout, credentials.get());
+  }
+
+  @Override
+  public void close() {
+    delegate.close();
+  }
+}

@@ -1,0 +1,159 @@
+package dev.quoin.kv.client.pool;
+
+import dev.quoin.kv.client.NodeStatus;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.transport.Endpoint;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes known to the client, and load balancing across them. A call goes to the healthiest
+ * node; ties go to the node with the fewest calls.
+ *
+ * <p>The configured endpoints (seeds) are used until a shard map lists the cluster's members. After
+ * that the seeds are only a fallback.
+ */
+public final class Nodes implements Interceptor {
+  private final Function<Endpoint, Node> factory;
+  private final List<Node> seeds;
+  private final AtomicInteger rotation = new AtomicInteger();
+
+  /** The nodes that have not been retired. Guarded by this. */
+  private final Map<Endpoint, Node> open = new LinkedHashMap<>();
+
+  private volatile List<Node> members;
+  private boolean closed;
+
+  /**
+   * Creates the seed nodes.
+   *
+   * @param factory creates a node, given a test for whether any node is available
+   */
+  public Nodes(
+      Collection<Endpoint> endpoints, BiFunction<Endpoint, BooleanSupplier, Node> factory) {
+    this.factory = endpoint -> factory.apply(endpoint, this::isAnyAvailable);
+    endpoints.forEach(endpoint -> open.put(endpoint, this.factory.apply(endpoint)));
+    this.seeds = List.copyOf(open.values());
+    this.members = seeds;
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    return choose(null).call(context, request, reply);
+  }
+
+  /**
+   * Returns the best node for a call.
+   *
+   * @param avoid a node to choose only if there is no other, or null
+   */
+  public Node choose(@Nullable Node avoid) {
+    List<Node> current = members;
+    Node best = choose(current, avoid);
+    if (current != seeds && best.isUnavailable()) {
+      Node fallback = choose(seeds, avoid);
+      return fallback.isUnavailable() ? best : fallback;
+    }
+    return best;
+  }
+
+  /** Returns the best of {@code nodes}, which must not be empty. */
+  public Node choose(List<Node> nodes, @Nullable Node avoid) {
+    if (nodes.size() == 1) {
+      return nodes.get(0);
+    }
+    int start = Math.floorMod(rotation.getAndIncrement(), nodes.size());
+    Node best = nodes.get(start);
+    for (int i = 1; i < nodes.size(); i++) {
+      Node other = nodes.get((start + i) % nodes.size());
+      if (best == avoid || (other != avoid && isBetter(other, best))) {
+        best = other;
+      }
+    }
+    return best;
+  }
+
+  /** Returns the preferred nodes followed by all others, with suspect nodes moved to the end. */
+  public List<Node> ranked(List<Node> preferred) {
+    List<Node> reachable = new ArrayList<>();
+    List<Node> suspect = new ArrayList<>();
+    for (List<Node> nodes : List.of(preferred, members, seeds)) {
+      for (Node node : nodes) {
+        if (!reachable.contains(node) && !suspect.contains(node)) {
+          (node.isSuspect() ? suspect : reachable).add(node);
+        }
+      }
+    }
+    reachable.addAll(suspect);
+    return reachable;
+  }
+
+  private boolean isAnyAvailable() {
+    return members.stream().anyMatch(node -> !node.isUnavailable());
+  }
+
+  private static boolean isBetter(Node one, Node other) {
+    int difference = one.rank() - other.rank();
+    return difference < 0 || (difference == 0 && one.load() < other.load());
+  }
+
+  /** Returns the node at an endpoint, creating it if necessary. */
+  public Node at(Endpoint endpoint) {
+    Node node;
+    boolean alreadyClosed;
+    synchronized (this) {
+      node = open.computeIfAbsent(endpoint, factory);
+      alreadyClosed = closed;
+    }
+    if (alreadyClosed) {
+      node.close();
+    }
+    return node;
+  }
+
+  /**
+   * Replaces the cluster's members. Former members that are not seeds are closed once their calls
+   * complete.
+   */
+  public void update(Collection<Node> cluster) {
+    List<Node> now = List.copyOf(new LinkedHashSet<>(cluster));
+    List<Node> removed;
+    synchronized (this) {
+      removed =
+          open.values().stream()
+              .filter(node -> !now.contains(node) && !seeds.contains(node))
+              .toList();
+      open.values().removeAll(removed);
+      members = now.isEmpty() ? seeds : now;
+    }
+    removed.forEach(Node::retire);
+  }
+
+  public List<NodeStatus> status() {
+    return all().stream().map(Node::status).toList();
+  }
+
+  private synchronized List<Node> all() {
+    return List.copyOf(open.values());
+  }
+
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    all().forEach(Node::close);
+  }
+}

@@ -1,0 +1,397 @@
+package dev.quoin.kv.client.pool;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.client.PoolOptions;
+import dev.quoin.kv.client.call.Backoff;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.WaitingCalls;
+import dev.quoin.kv.spi.internal.Futures;
+import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.spi.transport.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection pool of one node. The first call opens the first connection. From then on the pool
+ * maintains the minimum size, backing off when connecting fails.
+ *
+ * <p>A call uses the connection with the fewest in-flight calls. It waits while a connection is
+ * being opened or all connections are full. If the pool is empty and backing off, the call fails
+ * immediately with the last connection failure. Calls do not wait for a slow connection attempt if
+ * another node can serve them.
+ */
+final class Pool implements Interceptor {
+  private final Endpoint endpoint;
+  private final ClientTransport transport;
+  private final PoolOptions options;
+  private final Platform platform;
+  private final NodeBreaker breaker;
+  private final ClientListener listener;
+  private final Backoff backoff;
+  private final BooleanSupplier hasAlternative;
+  private final WaitingCalls waiting;
+  private final SerialTask assign = new SerialTask(this::assignWaiting);
+  private final List<PooledConnection> open = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean healthCheckStarted = new AtomicBoolean();
+
+  private int connecting;
+  private int failures;
+  private boolean backingOff;
+
+  /** Whether the current connection attempt has taken longer than the ping timeout. */
+  private boolean slow;
+
+  private int lost;
+  private @Nullable KvException lastFailure;
+
+  /** The failure for new calls once the pool is closed or retired; null until then. */
+  private @Nullable KvException terminalFailure;
+
+  Pool(
+      Endpoint endpoint,
+      ClientTransport transport,
+      PoolOptions options,
+      Platform platform,
+      NodeBreaker breaker,
+      ClientListener listener,
+      BooleanSupplier hasAlternative) {
+    this.hasAlternative = hasAlternative;
+    this.endpoint = endpoint;
+    this.transport = transport;
+    this.options = options;
+    this.platform = platform;
+    this.breaker = breaker;
+    this.listener = listener;
+    this.backoff = new Backoff(options.firstPause(), options.longestPause(), platform.random());
+    this.waiting = new WaitingCalls(platform, "a connection to " + endpoint);
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    PooledConnection connection = waiting.size() == 0 ? reserve() : null;
+    if (connection != null) {
+      return connection.call(context, request, reply);
+    }
+    Pending pending = waiting.add(context, request, reply);
+    assign.run();
+    divertIfSlow();
+    return pending;
+  }
+
+  int connections() {
+    return open.size();
+  }
+
+  int inFlight() {
+    return open.stream().mapToInt(PooledConnection::inFlight).sum();
+  }
+
+  int waiting() {
+    return waiting.size();
+  }
+
+  /**
+   * Returns whether the node is worth calling: a connection is open, or connecting has not failed
+   * yet, or a call would start a new connection attempt immediately.
+   */
+  boolean isReady() {
+    if (!open.isEmpty()) {
+      return true;
+    }
+    synchronized (this) {
+      return terminalFailure == null
+          && !slow
+          && ((failures == 0 && lost == 0) || (connecting == 0 && !backingOff));
+    }
+  }
+
+  /** Closes all connections and fails their calls. */
+  void close() {
+    end(KvException.notApplied(ErrorCode.CLOSED, "the client is closed"), PooledConnection::close);
+  }
+
+  /** Stops accepting calls and lets in-flight calls complete. */
+  void retire() {
+    end(
+        KvException.notApplied(
+            ErrorCode.UNAVAILABLE, endpoint + " is no longer a member of the cluster"),
+        PooledConnection::retire);
+  }
+
+  private void end(KvException reason, Consumer<PooledConnection> action) {
+    synchronized (this) {
+      terminalFailure = reason;
+    }
+    waiting.failAll(reason);
+    open.forEach(action);
+  }
+
+  private @Nullable PooledConnection reserve() {
+    while (true) {
+      PooledConnection best = null;
+      for (PooledConnection connection : open) {
+        if (connection.isUsable() && (best == null || connection.inFlight() < best.inFlight())) {
+          best = connection;
+        }
+      }
+      if (best == null || best.inFlight() >= options.callsPerConnection()) {
+        return null;
+      }
+      if (best.tryReserve()) {
+        return best;
+      }
+    }
+  }
+
+  private void assignWaiting() {
+    while (waiting.size() > 0) {
+      PooledConnection connection = reserve();
+      if (connection == null) {
+        KvException rejection = grow();
+        if (rejection == null) {
+          return;
+        }
+        waiting.failAll(rejection);
+        continue;
+      }
+      WaitingCalls.WaitingCall first = waiting.poll();
+      if (first == null) {
+        connection.release();
+      } else {
+        first.start(connection::call);
+      }
+    }
+  }
+
+  /**
+   * Opens another connection if allowed. Returns the failure for the waiting calls if they have
+   * nothing to wait for, otherwise null.
+   */
+  private @Nullable KvException grow() {
+    synchronized (this) {
+      if (terminalFailure != null) {
+        return terminalFailure;
+      }
+      if (connecting > 0 || open.size() >= options.maxConnections()) {
+        return null;
+      }
+      if (backingOff) {
+        return open.isEmpty() ? lastFailure : null;
+      }
+      connecting++;
+    }
+    connect();
+    return null;
+  }
+
+  private void keepMinimum() {
+    synchronized (this) {
+      if (terminalFailure != null
+          || backingOff
+          || open.size() + connecting >= options.minConnections()) {
+        return;
+      }
+      connecting++;
+    }
+    connect();
+  }
+
+  private void connect() {
+    Consumer<KvException> recorder = breaker.failureRecorder();
+    CompletableFuture<Connection> attempt = transport.connect(endpoint, options.connectTimeout());
+    Scheduler.Cancellable timer =
+        attempt.isDone()
+            ? () -> {}
+            : platform.scheduler().schedule(() -> markSlow(attempt), options.pingTimeout());
+    CompletableFuture<Connection> unused =
+        attempt.whenComplete(
+            (connection, failure) -> {
+              timer.cancel();
+              synchronized (this) {
+                slow = false;
+              }
+              if (failure == null) {
+                connected(connection);
+              } else {
+                connectFailed(recorder, asKvException(failure));
+              }
+            });
+  }
+
+  private static KvException asKvException(Throwable thrown) {
+    Throwable cause = Futures.unwrap(thrown);
+    return cause instanceof KvException failure
+        ? failure
+        : KvException.notApplied(
+            ErrorCode.INTERNAL, "the transport failed unexpectedly: " + cause, cause);
+  }
+
+  private void markSlow(CompletableFuture<Connection> attempt) {
+    synchronized (this) {
+      slow = !attempt.isDone();
+    }
+    divertIfSlow();
+  }
+
+  /**
+   * If connecting is slow, fails the waiting calls that another node can serve, so that they are
+   * retried there.
+   */
+  private void divertIfSlow() {
+    synchronized (this) {
+      if (!slow) {
+        return;
+      }
+    }
+    if (open.isEmpty() && hasAlternative.getAsBoolean()) {
+      waiting.fail(
+          Pool::isForAnyNode,
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE, endpoint + " is slow to accept a connection"));
+    }
+  }
+
+  private static boolean isForAnyNode(Request request) {
+    RequestType type = RequestType.of(request);
+    return type == RequestType.PING || type.scope() != RequestType.Scope.NODE;
+  }
+
+  private void connected(Connection connection) {
+    PooledConnection pooled =
+        new PooledConnection(
+            connection, platform.clock(), options.callsPerConnection(), assign::run);
+    boolean again;
+    synchronized (this) {
+      connecting--;
+      again = lost > 0;
+      lost -= again ? 1 : 0;
+      if (terminalFailure != null) {
+        pooled.close();
+        return;
+      }
+      open.add(pooled);
+    }
+    waiting.clearFailures();
+    listener.connected(endpoint, again);
+    CompletableFuture<@Nullable KvException> unused =
+        connection.closed().whenComplete((broken, failure) -> lost(pooled, broken));
+    if (healthCheckStarted.compareAndSet(false, true)) {
+      scheduleHealthCheck();
+    }
+    assign.run();
+    keepMinimum();
+  }
+
+  private void connectFailed(Consumer<KvException> recorder, KvException failure) {
+    recorder.accept(failure);
+    listener.connectFailed(endpoint, failure);
+    backOff(failure, 1);
+    assign.run();
+  }
+
+  private void lost(PooledConnection connection, @Nullable KvException broken) {
+    boolean byClient = connection.isRetired();
+    open.remove(connection);
+    connection.retire();
+    listener.disconnected(endpoint, broken);
+    synchronized (this) {
+      lost += broken == null && byClient ? 0 : 1;
+    }
+    if (byClient || connection.hasResponded()) {
+      synchronized (this) {
+        failures = byClient ? failures : 0;
+      }
+      keepMinimum();
+    } else {
+      // Also back off from a node that accepts connections and closes them without responding.
+      backOff(
+          KvException.notApplied(
+              ErrorCode.UNAVAILABLE,
+              endpoint
+                  + " closed the connection before sending any response"
+                  + (broken == null ? "" : ": " + broken.getMessage())),
+          0);
+    }
+    assign.run();
+  }
+
+  /**
+   * Suspends connection attempts for the backoff delay.
+   *
+   * @param attempts 1 if a connection attempt has just failed, 0 if an open connection was lost
+   */
+  private void backOff(KvException failure, int attempts) {
+    waiting.recordFailure(failure);
+    long nanos;
+    synchronized (this) {
+      connecting -= attempts;
+      lastFailure = failure;
+      failures++;
+      if (backingOff || terminalFailure != null) {
+        return;
+      }
+      backingOff = true;
+      nanos = backoff.pauseNanos(failures);
+    }
+    platform.scheduler().schedule(this::resume, Duration.ofNanos(nanos));
+  }
+
+  private void resume() {
+    synchronized (this) {
+      backingOff = false;
+    }
+    keepMinimum();
+    assign.run();
+  }
+
+  /** Returns how long a connection with in-flight calls may be silent before it is pinged. */
+  private Duration pingAfterWhenBusy() {
+    return options.pingAfter().dividedBy(40);
+  }
+
+  private void scheduleHealthCheck() {
+    platform.scheduler().schedule(this::checkHealth, pingAfterWhenBusy());
+  }
+
+  /**
+   * Pings connections that have been silent for too long, and closes idle ones above the minimum.
+   */
+  private void checkHealth() {
+    synchronized (this) {
+      if (terminalFailure != null) {
+        return;
+      }
+    }
+    for (PooledConnection connection : List.copyOf(open)) {
+      boolean idle = connection.inFlight() == 0;
+      Duration pingAfter = idle ? options.pingAfter() : pingAfterWhenBusy();
+      if (connection.silentNanos() >= Arguments.nanos(pingAfter)) {
+        if (idle && open.size() > options.minConnections()) {
+          open.remove(connection);
+          connection.retire();
+        } else {
+          connection.ping(Arguments.nanos(options.pingTimeout()), breaker.failureRecorder());
+        }
+      }
+    }
+    scheduleHealthCheck();
+  }
+}

@@ -1,0 +1,244 @@
+package dev.quoin.kv.client.retry;
+
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.client.call.ForwardingReply;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.client.routing.Race;
+import dev.quoin.kv.client.routing.Router;
+import dev.quoin.kv.client.routing.ShardMaps;
+import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Scheduler;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Sends writes and local reads in eventual pools to any replica that responds, and passes all other
+ * calls to the next interceptor.
+ *
+ * <p>A fast write is stamped with a hybrid time before its first attempt. Retries and delayed
+ * duplicates carry the same stamp, so they cannot overwrite a later write, and no session is
+ * needed.
+ */
+public final class EventualCalls implements Interceptor {
+  private final Interceptor strict;
+  private final Retry retry;
+  private final Router router;
+  private final ShardMaps maps;
+  private final WriteClock stamps;
+  private final Scheduler scheduler;
+
+  public EventualCalls(Interceptor strict, Retry retry, Router router, Scheduler scheduler) {
+    this.strict = strict;
+    this.retry = retry;
+    this.router = router;
+    this.maps = router.maps();
+    this.stamps = maps.stamps();
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    RequestType type = RequestType.of(request);
+    String keyspace = request.keyspace();
+    if (keyspace == null || type == RequestType.TRANSACT || maps.isStandalone()) {
+      return strict.call(context, request, reply);
+    }
+    if (request.isWrite() && !maps.isCurrentFor(keyspace)) {
+      return new Write(context, request, reply).afterRefresh();
+    } else if (request.isWrite() && (maps.isEventual(keyspace) || maps.lacks(keyspace))) {
+      return new Write(context, request, reply).send();
+    } else if (type != RequestType.GET || !maps.isEventual(keyspace)) {
+      return strict.call(context, request, reply);
+    }
+    Reply observing = new OnResponse(reply, response -> observeAndAnswer(response, reply));
+    return request.consistency() == Consistency.QUORUM
+        ? strict.call(context, request, observing)
+        : retry.call(this::race, context, request, observing);
+  }
+
+  /**
+   * Advances the write clock past the version read, so that this client's later writes supersede
+   * it.
+   */
+  private void observeAndAnswer(Response response, Reply reply) {
+    if (response instanceof Response.Found found && found.entry() != null) {
+      stamps.observe(found.entry().version().index());
+    }
+    reply.answered(response);
+  }
+
+  /** Forwards failures to the delegate and passes the response to {@code action}. */
+  private static final class OnResponse extends ForwardingReply {
+    private final Consumer<Response> action;
+
+    OnResponse(Reply delegate, Consumer<Response> action) {
+      super(delegate);
+      this.action = action;
+    }
+
+    @Override
+    public void answered(Response response) {
+      action.accept(response);
+    }
+  }
+
+  private Pending race(RequestContext context, Request request, Reply reply) {
+    return Race.start(router.replicasFirst(request), scheduler, context, request, reply);
+  }
+
+  /**
+   * Returns whether a write must not be duplicated. The replica stamps strong writes and range
+   * deletions itself, so a duplicate could undo a write made in between.
+   */
+  private static boolean isSentOnce(Request request) {
+    return Retry.isStrong(request) || RequestType.of(request) == RequestType.DELETE_RANGE;
+  }
+
+  /**
+   * Returns whether the node rejected the write's stamp, which means that the client's shard map or
+   * write clock is out of date.
+   */
+  private static boolean isStampRejected(KvException failure) {
+    return failure.code() == ErrorCode.SESSION_EXPIRED && failure.outcome() == Outcome.NOT_APPLIED;
+  }
+
+  private final class Write extends StagedCall implements Reply {
+    private final RequestContext context;
+    private final Request request;
+    private final Reply reply;
+
+    /** The number of attempts sent with the current stamp. */
+    private final AtomicInteger copies = new AtomicInteger();
+
+    private volatile long stamp;
+    private volatile boolean isRestamped;
+    private volatile boolean isClockReset;
+
+    Write(RequestContext context, Request request, Reply reply) {
+      this.context = context;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    /**
+     * Sends the write after fetching the shard map, which identifies the eventual keyspaces and
+     * sets the write clock.
+     */
+    Pending afterRefresh() {
+      Reply then = new OnResponse(reply, done -> send());
+      attach(nextStage(), retry.call(maps::await, context, request, then));
+      return this;
+    }
+
+    Pending send() {
+      int stage = nextStage();
+      String keyspace = String.valueOf(request.keyspace());
+      if (maps.lacks(keyspace)) {
+        // The keyspace may be eventual on the node. An expired stamp makes the node reject the
+        // write in that case, because it could not detect a duplicate.
+        RequestContext expired = context.withStamp(WriteClock.EXPIRED);
+        attach(stage, strict.call(expired, request, new Unrouted()));
+      } else if (!maps.isEventual(keyspace)) {
+        attach(stage, strict.call(context, request, reply));
+      } else if (isSentOnce(request)) {
+        attach(stage, retry.call(this::sendOnce, context, request, this));
+      } else {
+        stamp = stamps.next();
+        copies.set(0);
+        attach(
+            stage, retry.call(EventualCalls.this::race, context.withStamp(stamp), request, this));
+      }
+      return this;
+    }
+
+    /** The reply to a write whose keyspace is missing from the shard map. */
+    private final class Unrouted extends ForwardingReply {
+      Unrouted() {
+        super(reply);
+      }
+
+      @Override
+      public void failed(KvException failure) {
+        if (isStampRejected(failure)) {
+          afterRefresh();
+        } else {
+          super.failed(failure);
+        }
+      }
+    }
+
+    /**
+     * Sends a write that the replica stamps itself. The client's stamp only lets the node reject a
+     * request that arrives after the timeout.
+     */
+    private Pending sendOnce(RequestContext attempt, Request attemptRequest, Reply attemptReply) {
+      return router.call(attempt.withStamp(stamps.next()), attemptRequest, attemptReply);
+    }
+
+    @Override
+    public void sent() {
+      copies.incrementAndGet();
+    }
+
+    @Override
+    public void attemptFailed(KvException failure) {
+      reply.attemptFailed(failure);
+    }
+
+    @Override
+    public void answered(Response response) {
+      if (response instanceof Response.ConditionFailed superseded && superseded.found() != null) {
+        stamps.observe(superseded.found().index());
+        overwritten();
+        return;
+      }
+      if (response instanceof Response.Written written) {
+        stamps.observe(written.version().index());
+      }
+      reply.answered(response);
+    }
+
+    /**
+     * Handles a write that lost to a higher stamp. The winner may have completed before this write
+     * began, so the write is resent once with a higher stamp, provided that no duplicate exists. A
+     * write that also beats the second stamp is concurrent with this one.
+     */
+    private void overwritten() {
+      if (!isRestamped && copies.get() == 1) {
+        isRestamped = true;
+        send();
+      } else {
+        reply.answered(
+            RequestType.of(request) == RequestType.DELETE
+                ? new Response.Counted(0)
+                : new Response.Written(new Version(stamp, 0)));
+      }
+    }
+
+    @Override
+    public void failed(KvException failure) {
+      if (isStampRejected(failure) && !isClockReset) {
+        isClockReset = true;
+        stamps.reset();
+        afterRefresh();
+      } else if (isRestamped && RequestType.of(request) == RequestType.BATCH) {
+        // The first attempt already stored the keys that had no newer write.
+        reply.failed(
+            KvException.inDoubt(failure.code(), String.valueOf(failure.getMessage()), failure));
+      } else {
+        reply.failed(failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,277 @@
+package dev.quoin.kv.client.routing;
+
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.client.session.ReadTokens;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each call to a node that can serve it without forwarding. Writes and linearizable reads go
+ * to the leader of their group, and other reads go to any replica. Calls that span groups, and all
+ * calls until a shard map is known, go to any healthy node, which forwards them. For a standalone
+ * node, the router just delegates to {@link Nodes}.
+ *
+ * <p>If the map is stale, the node responds with {@code Moved} and the router follows the redirect
+ * immediately. Calls wait while their group has no known leader.
+ */
+public final class Router implements Interceptor {
+  /** The number of redirects that a call follows before it waits for a new shard map. */
+  private static final int MAX_REDIRECTS = 3;
+
+  private final Nodes nodes;
+  private final ReadTokens tokens;
+  private final ShardMaps maps;
+
+  /**
+   * Creates a router that has no shard map yet.
+   *
+   * @param transportName selects which of a node's endpoints in the map the client uses
+   */
+  public Router(Nodes nodes, String transportName, ReadTokens tokens, Platform platform) {
+    this.nodes = nodes;
+    this.tokens = tokens;
+    this.maps = new ShardMaps(nodes, transportName, platform, this);
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    if (maps.isStandalone()) {
+      return nodes.call(context, request, reply);
+    }
+    ReplicaGroup group = groupOf(request);
+    return group == null
+        ? callAny(nodes.choose(null), context, request, reply)
+        : new Routed(group, context, request, reply).start(choose(group, request, null));
+  }
+
+  /**
+   * Starts a call on a node returned by {@link #choose}, so that the caller knows which node to
+   * avoid for a second request.
+   *
+   * @param node the node, or null to wait for the group's leader
+   */
+  public Pending callAt(@Nullable Node node, RequestContext context, Request request, Reply reply) {
+    ReplicaGroup group = groupOf(request);
+    if (group != null) {
+      return new Routed(group, context, request, reply).start(node);
+    }
+    return callAny(node == null ? nodes.choose(null) : node, context, request, reply);
+  }
+
+  /**
+   * Chooses the node that a call is sent to first.
+   *
+   * @param avoid a node to choose only if there is no other, or null
+   * @return the node, or null if the call needs a leader and none is known
+   */
+  public @Nullable Node choose(Request request, @Nullable Node avoid) {
+    ReplicaGroup group = groupOf(request);
+    return group == null ? nodes.choose(avoid) : choose(group, request, avoid);
+  }
+
+  public ShardMaps maps() {
+    return maps;
+  }
+
+  /** Returns all nodes in the order in which a call to an eventual shard should try them. */
+  public List<Node> replicasFirst(Request request) {
+    ReplicaGroup group = groupOf(request);
+    if (group == null) {
+      return nodes.ranked(List.of());
+    }
+    List<Node> preferred = new ArrayList<>(group.replicas());
+    Node coordinator = group.lastLeader();
+    if (coordinator != null && preferred.remove(coordinator)) {
+      preferred.add(0, coordinator);
+    }
+    return nodes.ranked(preferred);
+  }
+
+  /**
+   * Returns the key that selects a write's session: the last known leader of its group, or this
+   * router if there is none.
+   */
+  public Object sessionKey(Request request) {
+    ReplicaGroup group = groupOf(request);
+    Node leader = group == null ? null : group.lastLeader();
+    return leader == null ? this : leader;
+  }
+
+  private @Nullable ReplicaGroup groupOf(Request request) {
+    RoutingTable table = maps.table();
+    return table == null ? null : table.groupOf(request);
+  }
+
+  private @Nullable Node choose(ReplicaGroup group, Request request, @Nullable Node avoid) {
+    if (avoid == null && !isForAnyReplica(request)) {
+      Node leader = group.leader();
+      return leader != null || !group.isLeaderOverdue() ? leader : nodes.choose(null);
+    }
+    List<Node> replicas = group.replicas();
+    Node replica = replicas.isEmpty() ? null : nodes.choose(replicas, avoid);
+    return replica == null || replica.isUnavailable() ? nodes.choose(avoid) : replica;
+  }
+
+  private static boolean isForAnyReplica(Request request) {
+    Consistency level = request.consistency();
+    return level != null && level != Consistency.LINEARIZABLE;
+  }
+
+  /** Sends a call to a node that forwards it to the right groups. */
+  private Pending callAny(Node node, RequestContext context, Request request, Reply reply) {
+    String keyspace = request.keyspace();
+    if (keyspace == null || maps.isStandalone()) {
+      return node.call(context, request, reply);
+    }
+    RoutingTable table = maps.table();
+    if (table == null) {
+      maps.refresh(null);
+    }
+    boolean isUnknownKeyspace = table != null && !table.has(keyspace);
+    return node.call(
+        context.withRoute(0, tokens.of(request)),
+        request,
+        isUnknownKeyspace ? new RefreshOnSuccess(reply) : reply);
+  }
+
+  /**
+   * The reply to a call whose keyspace is missing from the shard map. Success shows that the map is
+   * stale, so it is refreshed.
+   */
+  private final class RefreshOnSuccess implements Reply {
+    private final Reply reply;
+
+    RefreshOnSuccess(Reply reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void answered(Response response) {
+      maps.refresh(null);
+      reply.answered(response);
+    }
+
+    @Override
+    public void failed(KvException failure) {
+      reply.failed(failure);
+    }
+  }
+
+  /** A call to one group, which follows redirects until a node serves it. */
+  private final class Routed extends StagedCall implements Reply {
+    private final ReplicaGroup group;
+    private final RequestContext context;
+    private final Request request;
+    private final Reply reply;
+
+    // Written before the call is sent and read after the node responds, so no lock is needed.
+    private @Nullable Node target;
+    private int redirects;
+
+    Routed(ReplicaGroup group, RequestContext context, Request request, Reply reply) {
+      this.group = group;
+      this.context = context;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    Routed start(@Nullable Node node) {
+      if (node == null) {
+        awaitLeader();
+      } else {
+        send(node);
+      }
+      return this;
+    }
+
+    private void send(Node node) {
+      target = node;
+      int stage = nextStage();
+      attach(
+          stage,
+          node.call(
+              context.withRoute(epochFor(node), tokens.of(request, group.number)), request, this));
+    }
+
+    /**
+     * Returns the map epoch to send. If the node is not the right target, returns 0, which makes
+     * the node forward the call instead of redirecting it.
+     */
+    private long epochFor(Node node) {
+      RoutingTable table = maps.table();
+      boolean isTarget =
+          isForAnyReplica(request) ? group.replicas().contains(node) : group.leader() == node;
+      return table != null && isTarget ? table.epoch() : 0;
+    }
+
+    /** Queues the call until the group has a leader, and then routes it again. */
+    private void awaitLeader() {
+      int stage = nextStage();
+      attach(stage, group.waiting.add(context, request, reply));
+      maps.refresh(null);
+    }
+
+    @Override
+    public void answered(Response response) {
+      if (response instanceof Response.Moved moved) {
+        redirect(moved);
+        return;
+      }
+      if (response instanceof Response.Written written) {
+        tokens.advance(group.number, written.version().index());
+      }
+      reply.answered(response);
+    }
+
+    private void redirect(Response.Moved moved) {
+      RoutingTable table = maps.table();
+      Node source = target;
+      if (table == null || source == null) {
+        throw new IllegalStateException(
+            "received a redirect for a call that was not routed by a shard map");
+      }
+      Node leader = moved.leader() == null ? null : table.node(moved.leader());
+      ReplicaGroup movedGroup = table.groups().get(moved.group());
+      if (movedGroup != null && leader != null && leader != source) {
+        movedGroup.setLeader(leader);
+      } else if (movedGroup != null) {
+        movedGroup.doubtLeader(source);
+      }
+      if (moved.epoch() > table.epoch()) {
+        maps.refresh(source);
+      }
+      Node next = movedGroup == group ? group.leader() : null;
+      if (next != null && next != source && redirects++ < MAX_REDIRECTS) {
+        send(next);
+      } else {
+        awaitLeader();
+      }
+    }
+
+    /** Marks an unresponsive leader as in doubt, so that a retry looks up the leader first. */
+    @Override
+    public void failed(KvException failure) {
+      Node failedNode = target;
+      boolean noResponse =
+          failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.DEADLINE_EXCEEDED;
+      if (noResponse && failedNode != null) {
+        group.doubtLeader(failedNode);
+        group.waiting.recordFailure(failure);
+      }
+      reply.failed(failure);
+    }
+  }
+}

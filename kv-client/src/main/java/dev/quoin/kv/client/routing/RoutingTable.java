@@ -1,0 +1,137 @@
+package dev.quoin.kv.client.routing;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestType;
+import dev.quoin.kv.spi.routing.KeyHash;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard map indexed for finding the group of a request. Immutable, except for the state of the
+ * groups.
+ */
+final class RoutingTable {
+  private final String clusterId;
+  private final long epoch;
+  private final Map<String, Node> nodes;
+  private final Map<Long, ReplicaGroup> groups = new HashMap<>();
+  private final Map<String, Route> keyspaces = new HashMap<>();
+
+  /** The mapping from a keyspace's keys to the groups of its pool. */
+  private record Route(int number, RouteRule rule, List<ReplicaGroup> shards, boolean isEventual) {
+    ReplicaGroup at(long hash) {
+      return shards.get(KeyHash.shard(hash, shards.size()));
+    }
+
+    ReplicaGroup of(Bytes key) {
+      return at(rule.hash(number, key));
+    }
+
+    /** Returns the group that holds the whole range, or null if the range may span groups. */
+    @Nullable ReplicaGroup of(KeyRange range) {
+      Bytes prefix = RouteRule.commonPrefix(range);
+      return rule.routeOfPrefix(prefix) == null ? null : of(prefix);
+    }
+
+    /** Returns the group that holds all the keys, or null if there is no single such group. */
+    @Nullable ReplicaGroup of(List<Bytes> keys) {
+      ReplicaGroup first = keys.isEmpty() ? null : of(keys.get(0));
+      return keys.stream().allMatch(key -> of(key) == first) ? first : null;
+    }
+  }
+
+  /**
+   * Builds the table and updates the groups from the map.
+   *
+   * @param nodes the map's nodes that have an endpoint for the client's transport, by name
+   * @param group returns the group with a given number, creating it if necessary
+   */
+  RoutingTable(ShardMap map, Map<String, Node> nodes, LongFunction<ReplicaGroup> group) {
+    this.clusterId = map.clusterId();
+    this.epoch = map.epoch();
+    this.nodes = Map.copyOf(nodes);
+    Map<String, List<ReplicaGroup>> pools = new HashMap<>();
+    map.pools()
+        .forEach(
+            (name, pool) ->
+                pools.put(name, pool.shards().stream().map(it -> learn(it, group)).toList()));
+    map.keyspaces()
+        .forEach(
+            (name, keyspace) ->
+                keyspaces.put(
+                    name,
+                    new Route(
+                        keyspace.number(),
+                        keyspace.rule(),
+                        pools.getOrDefault(keyspace.pool(), List.of()),
+                        Objects.requireNonNull(map.pools().get(keyspace.pool())).time() != 0)));
+  }
+
+  private ReplicaGroup learn(ShardMap.Shard shard, LongFunction<ReplicaGroup> known) {
+    ReplicaGroup group = known.apply(shard.group());
+    List<Node> replicas =
+        shard.replicas().stream().filter(nodes::containsKey).map(nodes::get).toList();
+    group.update(replicas, shard.leader() == null ? null : nodes.get(shard.leader()));
+    groups.put(group.number, group);
+    return group;
+  }
+
+  /** Returns whether {@code map} is an older map of the same cluster. */
+  boolean isNewerThan(ShardMap map) {
+    return clusterId.equals(map.clusterId()) && epoch > map.epoch();
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  Map<Long, ReplicaGroup> groups() {
+    return groups;
+  }
+
+  boolean has(String keyspace) {
+    return keyspaces.containsKey(keyspace);
+  }
+
+  /** Returns whether a keyspace is in an eventual pool whose writes the client stamps. */
+  boolean isEventual(String keyspace) {
+    Route route = keyspaces.get(keyspace);
+    return route != null && route.isEventual();
+  }
+
+  /**
+   * Returns the named node, or null if it is unknown or has no endpoint for the client's transport.
+   */
+  @Nullable Node node(String name) {
+    return nodes.get(name);
+  }
+
+  /**
+   * Returns the group that serves a request. Returns null if the request may span groups, needs no
+   * group, or names a keyspace that is not in the map.
+   */
+  @Nullable ReplicaGroup groupOf(Request request) {
+    String keyspace = request.keyspace();
+    Route route = keyspace == null ? null : keyspaces.get(keyspace);
+    if (route == null) {
+      return null;
+    }
+    Bytes key = request.key();
+    KeyRange range = request.range();
+    if (key != null) {
+      return route.of(key);
+    } else if (range != null) {
+      return route.of(range);
+    }
+    return route.of(RequestType.keys(request));
+  }
+}

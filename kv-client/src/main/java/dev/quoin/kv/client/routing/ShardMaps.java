@@ -1,0 +1,285 @@
+package dev.quoin.kv.client.routing;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.Backoff;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.WaitingCalls;
+import dev.quoin.kv.client.pool.Node;
+import dev.quoin.kv.client.pool.Nodes;
+import dev.quoin.kv.client.session.WriteClock;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Endpoint;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the shard map up to date. The map is fetched on first use, when a response reports a newer
+ * epoch, and repeatedly while calls wait for a leader. Each fetched map also sets the {@link
+ * WriteClock}. At most one fetch runs at a time, shared by all callers. Thread-safe.
+ */
+public final class ShardMaps {
+  /** The time that a node has to return the map. A healthy node responds much sooner. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * The interval between routine fetches, which detect that a standalone node has joined a cluster
+   * and correct clock drift.
+   */
+  static final Duration RECHECK = Duration.ofSeconds(10);
+
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(100);
+
+  /** A keyspace that is missing from a map younger than this is assumed not to exist. */
+  private static final Duration FRESH = Duration.ofMillis(100);
+
+  private final Nodes nodes;
+  private final String transportName;
+  private final Platform platform;
+  private final Backoff backoff;
+  private final WriteClock stamps;
+  private final WaitingCalls waiting;
+
+  /** Resumes the calls that were waiting for a leader. */
+  private final Interceptor router;
+
+  /** Every group seen so far. Accessed only by the running fetch. */
+  private final Map<Long, ReplicaGroup> groups = new HashMap<>();
+
+  private volatile @Nullable RoutingTable table;
+  private volatile boolean standalone;
+  private volatile long recheckNanos;
+  private volatile long adoptedNanos;
+
+  // Guarded by this.
+  private boolean fetching;
+  private int fruitlessFetches;
+  private long nextFetchNanos;
+
+  ShardMaps(Nodes nodes, String transportName, Platform platform, Interceptor router) {
+    this.nodes = nodes;
+    this.transportName = transportName;
+    this.platform = platform;
+    this.backoff = new Backoff(MIN_BACKOFF, MAX_BACKOFF, platform.random());
+    this.router = router;
+    this.stamps = new WriteClock(platform.clock());
+    this.waiting = new WaitingCalls(platform, "the shard map");
+    this.nextFetchNanos = platform.clock().nanos();
+  }
+
+  /** Returns whether the node is standalone, and so has no shard map. Rechecks periodically. */
+  public boolean isStandalone() {
+    if (standalone && recheckNanos - platform.clock().nanos() <= 0) {
+      recheckLater();
+      refresh(null);
+    }
+    return standalone;
+  }
+
+  private void recheckLater() {
+    recheckNanos = platform.clock().nanos() + RECHECK.toNanos();
+  }
+
+  /** Returns the latest map, or null if there is none yet. */
+  @Nullable RoutingTable table() {
+    return table;
+  }
+
+  public WriteClock stamps() {
+    return stamps;
+  }
+
+  /** Returns whether the map contains the keyspace or is too recent to be worth fetching again. */
+  public boolean isCurrentFor(String keyspace) {
+    return table != null && (!lacks(keyspace) || isYoungerThan(FRESH));
+  }
+
+  /** Returns whether a map is known and does not contain the keyspace. */
+  public boolean lacks(String keyspace) {
+    RoutingTable known = table;
+    return known != null && !known.has(keyspace);
+  }
+
+  /**
+   * Returns whether a keyspace is eventual. If it is, also refreshes an old map to correct the
+   * write clock.
+   */
+  public boolean isEventual(String keyspace) {
+    RoutingTable known = table;
+    if (known == null || !known.isEventual(keyspace)) {
+      return false;
+    }
+    if (!isYoungerThan(RECHECK)) {
+      refresh(null);
+    }
+    return true;
+  }
+
+  private boolean isYoungerThan(Duration age) {
+    return platform.clock().nanos() - adoptedNanos < age.toNanos();
+  }
+
+  /**
+   * Completes {@code reply} with {@code Done} after the next fetch of the map. The request itself
+   * is not sent.
+   */
+  public Pending await(RequestContext context, Request request, Reply reply) {
+    Pending pending = waiting.add(context, request, reply);
+    refresh(null);
+    return pending;
+  }
+
+  private void releaseWaiting() {
+    for (int left = waiting.size(); left > 0; left--) {
+      WaitingCalls.WaitingCall first = waiting.poll();
+      if (first != null) {
+        first.start(
+            (context, request, reply) -> {
+              reply.answered(Response.Done.INSTANCE);
+              return Pending.ENDED;
+            });
+      }
+    }
+  }
+
+  /**
+   * Ensures that the map is fetched soon. Calls that are already waiting for a leader resume once
+   * one is known.
+   *
+   * @param source the node that reported a newer map, or null for any healthy node
+   */
+  void refresh(@Nullable Node source) {
+    long delay;
+    synchronized (this) {
+      delay = nextFetchNanos - platform.clock().nanos();
+      if (fetching || (delay > 0 && table == null && waiting.size() == 0)) {
+        return;
+      }
+      fetching = true;
+    }
+    if (delay > 0) {
+      fetchAfter(delay);
+    } else {
+      fetch(source == null ? nodes.choose(null) : source);
+    }
+  }
+
+  private void fetchAfter(long nanos) {
+    platform.scheduler().schedule(() -> fetch(nodes.choose(null)), Duration.ofNanos(nanos));
+  }
+
+  private void fetch(Node node) {
+    List<Node> all = nodes.ranked(List.of(node));
+    long timeoutNanos = TIMEOUT.plus(Race.DELAY.multipliedBy(all.size() - 1)).toNanos();
+    Race.start(
+        all,
+        platform.scheduler(),
+        // Sending any stamp makes the node include the current time of the eventual pools.
+        RequestContext.until(platform.clock().nanos() + timeoutNanos).withStamp(WriteClock.EXPIRED),
+        new Request.GetShardMap(0),
+        new Reply() {
+          @Override
+          public void answered(Response response) {
+            if (response instanceof Response.Mapped mapped) {
+              adopt(mapped.map());
+              standalone = false;
+            } else {
+              markStandalone();
+            }
+            waiting.clearFailures();
+            releaseWaiting();
+            finishFetch();
+          }
+
+          @Override
+          public void failed(KvException failure) {
+            if (failure.code() == ErrorCode.UNSUPPORTED) {
+              markStandalone();
+            }
+            groups.values().forEach(group -> group.waiting.recordFailure(failure));
+            if (failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
+              waiting.recordFailure(failure);
+            } else if (failure.code().isRetryable()) {
+              waiting.failAll(failure);
+            } else {
+              // If the failure also applies to the waiting calls, they will get it from the node.
+              releaseWaiting();
+            }
+            finishFetch();
+          }
+        });
+  }
+
+  private void markStandalone() {
+    recheckLater();
+    standalone = table == null;
+  }
+
+  private void adopt(ShardMap map) {
+    RoutingTable current = table;
+    if (current != null && current.isNewerThan(map)) {
+      return;
+    }
+    map.pools().values().stream()
+        .filter(pool -> pool.time() != 0)
+        .forEach(pool -> stamps.set(pool.time()));
+    adoptedNanos = platform.clock().nanos();
+    Map<String, Node> reachable = new HashMap<>();
+    map.nodes()
+        .forEach(
+            (name, node) -> {
+              Endpoint endpoint = node.endpoints().get(transportName);
+              if (endpoint != null) {
+                reachable.put(name, nodes.at(endpoint));
+              }
+            });
+    nodes.update(reachable.values());
+    table =
+        new RoutingTable(
+            map,
+            reachable,
+            number -> groups.computeIfAbsent(number, it -> new ReplicaGroup(it, platform)));
+  }
+
+  /** Resumes the calls that can proceed, and schedules another fetch if some are still waiting. */
+  private void finishFetch() {
+    groups.values().forEach(this::release);
+    long pause;
+    synchronized (this) {
+      boolean hasWaiters =
+          waiting.size() > 0
+              || groups.values().stream().anyMatch(group -> group.waiting.size() > 0);
+      fruitlessFetches = hasWaiters || table == null ? fruitlessFetches + 1 : 0;
+      pause = backoff.pauseNanos(Math.max(1, fruitlessFetches));
+      nextFetchNanos = platform.clock().nanos() + pause;
+      fetching = hasWaiters;
+      if (!hasWaiters) {
+        return;
+      }
+    }
+    fetchAfter(pause);
+  }
+
+  private void release(ReplicaGroup group) {
+    if (group.waiting.size() == 0 || (group.leader() == null && !group.isLeaderOverdue())) {
+      return;
+    }
+    // Bounded by the current size, because a resumed call may join the queue again.
+    for (int left = group.waiting.size(); left > 0; left--) {
+      WaitingCalls.WaitingCall first = group.waiting.poll();
+      if (first != null) {
+        first.start(router);
+      }
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package dev.quoin.kv.client.session;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.call.ForwardingReply;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.client.call.StagedCall;
+import dev.quoin.kv.client.call.WaitingCalls;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.SerialTask;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * One client session, which assigns sequence numbers to writes. Writes wait while the session is
+ * opening or its window is full. When the session expires, the waiting writes move to a new
+ * session, as do writes that the node rejected without applying them.
+ */
+final class Session implements Interceptor {
+  private enum State {
+    NEW,
+    OPENING,
+    OPEN,
+    CLOSED
+  }
+
+  private final long number;
+  private final Sessions sessions;
+  private final Interceptor next;
+  private final Platform platform;
+  private final SessionWindow window = new SessionWindow();
+  private final WaitingCalls waiting;
+  private final SerialTask admit = new SerialTask(this::admitWaiting);
+  private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
+  private volatile long lastUsedNanos;
+
+  Session(long number, Sessions sessions, Interceptor next, Platform platform) {
+    this.number = number;
+    this.sessions = sessions;
+    this.next = next;
+    this.platform = platform;
+    this.waiting = new WaitingCalls(platform, "the session to open or to have a free slot");
+    this.lastUsedNanos = platform.clock().nanos();
+  }
+
+  /** Returns whether the session has been idle for so long that the node may have expired it. */
+  boolean isStale(long maxIdleNanos) {
+    return window.open() == 0
+        && waiting.size() == 0
+        && platform.clock().nanos() - lastUsedNanos >= maxIdleNanos;
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    if (state.get() == State.OPEN && waiting.size() == 0) {
+      long sequence = window.take();
+      if (sequence != 0) {
+        return send(sequence, context, request, reply);
+      }
+    }
+    Pending pending = waiting.add(context, request, reply);
+    if (state.compareAndSet(State.NEW, State.OPENING)) {
+      open(context);
+    }
+    admit.run();
+    return pending;
+  }
+
+  /** Opens the session, using the deadline of the first write. */
+  private void open(RequestContext first) {
+    RequestContext context = RequestContext.until(first.deadlineNanos());
+    next.call(
+        context,
+        new Request.OpenSession(number),
+        new Reply() {
+          @Override
+          public void attemptFailed(KvException failure) {
+            waiting.recordFailure(failure);
+          }
+
+          @Override
+          public void answered(Response response) {
+            waiting.clearFailures();
+            state.set(State.OPEN);
+            admit.run();
+          }
+
+          @Override
+          public void failed(KvException failure) {
+            openFailed(context, failure);
+          }
+        });
+  }
+
+  /**
+   * Handles a failure to open the session. If the failure is retryable, writes with a later
+   * deadline move to a new session. The others fail.
+   */
+  private void openFailed(RequestContext opening, KvException failure) {
+    sessions.forget(this, false);
+    KvException unsent =
+        KvException.notApplied(
+            failure.code(),
+            "the write was not sent because no session could be opened: " + failure.getMessage(),
+            failure);
+    WaitingCalls.WaitingCall call = waiting.poll();
+    while (call != null) {
+      if (failure.code().isRetryable() && call.outlives(opening)) {
+        call.start(sessions);
+      } else {
+        call.fail(unsent);
+      }
+      call = waiting.poll();
+    }
+    state.set(State.CLOSED);
+    admit.run();
+  }
+
+  private void admitWaiting() {
+    while (waiting.size() > 0) {
+      State now = state.get();
+      if (now == State.CLOSED) {
+        restart(sessions);
+        continue;
+      }
+      long sequence = now == State.OPEN ? window.take() : 0;
+      if (sequence == 0) {
+        return;
+      }
+      if (!restart((context, request, reply) -> send(sequence, context, request, reply))) {
+        window.end(sequence);
+      }
+    }
+  }
+
+  private boolean restart(Interceptor chain) {
+    WaitingCalls.WaitingCall first = waiting.poll();
+    if (first != null) {
+      first.start(chain);
+    }
+    return first != null;
+  }
+
+  private Pending send(long sequence, RequestContext context, Request request, Reply reply) {
+    lastUsedNanos = platform.clock().nanos();
+    SentWrite sent = new SentWrite(sequence, context, request, reply);
+    sent.attach(
+        sent.nextStage(),
+        next.call(context.withSession(number, sequence, window.acknowledged()), request, sent));
+    return sent;
+  }
+
+  /** An in-flight write. It moves to a new session if this one expired before the write arrived. */
+  private final class SentWrite extends StagedCall implements Reply {
+    private final long sequence;
+    private final RequestContext context;
+    private final Request request;
+    private final Reply reply;
+
+    SentWrite(long sequence, RequestContext context, Request request, Reply reply) {
+      this.sequence = sequence;
+      this.context = context;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    @Override
+    public void attemptFailed(KvException failure) {
+      reply.attemptFailed(failure);
+    }
+
+    @Override
+    public void answered(Response response) {
+      end(sequence);
+      reply.answered(response);
+    }
+
+    @Override
+    public void failed(KvException failure) {
+      boolean expired = failure.code() == ErrorCode.SESSION_EXPIRED;
+      if (expired) {
+        state.set(State.CLOSED);
+        sessions.forget(Session.this, true);
+      }
+      end(sequence);
+      if (expired && failure.outcome() == Outcome.NOT_APPLIED && !(reply instanceof Renewed)) {
+        attach(nextStage(), sessions.call(context, request, new Renewed(reply)));
+      } else {
+        reply.failed(failure);
+      }
+    }
+  }
+
+  /**
+   * Marks a write that has already moved to a new session, so that it does not move again if the
+   * node keeps expiring sessions.
+   */
+  private static final class Renewed extends ForwardingReply {
+    Renewed(Reply delegate) {
+      super(delegate);
+    }
+  }
+
+  private void end(long sequence) {
+    window.end(sequence);
+    admit.run();
+  }
+}

@@ -1,0 +1,83 @@
+package dev.quoin.kv.client.session;
+
+import dev.quoin.kv.client.ClientListener;
+import dev.quoin.kv.client.call.Interceptor;
+import dev.quoin.kv.client.call.Pending;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.runtime.Platform;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Assigns each data write a session and a sequence number, so that the node applies it only once
+ * even if it is resent. A session is opened by its first write. It is replaced when it expires, or
+ * when it has been idle for so long that it may have expired.
+ *
+ * <p>In a cluster there is one session per leader node. This keeps the sequence numbers in a batch
+ * consecutive, and keeps a shard without a leader from blocking the writes to other leaders.
+ */
+public final class Sessions implements Interceptor {
+  /** The idle time after which a session is replaced. Nodes keep sessions for longer. */
+  static final Duration MAX_IDLE = Duration.ofMinutes(10);
+
+  private final Interceptor next;
+  private final Platform platform;
+  private final ClientListener listener;
+  private final Function<Request, Object> sessionKeys;
+  private final Map<Object, Session> current = new HashMap<>();
+
+  /**
+   * Creates the interceptor without opening a session.
+   *
+   * @param sessionKeys maps a write to a key; writes with equal keys share a session
+   */
+  public Sessions(
+      Interceptor next,
+      Function<Request, Object> sessionKeys,
+      Platform platform,
+      ClientListener listener) {
+    this.next = next;
+    this.sessionKeys = sessionKeys;
+    this.platform = platform;
+    this.listener = listener;
+  }
+
+  @Override
+  public Pending call(RequestContext context, Request request, Reply reply) {
+    return request.isWrite() && request.keyspace() != null
+        ? usable(sessionKeys.apply(request)).call(context, request, reply)
+        : next.call(context, request, reply);
+  }
+
+  private synchronized Session usable(Object key) {
+    Session session = current.get(key);
+    if (session == null || session.isStale(MAX_IDLE.toNanos())) {
+      session = new Session(number(), this, next, platform);
+      current.put(key, session);
+    }
+    return session;
+  }
+
+  private long number() {
+    long number = platform.random().nextLong();
+    while (number == RequestContext.NO_SESSION) {
+      number = platform.random().nextLong();
+    }
+    return number;
+  }
+
+  /** Stops using a session for new writes. */
+  void forget(Session session, boolean expired) {
+    boolean removed;
+    synchronized (this) {
+      removed = current.values().remove(session);
+    }
+    if (removed && expired) {
+      listener.sessionExpired();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.quoin.kv.client.keyspace;
+
+import static dev.quoin.kv.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.client.ClientFixture;
+import dev.quoin.kv.client.call.CallFuture;
+import dev.quoin.kv.client.call.Calls;
+import dev.quoin.kv.client.call.Reply;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.message.Response.Changes.Part;
+import dev.quoin.kv.spi.routing.ReadToken;
+import dev.quoin.kv.spi.watch.WatchToken;
+import dev.quoin.kv.tck.reference.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class SharedWatchesTest {
+  private static final long GROUP = 1;
+
+  private record Sent(Request.Watch request, Reply reply) {
+    long from() {
+      return WatchToken.decode(request.token()).positions().index(GROUP);
+    }
+
+    void answer(long end, long... positions) {
+      List<Response.Changed> changes =
+          Arrays.stream(positions)
+              .mapToObj(
+                  at -> new Response.Changed(at, utf8("k"), null, new Version(at, 0), 0, null))
+              .toList();
+      reply.answered(new Response.Changes(1, List.of(new Part(GROUP, end, changes))));
+    }
+  }
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final List<Sent> sent = new ArrayList<>();
+  private int cancelled;
+  private final SharedWatches shared =
+      new SharedWatches(
+          (context, request, reply) -> {
+            sent.add(new Sent((Request.Watch) request, reply));
+            return () -> cancelled++;
+          },
+          time.platform());
+
+  private CompletableFuture<List<Long>> ask(long position) {
+    return ask(position, KeyRange.all(), 5_000);
+  }
+
+  private CompletableFuture<List<Long>> ask(long position, KeyRange range, int waitMillis) {
+    Bytes token = new WatchToken(1, new ReadToken(Map.of(GROUP, position))).encode();
+    RequestContext context = RequestContext.until(time.nanos() + (waitMillis + 1_000L) * 1_000_000);
+    return new CallFuture<>(
+            answer ->
+                ((Response.Changes) answer)
+                    .parts().get(0).changes().stream().map(Response.Changed::position).toList(),
+            Calls.DIRECT)
+        .start(
+            reply ->
+                shared.call(
+                    context, new Request.Watch("k", range, token, false, waitMillis), reply));
+  }
+
+  @Test
+  void oneAnswerGivesEachWatchWhatItHasNotSeen() {
+    var first = ask(10);
+    var same = ask(10);
+    var ahead = ask(11);
+    sent.remove(0).answer(20, 11, 12);
+    assertThat(first).isCompletedWithValue(List.of(11L, 12L));
+    assertThat(same).isCompletedWithValue(List.of(11L, 12L));
+    assertThat(ahead).isCompletedWithValue(List.of(12L));
+
+    var next = List.of(ask(20), ask(20, KeyRange.all(), 100));
+    assertThat(sent).as("they are gathered").isEmpty();
+    time.advance(Duration.ofMillis(1));
+    assertThat(sent.get(0).request().waitMillis()).isEqualTo(100);
+    sent.remove(0).answer(30, 21);
+    assertThat(next).allSatisfy(each -> assertThat(each).isCompletedWithValue(List.of(21L)));
+    time.advance(Duration.ofSeconds(1));
+    assertThat(sent).as("nobody has asked again").isEmpty();
+  }
+
+  @Test
+  void anEarlierTokenAnotherRangeOrAShorterWaitAsksForItself() {
+    var all =
+        List.of(
+            ask(10),
+            ask(9),
+            ask(10, KeyRange.prefix(utf8("a")), 5_000),
+            ask(10, KeyRange.all(), 100));
+    assertThat(sent).hasSameSizeAs(all);
+  }
+
+  @Test
+  void aWatchThatCatchesUpDoesNotHoldBackTheOthers() {
+    var slow = ask(10);
+    var fast = ask(500);
+    sent.remove(0).answer(12, 11, 12);
+    assertThat(slow).isCompletedWithValue(List.of(11L, 12L));
+    assertThat(fast).isNotDone();
+    assertThat(sent).extracting(Sent::from).containsExactly(500L);
+  }
+
+  @Test
+  void lostHistoryEndsOnlyTheWatchesThatNeedIt() {
+    var slow = ask(10);
+    var fast = ask(500);
+    sent.remove(0).reply().failed(KvException.notApplied(ErrorCode.HISTORY_GONE, "gone"));
+    sent.remove(0).answer(510, 501);
+    ClientFixture.assertFailed(slow, ErrorCode.HISTORY_GONE, Outcome.NOT_APPLIED);
+    assertThat(fast).isCompletedWithValue(List.of(501L));
+  }
+
+  @Test
+  void theRequestIsCancelledWithItsLastWatch() {
+    var first = ask(10);
+    var second = ask(10);
+    first.cancel(true);
+    assertThat(cancelled).isZero();
+    assertThat(second).isNotDone();
+    second.cancel(true);
+    assertThat(cancelled).isOne();
+    assertThat(ask(10)).isNotDone();
+    assertThat(sent).hasSize(2);
+  }
+}

@@ -1,0 +1,120 @@
+package dev.quoin.kv.client.session;
+
+import static dev.quoin.kv.client.ClientFixture.assertAnswered;
+import static dev.quoin.kv.client.ClientFixture.assertFailed;
+import static dev.quoin.kv.client.ClusterFixture.VALUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.Consistency;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.Outcome;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.Scan;
+import dev.quoin.kv.Version;
+import dev.quoin.kv.client.ClientFixture;
+import dev.quoin.kv.client.ClusterFixture;
+import dev.quoin.kv.client.ScriptedCall;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ReadToken;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A client's sequential reads see what it wrote and read before, whichever replica answers. */
+class ReadTokensTest {
+  private static final ReadOptions SEQUENTIAL = ReadOptions.of(Consistency.SEQUENTIAL);
+
+  private final ClusterFixture world = new ClusterFixture().started();
+  private ScriptedCall last;
+
+  /** Has whichever node is asked next answer this. */
+  private void nodesAnswer(Response response) {
+    for (String name : world.members) {
+      world.node(name).behaviour =
+          call -> {
+            last = call;
+            call.answer(response);
+          };
+    }
+  }
+
+  private static Response seen(Response response, long group, long index) {
+    return new Response.Seen(response, new ReadToken(Map.of(group, index)).encode());
+  }
+
+  private Map<Long, Long> sent() {
+    return ReadToken.decode(Objects.requireNonNull(last.context.readToken())).seen();
+  }
+
+  private void read(long group) {
+    nodesAnswer(Response.Found.NOTHING);
+    CompletableFuture<?> read = world.keyspace().get(world.key(group), SEQUENTIAL);
+    world.pass(5);
+    assertAnswered(read);
+  }
+
+  @Test
+  void theVersionOfAWriteSaysHowFarItSaw() {
+    nodesAnswer(new Response.Written(new Version(500, 3)));
+    CompletableFuture<?> write = world.keyspace().put(world.key(2), VALUE);
+    world.pass(5);
+    assertAnswered(write);
+    assertThat(last.context.readToken()).as("it need not ask").isNull();
+    read(2);
+    assertThat(sent()).containsExactly(Map.entry(2L, 500L));
+  }
+
+  @Test
+  void otherAnswersAreAskedHowFarTheySaw() {
+    nodesAnswer(seen(new Response.Counted(1), 3, 600));
+    CompletableFuture<Boolean> removal = world.keyspace().delete(world.key(3));
+    world.pass(5);
+    assertThat(removal.join()).isTrue();
+    assertThat(sent()).isEmpty();
+    read(3);
+    assertThat(sent()).containsExactly(Map.entry(3L, 600L));
+    nodesAnswer(seen(Response.Found.NOTHING, 3, 550));
+    ClientFixture.ignored(world.keyspace().get(world.key(3)));
+    world.pass(5);
+    read(3);
+    assertThat(sent()).as("it never goes back").containsExactly(Map.entry(3L, 600L));
+  }
+
+  @Test
+  void aReadOfSeveralGroupsSaysWhatWasSeenOfAll() {
+    nodesAnswer(seen(new Response.Counted(1), 3, 600));
+    ClientFixture.ignored(world.keyspace().delete(world.key(3)));
+    world.pass(5);
+    nodesAnswer(new Response.Written(new Version(500, 3)));
+    ClientFixture.ignored(world.keyspace().put(world.key(2), VALUE));
+    world.pass(5);
+    nodesAnswer(new Response.Page(java.util.List.of(), false));
+    CompletableFuture<?> page = world.keyspace().scan(Scan.all().with(SEQUENTIAL));
+    world.pass(5);
+    assertAnswered(page);
+    assertThat(sent()).containsEntry(2L, 500L).containsEntry(3L, 600L);
+  }
+
+  @Test
+  void aTokenThatIsNoneIsADefectOfTheNode() {
+    nodesAnswer(new Response.Seen(new Response.Counted(1), Bytes.utf8("?")));
+    CompletableFuture<?> removal = world.keyspace().delete(world.key(3));
+    world.pass(5);
+    assertFailed(removal, ErrorCode.INTERNAL, Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void requestsThatTravelTogetherShareAToken() {
+    Bytes one = new ReadToken(Map.of(1L, 5L)).encode();
+    Bytes other = new ReadToken(Map.of(1L, 3L, 2L, 9L)).encode();
+    assertThat(ReadTokens.join(null, null)).isNull();
+    assertThat(ReadTokens.join(null, one)).isEqualTo(one);
+    assertThat(ReadTokens.join(one, null)).isEqualTo(one);
+    assertThat(ReadTokens.join(ReadTokens.NOTHING, one)).isEqualTo(one);
+    assertThat(ReadTokens.join(one, ReadTokens.NOTHING)).isEqualTo(one);
+    assertThat(ReadToken.decode(Objects.requireNonNull(ReadTokens.join(one, other))).seen())
+        .isEqualTo(Map.of(1L, 5L, 2L, 9L));
+  }
+}

@@ -1,0 +1,119 @@
+package dev.quoin.kv.transport.grpc.channel;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.GrpcOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Opens gRPC channels with retries, idle mode and DNS service configuration disabled. Their
+ * callbacks run directly on the event loop.
+ */
+public final class Channels implements AutoCloseable {
+  /** Large enough for error details, which are sent in trailers. */
+  private static final int MAX_HEADER_BYTES = 64 << 10;
+
+  private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 10;
+  private static final long NEVER_IDLE_DAYS = 365;
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 5;
+  private static final System.Logger LOG = System.getLogger(Channels.class.getName());
+
+  private final GrpcOptions options;
+  private final EventLoops loops;
+  private final boolean useProxy;
+  private final Platform platform;
+  private final Set<ManagedChannel> open = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates a channel factory.
+   *
+   * @param useProxy whether channels use the JVM's HTTPS proxy, if one is configured
+   */
+  public Channels(GrpcOptions options, EventLoops loops, boolean useProxy) {
+    this.options = options;
+    this.loops = loops;
+    this.useProxy = useProxy;
+    this.platform = options.platform();
+  }
+
+  /** Opens a channel. Throws {@code INVALID_ARGUMENT} if the host name is malformed. */
+  public ManagedChannel open(Endpoint endpoint, Duration connectTimeout) {
+    open.removeIf(ManagedChannel::isTerminated);
+    ManagedChannel channel = build(endpoint, connectTimeout);
+    open.add(channel);
+    return channel;
+  }
+
+  private ManagedChannel build(Endpoint endpoint, Duration connectTimeout) {
+    try {
+      NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(endpoint));
+      if (!useProxy) {
+        builder.proxyDetector(node -> null);
+      }
+      if (options.tls() == null) {
+        builder.usePlaintext();
+      } else {
+        builder.sslContext(new ReloadingSslContext(options.tls(), true));
+      }
+      return builder
+          .intercept(RootContext.INTERCEPTOR)
+          .eventLoopGroup(loops.group())
+          .channelType(loops.clientChannel())
+          .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(connectTimeout))
+          .directExecutor()
+          .offloadExecutor(platform.scheduler()::execute)
+          .disableRetry()
+          .disableServiceConfigLookUp()
+          .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
+          .keepAliveTime(options.keepAlive().toNanos(), TimeUnit.NANOSECONDS)
+          .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .maxInboundMessageSize(options.maxFrameBytes())
+          .maxInboundMetadataSize(MAX_HEADER_BYTES)
+          .build();
+    } catch (IllegalArgumentException | URISyntaxException e) {
+      throw KvException.notApplied(
+          ErrorCode.INVALID_ARGUMENT, "endpoint: " + endpoint + " (expected: host:port)", e);
+    }
+  }
+
+  /** Builds the target URI, escaping the brackets and the zone separator of an IPv6 address. */
+  private static String target(Endpoint endpoint) throws URISyntaxException {
+    return new URI("dns", "", "/" + endpoint, null).toString();
+  }
+
+  /**
+   * Shuts down all channels. Unless called on an event loop, waits for them to terminate, because
+   * they need the event loops until then.
+   */
+  @Override
+  public void close() {
+    open.forEach(ManagedChannel::shutdownNow);
+    if (loops.isCurrentThread()) {
+      return;
+    }
+    try {
+      for (ManagedChannel channel : open) {
+        if (!channel.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+          LOG.log(
+              System.Logger.Level.WARNING, "gRPC channel did not terminate in time: {0}", channel);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static int millis(Duration timeout) {
+    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+  }
+}

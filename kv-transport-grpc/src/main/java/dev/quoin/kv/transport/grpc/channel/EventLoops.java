@@ -1,0 +1,79 @@
+package dev.quoin.kv.transport.grpc.channel;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The I/O threads of a listener or client, and the matching channel types: native epoll if
+ * available, otherwise NIO.
+ */
+public final class EventLoops implements AutoCloseable {
+  private static final boolean NATIVE = Epoll.isAvailable();
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 5;
+
+  private final EventLoopGroup group;
+
+  public EventLoops(String name, int threads) {
+    IoHandlerFactory io = NATIVE ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    this.group = new MultiThreadIoEventLoopGroup(threads, isolatedThreads(name), io);
+  }
+
+  /**
+   * Returns a factory for threads that inherit neither thread-locals nor the context class loader.
+   * A loop's thread is started by an arbitrary first caller and then serves all callers.
+   */
+  private static ThreadFactory isolatedThreads(String name) {
+    AtomicInteger number = new AtomicInteger();
+    return loop -> {
+      Runnable body = () -> FastThreadLocalThread.runWithFastThreadLocal(loop);
+      Thread thread = new Thread(null, body, name + "-" + number.incrementAndGet(), 0, false);
+      thread.setDaemon(true);
+      thread.setContextClassLoader(EventLoops.class.getClassLoader());
+      return thread;
+    };
+  }
+
+  public EventLoopGroup group() {
+    return group;
+  }
+
+  public ServerChannel newServerChannel() {
+    return NATIVE ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+  }
+
+  Class<? extends Channel> clientChannel() {
+    return NATIVE ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  public boolean isCurrentThread() {
+    for (var loop : group) {
+      if (loop.inEventLoop()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Stops the threads and waits for them, unless called on one of them. */
+  @Override
+  public void close() {
+    var ended = group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    if (!isCurrentThread()) {
+      ended.awaitUninterruptibly(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package dev.quoin.kv.transport.grpc.client;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.spi.transport.Credentials;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.GrpcOptions;
+import dev.quoin.kv.transport.grpc.GrpcTransport;
+import dev.quoin.kv.transport.grpc.channel.Channels;
+import dev.quoin.kv.transport.grpc.channel.EventLoops;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** The gRPC client transport. Owns the event loops and the channels that run on them. */
+public final class GrpcClientTransport implements ClientTransport {
+  private final GrpcOptions options;
+  private final EventLoops loops;
+  private final Channels channels;
+  private final Set<HelloStream> helloStreams = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  public GrpcClientTransport(GrpcOptions options) {
+    this.options = options;
+    this.loops = new EventLoops("quoin-grpc-client", options.threads());
+    this.channels = new Channels(options, loops, true);
+  }
+
+  @Override
+  public String name() {
+    return GrpcTransport.NAME;
+  }
+
+  @Override
+  public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
+    return connect(endpoint, timeout, Credentials.NONE);
+  }
+
+  @Override
+  public CompletableFuture<Connection> connect(
+      Endpoint endpoint, Duration timeout, Credentials credentials) {
+    if (closed) {
+      return CompletableFuture.failedFuture(closedFailure());
+    }
+    ManagedChannel channel;
+    try {
+      channel = channels.open(endpoint, timeout);
+    } catch (KvException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    Deadlines deadlines = new Deadlines(options.platform().clock(), loops.group().next());
+    HelloStream hello =
+        new HelloStream(endpoint, channel, deadlines, credentials, helloStreams::remove);
+    helloStreams.add(hello);
+    try {
+      var unused =
+          loops
+              .group()
+              .schedule(
+                  () -> hello.fail(connectTimedOut(endpoint, timeout)),
+                  timeout.toNanos(),
+                  TimeUnit.NANOSECONDS);
+      hello.start(options.clusterId());
+    } catch (RejectedExecutionException e) {
+      // The transport was closed concurrently.
+      hello.fail(closedFailure());
+    }
+    if (closed) {
+      hello.end(closedFailure());
+    }
+    return hello.connected();
+  }
+
+  private static KvException connectTimedOut(Endpoint endpoint, Duration timeout) {
+    return KvException.notApplied(
+        ErrorCode.DEADLINE_EXCEEDED,
+        "no gRPC response from " + endpoint + " within " + timeout.toMillis() + " ms");
+  }
+
+  private static KvException closedFailure() {
+    return KvException.notApplied(ErrorCode.CLOSED, "the transport was closed");
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    helloStreams.forEach(hello -> hello.end(closedFailure()));
+    channels.close();
+    loops.close();
+  }
+}

@@ -1,0 +1,250 @@
+package dev.quoin.kv.transport.grpc.mapping;
+
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.spi.message.ReplicaStatus;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.PoolMode;
+import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
+import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest.Change;
+import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceRequest;
+import dev.quoin.kv.transport.grpc.v1.CreatePoolRequest;
+import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
+import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse;
+import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse.Replica;
+import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse.Role;
+import dev.quoin.kv.transport.grpc.v1.ShardMap;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Converts cluster requests and responses to and from protobuf. Throws {@link
+ * IllegalArgumentException} for an invalid message.
+ */
+final class ClusterMessages {
+  private ClusterMessages() {}
+
+  static GetShardMapResponse shardMap(Response response) {
+    if (response instanceof Response.Done) {
+      return GetShardMapResponse.getDefaultInstance();
+    }
+    return GetShardMapResponse.newBuilder()
+        .setMap(map(Responses.expect(Response.Mapped.class, response).map()))
+        .build();
+  }
+
+  static Response shardMap(GetShardMapResponse response) {
+    return response.hasMap() ? new Response.Mapped(map(response.getMap())) : Response.Done.INSTANCE;
+  }
+
+  private static ShardMap map(dev.quoin.kv.spi.routing.ShardMap map) {
+    ShardMap.Builder sent =
+        ShardMap.newBuilder().setClusterId(map.clusterId()).setEpoch(map.epoch());
+    for (var node : map.nodes().values()) {
+      ShardMap.Node.Builder builder = sent.addNodesBuilder().setName(node.name());
+      node.endpoints()
+          .forEach(
+              (wire, at) ->
+                  builder
+                      .addEndpointsBuilder()
+                      .setWire(wire)
+                      .setHost(at.host())
+                      .setPort(at.port()));
+    }
+    for (var pool : map.pools().values()) {
+      ShardMap.Pool.Builder builder =
+          sent.addPoolsBuilder().setName(pool.name()).setTime(pool.time());
+      for (var shard : pool.shards()) {
+        ShardMap.Shard.Builder one =
+            builder.addShardsBuilder().setGroup(shard.group()).addAllReplicas(shard.replicas());
+        if (shard.leader() != null) {
+          one.setLeader(shard.leader());
+        }
+      }
+    }
+    for (var keyspace : map.keyspaces().values()) {
+      sent.addKeyspacesBuilder()
+          .setName(keyspace.name())
+          .setNumber(keyspace.number())
+          .setPool(keyspace.pool())
+          .setRoute(keyspace.rule().toString())
+          .setKeyLimitBytes(keyspace.keyLimitBytes())
+          .setValueLimitBytes(keyspace.valueLimitBytes());
+    }
+    return sent.build();
+  }
+
+  private static dev.quoin.kv.spi.routing.ShardMap map(ShardMap map) {
+    return new dev.quoin.kv.spi.routing.ShardMap(
+        map.getClusterId(),
+        Values.saturated(map.getEpoch()),
+        named(map.getNodesList(), ShardMap.Node::getName, ClusterMessages::node),
+        named(map.getPoolsList(), ShardMap.Pool::getName, ClusterMessages::pool),
+        named(map.getKeyspacesList(), ShardMap.Keyspace::getName, ClusterMessages::keyspace));
+  }
+
+  private static <M, T> Map<String, T> named(
+      Collection<M> messages, Function<M, String> name, Function<M, T> value) {
+    Map<String, T> all = new LinkedHashMap<>();
+    messages.forEach(message -> all.put(name.apply(message), value.apply(message)));
+    return all;
+  }
+
+  private static dev.quoin.kv.spi.routing.ShardMap.Node node(ShardMap.Node node) {
+    return new dev.quoin.kv.spi.routing.ShardMap.Node(
+        node.getName(),
+        named(
+            node.getEndpointsList(),
+            ShardMap.Endpoint::getWire,
+            at -> new Endpoint(at.getHost(), Values.saturated(at.getPort()))));
+  }
+
+  private static dev.quoin.kv.spi.routing.ShardMap.Pool pool(ShardMap.Pool pool) {
+    return new dev.quoin.kv.spi.routing.ShardMap.Pool(
+        pool.getName(),
+        pool.getShardsList().stream()
+            .map(
+                shard ->
+                    new dev.quoin.kv.spi.routing.ShardMap.Shard(
+                        Values.number("group", shard.getGroup()),
+                        shard.getReplicasList(),
+                        shard.hasLeader() ? shard.getLeader() : null))
+            .toList(),
+        pool.getTime());
+  }
+
+  private static dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute keyspace(
+      ShardMap.Keyspace keyspace) {
+    return new dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute(
+        keyspace.getName(),
+        Values.saturated(keyspace.getNumber()),
+        keyspace.getPool(),
+        rule(keyspace.getRoute()),
+        Values.saturated(keyspace.getKeyLimitBytes()),
+        Values.saturated(keyspace.getValueLimitBytes()));
+  }
+
+  static Request.CreatePool createPool(CreatePoolRequest request) {
+    PoolMode mode;
+    try {
+      mode = PoolMode.of(request.getMode());
+    } catch (KvException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    return new Request.CreatePool(
+        request.getName(), mode, request.getShards(), request.getEngine());
+  }
+
+  private static RouteRule rule(String text) {
+    try {
+      return RouteRule.parse(text);
+    } catch (KvException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  static ListReplicasResponse replicas(Response response) {
+    ListReplicasResponse.Builder sent = ListReplicasResponse.newBuilder();
+    for (ReplicaStatus replica : Responses.expect(Response.Replicas.class, response).replicas()) {
+      Replica.Builder one =
+          sent.addReplicasBuilder()
+              .setGroup(replica.group())
+              .setPool(replica.pool())
+              .setRole(role(replica.role()))
+              .setTerm(replica.term())
+              .setLastIndex(replica.lastIndex())
+              .setCommitIndex(replica.commitIndex())
+              .setAppliedIndex(replica.appliedIndex())
+              .setSnapshotIndex(replica.snapshotIndex())
+              .setDataBytes(replica.dataBytes())
+              .setCatchingUp(replica.catchingUp());
+      if (replica.leader() != null) {
+        one.setLeader(replica.leader());
+      }
+    }
+    return sent.build();
+  }
+
+  static Response replicas(ListReplicasResponse response) {
+    return new Response.Replicas(
+        response.getReplicasList().stream()
+            .map(
+                replica ->
+                    new ReplicaStatus(
+                        Values.number("group", replica.getGroup()),
+                        replica.getPool(),
+                        role(replica.getRole()),
+                        replica.hasLeader() ? replica.getLeader() : null,
+                        replica.getTerm(),
+                        Values.saturated(replica.getLastIndex()),
+                        Values.saturated(replica.getCommitIndex()),
+                        Values.saturated(replica.getAppliedIndex()),
+                        Values.saturated(replica.getSnapshotIndex()),
+                        Values.saturated(replica.getDataBytes()),
+                        replica.getCatchingUp()))
+            .toList());
+  }
+
+  private static Role role(ReplicaStatus.Role role) {
+    return switch (role) {
+      case LEADER -> Role.ROLE_LEADER;
+      case FOLLOWER -> Role.ROLE_FOLLOWER;
+      case CANDIDATE -> Role.ROLE_CANDIDATE;
+      case LEARNER -> Role.ROLE_LEARNER;
+    };
+  }
+
+  private static ReplicaStatus.Role role(Role role) {
+    return switch (role) {
+      case ROLE_LEADER -> ReplicaStatus.Role.LEADER;
+      case ROLE_FOLLOWER -> ReplicaStatus.Role.FOLLOWER;
+      case ROLE_CANDIDATE -> ReplicaStatus.Role.CANDIDATE;
+      case ROLE_LEARNER -> ReplicaStatus.Role.LEARNER;
+      case ROLE_UNSPECIFIED, UNRECOGNIZED ->
+          throw new IllegalArgumentException(
+              "unknown replica role; expected a value defined in kv.proto");
+    };
+  }
+
+  static CreateKeyspaceRequest.Builder createKeyspace(Request.CreateKeyspace request) {
+    return CreateKeyspaceRequest.newBuilder()
+        .setName(request.name())
+        .setPool(request.pool())
+        .setRoute(request.rule().toString());
+  }
+
+  static Request.CreateKeyspace createKeyspace(CreateKeyspaceRequest request) {
+    String route = request.getRoute();
+    return new Request.CreateKeyspace(
+        request.getName(), request.getPool(), route.isEmpty() ? RouteRule.whole() : rule(route));
+  }
+
+  static ChangeNodeRequest.Builder changeNode(Request.ChangeNode request) {
+    return ChangeNodeRequest.newBuilder()
+        .setNode(request.node())
+        .setForce(request.force())
+        .setChange(
+            switch (request.change()) {
+              case ADD -> Change.CHANGE_ADD;
+              case DRAIN -> Change.CHANGE_DRAIN;
+              case REMOVE -> Change.CHANGE_REMOVE;
+            });
+  }
+
+  static Request.ChangeNode changeNode(ChangeNodeRequest request) {
+    Request.NodeChange change =
+        switch (request.getChange()) {
+          case CHANGE_ADD -> Request.NodeChange.ADD;
+          case CHANGE_DRAIN -> Request.NodeChange.DRAIN;
+          case CHANGE_REMOVE -> Request.NodeChange.REMOVE;
+          case CHANGE_UNSPECIFIED, UNRECOGNIZED ->
+              throw new IllegalArgumentException(
+                  "the node change is missing or unknown; expected add, drain or remove");
+        };
+    return new Request.ChangeNode(request.getNode(), change, request.getForce());
+  }
+}

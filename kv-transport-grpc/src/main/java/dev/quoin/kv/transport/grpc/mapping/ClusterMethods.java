@@ -1,0 +1,130 @@
+package dev.quoin.kv.transport.grpc.mapping;
+
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
+import dev.quoin.kv.transport.grpc.v1.ChangeNodeResponse;
+import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceRequest;
+import dev.quoin.kv.transport.grpc.v1.CreateKeyspaceResponse;
+import dev.quoin.kv.transport.grpc.v1.CreatePoolRequest;
+import dev.quoin.kv.transport.grpc.v1.CreatePoolResponse;
+import dev.quoin.kv.transport.grpc.v1.DropKeyspaceRequest;
+import dev.quoin.kv.transport.grpc.v1.DropKeyspaceResponse;
+import dev.quoin.kv.transport.grpc.v1.FinishUpgradeRequest;
+import dev.quoin.kv.transport.grpc.v1.FinishUpgradeResponse;
+import dev.quoin.kv.transport.grpc.v1.GetShardMapRequest;
+import dev.quoin.kv.transport.grpc.v1.GetShardMapResponse;
+import dev.quoin.kv.transport.grpc.v1.ListReplicasRequest;
+import dev.quoin.kv.transport.grpc.v1.ListReplicasResponse;
+import java.util.List;
+
+/** The RPC methods that inspect and administer a cluster. */
+final class ClusterMethods {
+  /** In the order of kv.proto. */
+  static final List<RpcMethod<?, ?, ?>> ALL =
+      List.of(
+          RpcMethods.unary(
+              Request.GetShardMap.class,
+              GetShardMapRequest.getDefaultInstance(),
+              GetShardMapResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          GetShardMapRequest.newBuilder().setEpoch(request.epoch()),
+                          GetShardMapRequest.Builder::setContext)
+                      .build(),
+              message -> new Request.GetShardMap(Values.saturated(message.getEpoch())),
+              GetShardMapRequest::getContext,
+              ClusterMessages::shardMap,
+              ClusterMessages::shardMap),
+          RpcMethods.unary(
+              Request.ListReplicas.class,
+              ListReplicasRequest.getDefaultInstance(),
+              ListReplicasResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          ListReplicasRequest.newBuilder(),
+                          ListReplicasRequest.Builder::setContext)
+                      .build(),
+              message -> new Request.ListReplicas(),
+              ListReplicasRequest::getContext,
+              ClusterMessages::replicas,
+              ClusterMessages::replicas),
+          RpcMethods.unary(
+              Request.CreateKeyspace.class,
+              CreateKeyspaceRequest.getDefaultInstance(),
+              CreateKeyspaceResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          ClusterMessages.createKeyspace(request),
+                          CreateKeyspaceRequest.Builder::setContext)
+                      .build(),
+              ClusterMessages::createKeyspace,
+              CreateKeyspaceRequest::getContext,
+              response -> Responses.done(response, CreateKeyspaceResponse.getDefaultInstance()),
+              answer -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.CreatePool.class,
+              CreatePoolRequest.getDefaultInstance(),
+              CreatePoolResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          CreatePoolRequest.newBuilder()
+                              .setName(request.name())
+                              .setMode(request.mode().toString())
+                              .setShards(request.shards())
+                              .setEngine(request.engine()),
+                          CreatePoolRequest.Builder::setContext)
+                      .build(),
+              ClusterMessages::createPool,
+              CreatePoolRequest::getContext,
+              response -> Responses.done(response, CreatePoolResponse.getDefaultInstance()),
+              answer -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.DropKeyspace.class,
+              DropKeyspaceRequest.getDefaultInstance(),
+              DropKeyspaceResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          DropKeyspaceRequest.newBuilder().setName(request.name()),
+                          DropKeyspaceRequest.Builder::setContext)
+                      .build(),
+              message -> new Request.DropKeyspace(message.getName()),
+              DropKeyspaceRequest::getContext,
+              response -> Responses.done(response, DropKeyspaceResponse.getDefaultInstance()),
+              answer -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.ChangeNode.class,
+              ChangeNodeRequest.getDefaultInstance(),
+              ChangeNodeResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          ClusterMessages.changeNode(request),
+                          ChangeNodeRequest.Builder::setContext)
+                      .build(),
+              ClusterMessages::changeNode,
+              ChangeNodeRequest::getContext,
+              response -> Responses.done(response, ChangeNodeResponse.getDefaultInstance()),
+              answer -> Response.Done.INSTANCE),
+          RpcMethods.unary(
+              Request.FinishUpgrade.class,
+              FinishUpgradeRequest.getDefaultInstance(),
+              FinishUpgradeResponse.getDefaultInstance(),
+              (request, context) ->
+                  RpcMethods.with(
+                          context,
+                          FinishUpgradeRequest.newBuilder(),
+                          FinishUpgradeRequest.Builder::setContext)
+                      .build(),
+              message -> new Request.FinishUpgrade(),
+              FinishUpgradeRequest::getContext,
+              response -> Responses.done(response, FinishUpgradeResponse.getDefaultInstance()),
+              answer -> Response.Done.INSTANCE));
+
+  private ClusterMethods() {}
+}

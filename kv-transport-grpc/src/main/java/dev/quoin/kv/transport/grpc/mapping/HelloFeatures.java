@@ -1,0 +1,42 @@
+package dev.quoin.kv.transport.grpc.mapping;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.quoin.kv.spi.message.Feature;
+import dev.quoin.kv.transport.grpc.v1.HelloResponse;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps each {@link Feature} to the flag of the same name in {@link HelloResponse}, if it has one.
+ */
+public final class HelloFeatures {
+  private HelloFeatures() {}
+
+  /** Sets the flags of all features. */
+  public static HelloResponse.Builder announce(HelloResponse.Builder hello) {
+    for (Feature feature : Feature.values()) {
+      FieldDescriptor flag = flag(feature);
+      if (flag != null) {
+        hello.setField(flag, true);
+      }
+    }
+    return hello;
+  }
+
+  /** Returns the features whose flag the node did not set. */
+  public static List<Feature> missing(HelloResponse hello) {
+    return Stream.of(Feature.values())
+        .filter(
+            feature -> {
+              FieldDescriptor flag = flag(feature);
+              return flag != null && !(Boolean) hello.getField(flag);
+            })
+        .toList();
+  }
+
+  private static @Nullable FieldDescriptor flag(Feature feature) {
+    return HelloResponse.getDescriptor().findFieldByName(feature.name().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.quoin.kv.transport.grpc.peer;
+
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.PeerLink;
+import dev.quoin.kv.transport.grpc.channel.Channels;
+import dev.quoin.kv.transport.grpc.mapping.Values;
+import dev.quoin.kv.transport.grpc.v1.Greeting;
+import dev.quoin.kv.transport.grpc.v1.GroupMessage;
+import dev.quoin.kv.transport.grpc.v1.PeerMessage;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A one-way link to another node. Each connection attempt is a {@link LinkStream} on a new channel.
+ * An attempt starts when a message is sent after the backoff from the last failure has elapsed, so
+ * no timer is needed. Thread-safe and non-blocking.
+ */
+final class GrpcPeerLink implements PeerLink {
+  private static final System.Logger LOG = System.getLogger(GrpcPeerLink.class.getName());
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final long MIN_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final Endpoint endpoint;
+  private final Greeting greeting;
+  private final Channels channels;
+  private final Platform platform;
+  private final Consumer<GrpcPeerLink> onClose;
+  // Guarded by this.
+  private @Nullable LinkStream stream;
+  private long backoffNanos;
+  private long notBeforeNanos;
+  private boolean closed;
+
+  GrpcPeerLink(
+      Endpoint endpoint,
+      String clusterId,
+      String self,
+      Channels channels,
+      Platform platform,
+      Consumer<GrpcPeerLink> onClose) {
+    this.endpoint = endpoint;
+    this.greeting = Greeting.newBuilder().setClusterId(clusterId).setNode(self).build();
+    this.channels = channels;
+    this.platform = platform;
+    this.onClose = onClose;
+    this.notBeforeNanos = platform.clock().nanos();
+  }
+
+  @Override
+  public boolean send(long group, Bytes payload) {
+    PeerMessage message =
+        PeerMessage.newBuilder()
+            .setGroupMessage(
+                GroupMessage.newBuilder().setGroup(group).setPayload(Values.bytes(payload)))
+            .build();
+    synchronized (this) {
+      if (closed) {
+        return false;
+      }
+      LinkStream current = stream;
+      if (current == null) {
+        if (platform.clock().nanos() - notBeforeNanos < 0) {
+          return false;
+        }
+        current = new LinkStream(this, channels.open(endpoint, CONNECT_TIMEOUT));
+        stream = current;
+        current.start(greeting);
+      }
+      return current.send(message);
+    }
+  }
+
+  @Override
+  public synchronized boolean isConnected() {
+    return stream != null;
+  }
+
+  /** Called when the peer has accepted the link. Resets the backoff. */
+  synchronized void accepted() {
+    backoffNanos = 0;
+  }
+
+  /** Called when a stream has ended. Starts the backoff if it was the current stream. */
+  void ended(LinkStream which, String why) {
+    synchronized (this) {
+      if (stream != which) {
+        return;
+      }
+      stream = null;
+      backoffNanos = Math.min(MAX_BACKOFF_NANOS, Math.max(MIN_BACKOFF_NANOS, backoffNanos * 2));
+      // Wait between half and all of the backoff, so that nodes do not reconnect at the same time.
+      long half = backoffNanos / 2;
+      long jitter = Long.remainderUnsigned(platform.random().nextLong(), half + 1);
+      notBeforeNanos = platform.clock().nanos() + half + jitter;
+    }
+    LOG.log(System.Logger.Level.DEBUG, "the link to {0} ended: {1}", endpoint, why);
+  }
+
+  @Override
+  public void close() {
+    LinkStream last;
+    synchronized (this) {
+      closed = true;
+      last = stream;
+      stream = null;
+    }
+    onClose.accept(this);
+    if (last != null) {
+      last.close();
+    }
+  }
+}

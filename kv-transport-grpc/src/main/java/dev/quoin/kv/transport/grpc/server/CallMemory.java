@@ -1,0 +1,155 @@
+package dev.quoin.kv.transport.grpc.server;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.transport.grpc.mapping.Contexts;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that one call has reserved from its listener's {@link MemoryBudget}: a fixed overhead
+ * plus the call's largest message in either direction. It is held until gRPC closes the stream.
+ * Thread-safe.
+ *
+ * <p>As a stream tracer, this class sees each chunk of a request as it arrives, so incomplete
+ * requests are counted too.
+ */
+public final class CallMemory extends ServerStreamTracer {
+  /**
+   * How many messages to request from gRPC when exactly one is expected. Requesting two makes gRPC
+   * fail the call if a second one arrives. Otherwise gRPC would buffer it, outside the budget, up
+   * to the flow control window.
+   */
+  static final int ONE_MESSAGE = 2;
+
+  /** The approximate overhead of a call, mostly inside gRPC. */
+  private static final long FIXED_BYTES = 2_048;
+
+  private static final Context.Key<CallMemory> KEY = Context.key("dev.quoin.memory");
+
+  private final boolean withoutDeadline;
+  // Accessed only on the event loop.
+  private @Nullable Runnable onOverBudget;
+  private long incomingBytes;
+  // Guarded by this.
+  private @Nullable ConnectionGuard connection;
+  private long reserved;
+  private boolean closed;
+
+  private CallMemory(boolean withoutDeadline) {
+    this.withoutDeadline = withoutDeadline;
+  }
+
+  /**
+   * Returns a factory that creates an instance for each call.
+   *
+   * @param timed the full names of the methods that get a deadline if the client set none
+   * @param timeoutNanos that deadline; gRPC resets and frees a call whose response has not been
+   *     read by then
+   */
+  static Factory factory(Set<String> timed, long timeoutNanos) {
+    return new Factory() {
+      @Override
+      public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        boolean untimed = timed.contains(method) && !headers.containsKey(Contexts.TIMEOUT);
+        if (untimed) {
+          Contexts.putTimeout(headers, timeoutNanos);
+        }
+        return new CallMemory(untimed);
+      }
+    };
+  }
+
+  /** Returns the instance of the call that is starting on this thread. */
+  public static CallMemory current() {
+    return KEY.get();
+  }
+
+  static KvException overBudget() {
+    return KvException.notApplied(
+        ErrorCode.OVERLOADED,
+        "the node has no memory for this call; too many requests are arriving or responses are"
+            + " unread");
+  }
+
+  /** Returns whether the client sent no deadline. */
+  boolean isWithoutDeadline() {
+    return withoutDeadline;
+  }
+
+  /**
+   * Sets the task to run on the event loop whenever incoming data exceeds the budget. Without a
+   * task, the connection is closed instead.
+   */
+  public void onOverBudget(Runnable task) {
+    onOverBudget = task;
+  }
+
+  /**
+   * Grows the reservation to fit a message of this size. Returns false if the budget is exhausted.
+   */
+  synchronized boolean reserve(long messageBytes) {
+    long bytes = FIXED_BYTES + messageBytes;
+    if (closed || bytes <= reserved) {
+      return true;
+    }
+    if (connection != null && !connection.share().tryReserve(bytes - reserved)) {
+      return false;
+    }
+    reserved = bytes;
+    return true;
+  }
+
+  @Override
+  public Context filterContext(Context context) {
+    return context.withValue(KEY, this);
+  }
+
+  @Override
+  public void serverCallStarted(ServerCallInfo<?, ?> call) {
+    synchronized (this) {
+      connection = ConnectionGate.guardOf(call.getAttributes());
+    }
+  }
+
+  @Override
+  public void inboundWireSize(long bytes) {
+    incomingBytes += bytes;
+    reserveIncoming();
+  }
+
+  private void reserveIncoming() {
+    if (reserve(incomingBytes)) {
+      return;
+    }
+    if (onOverBudget != null) {
+      onOverBudget.run();
+    } else if (connection != null) {
+      connection.close();
+    }
+  }
+
+  @Override
+  public void inboundMessageRead(int number, long wireSize, long size) {
+    incomingBytes = 0;
+    reserveIncoming();
+    if (connection != null) {
+      connection.requestArrived();
+    }
+  }
+
+  @Override
+  public void streamClosed(Status status) {
+    synchronized (this) {
+      closed = true;
+      if (connection != null) {
+        connection.share().release(reserved);
+      }
+      reserved = 0;
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package dev.quoin.kv.transport.grpc.server;
+
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes a connection whose client sends no complete request within the handshake timeout, or stops
+ * reading for longer than the write stall timeout. Runs on the connection's event loop.
+ *
+ * <p>A stalled reader is detected in two ways. Either the socket accepts no more data, or nothing
+ * arrives from the client, not even the acknowledgement of an HTTP/2 ping. The ping catches clients
+ * whose flow control window keeps the socket from ever filling. gRPC's own keepalive is not enough:
+ * its minimum interval is 10 seconds, and it does not close a connection until the GOAWAY frame has
+ * been written.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection.
+final class ConnectionGuard extends ChannelDuplexHandler {
+  private static final int PING = 6;
+  private static final int PING_BYTES = 8;
+
+  /** The payload of gRPC's own pings. gRPC logs a warning for acknowledgements with any other. */
+  private static final long PING_PAYLOAD = 0xDEAD;
+
+  private final ListenOptions options;
+  private final Clock clock;
+  private final long silenceNanos;
+  private final MemoryBudget.Share share;
+  private @Nullable ChannelHandlerContext context;
+  private boolean requestArrived;
+  private long lastReadNanos;
+  private boolean pingSent;
+  private boolean watchingSocket;
+
+  /**
+   * Creates a guard for a newly accepted connection.
+   *
+   * @param silenceNanos how long the client may be silent before it is pinged
+   * @param share the connection's share of the memory budget
+   */
+  ConnectionGuard(ListenOptions options, Clock clock, long silenceNanos, MemoryBudget.Share share) {
+    this.options = options;
+    this.clock = clock;
+    this.silenceNanos = Math.min(silenceNanos, options.writeStallTimeout().toNanos() / 2);
+    this.share = share;
+  }
+
+  MemoryBudget.Share share() {
+    return share;
+  }
+
+  /** Closes the connection immediately, discarding unsent data. May be called on any thread. */
+  void close() {
+    ChannelHandlerContext known = context;
+    if (known != null) {
+      known.close();
+    }
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext added) {
+    context = added;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext active) {
+    after(active, options.handshakeTimeout().toNanos(), () -> closeUnlessRequestArrived(active));
+    active.fireChannelActive();
+  }
+
+  private void closeUnlessRequestArrived(ChannelHandlerContext active) {
+    if (!requestArrived) {
+      active.close();
+    }
+  }
+
+  private static void after(ChannelHandlerContext context, long nanos, Runnable task) {
+    context.executor().schedule(task, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Called on the event loop when a complete request has arrived. */
+  void requestArrived() {
+    ChannelHandlerContext known = context;
+    if (!requestArrived && known != null) {
+      requestArrived = true;
+      after(known, silenceNanos, () -> checkLiveness(known));
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext reading, Object message) {
+    lastReadNanos = clock.nanos();
+    pingSent = false;
+    reading.fireChannelRead(message);
+  }
+
+  private void checkLiveness(ChannelHandlerContext silent) {
+    if (!silent.channel().isActive()) {
+      return;
+    }
+    long stall = options.writeStallTimeout().toNanos();
+    long silence = clock.nanos() - lastReadNanos;
+    if (silence >= stall) {
+      silent.close();
+      return;
+    }
+    if (silence >= silenceNanos && !pingSent) {
+      pingSent = true;
+      http2(silent).writeAndFlush(ping(silent));
+    }
+    after(silent, (pingSent ? stall : silenceNanos) - silence, () -> checkLiveness(silent));
+  }
+
+  /**
+   * Returns the context to write frames from. Writing from the guard's own context would bypass
+   * TLS.
+   */
+  private static ChannelHandlerContext http2(ChannelHandlerContext own) {
+    ChannelHandlerContext http2 = own.pipeline().context(Http2ConnectionHandler.class);
+    return http2 == null ? own : http2;
+  }
+
+  /**
+   * Builds a PING frame. gRPC writes each frame within a single event loop task, so the ping cannot
+   * split one.
+   */
+  private static ByteBuf ping(ChannelHandlerContext context) {
+    ByteBuf frame = context.alloc().buffer();
+    frame.writeMedium(PING_BYTES).writeByte(PING).writeByte(0).writeInt(0);
+    return frame.writeLong(PING_PAYLOAD);
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext flushing) {
+    flushing.flush();
+    if (!watchingSocket) {
+      watchSocket(flushing);
+    }
+  }
+
+  /** Closes the connection if the pending data makes no progress within the write stall timeout. */
+  private void watchSocket(ChannelHandlerContext flushing) {
+    ChannelOutboundBuffer unread = flushing.channel().unsafe().outboundBuffer();
+    Object first = unread == null ? null : unread.current();
+    watchingSocket = first != null;
+    if (unread == null || first == null) {
+      return;
+    }
+    long progress = unread.currentProgress();
+    // Buffers are pooled, so the same buffer could be first again later. That cannot happen before
+    // this empty marker has been written.
+    ChannelFuture marker = flushing.write(Unpooled.EMPTY_BUFFER);
+    after(
+        flushing,
+        options.writeStallTimeout().toNanos(),
+        () -> {
+          if (!marker.isDone()
+              && unread.current() == first
+              && unread.currentProgress() == progress) {
+            flushing.close();
+          } else {
+            watchSocket(flushing);
+          }
+        });
+  }
+}

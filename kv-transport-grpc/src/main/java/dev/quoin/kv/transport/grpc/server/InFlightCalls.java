@@ -1,0 +1,66 @@
+package dev.quoin.kv.transport.grpc.server;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Counts a listener's in-flight calls so that it can drain them. Thread-safe. Counting is a single
+ * atomic operation; the lock is used only while draining.
+ */
+final class InFlightCalls {
+  private final AtomicLong calls = new AtomicLong();
+  private final AtomicBoolean draining = new AtomicBoolean();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition none = lock.newCondition();
+
+  /** Counts a new call, or returns false if the listener is draining. */
+  boolean begin() {
+    calls.incrementAndGet();
+    if (draining.get()) {
+      end();
+      return false;
+    }
+    return true;
+  }
+
+  void end() {
+    if (calls.decrementAndGet() == 0 && draining.get()) {
+      lock.lock();
+      try {
+        none.signalAll();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** Starts rejecting new calls. Returns false if draining had already started. */
+  boolean drain() {
+    return draining.compareAndSet(false, true);
+  }
+
+  /** Waits until no call is in flight. Returns false on a timeout or an interrupt. */
+  boolean awaitNone(long nanos) {
+    long left = nanos;
+    boolean interrupted = false;
+    lock.lock();
+    try {
+      while (calls.get() > 0 && left > 0) {
+        try {
+          left = none.awaitNanos(left);
+        } catch (InterruptedException e) {
+          interrupted = true;
+          break;
+        }
+      }
+      return calls.get() == 0;
+    } finally {
+      lock.unlock();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.quoin.kv.transport.grpc.server;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the memory that one listener uses for incoming requests and unread responses. Thread-safe.
+ *
+ * <p>When the budget is exhausted, a connection may still reserve its fair share, so that one
+ * connection cannot starve the others. Total use can therefore reach twice the limit.
+ */
+public final class MemoryBudget {
+  /**
+   * The budget is the maximum heap size divided by this. It is conservative because gRPC copies
+   * each response into off-heap buffers whose sizes are powers of two.
+   */
+  private static final int HEAP_DIVISOR = 6;
+
+  private final long limit;
+  private final AtomicLong taken = new AtomicLong();
+  private final AtomicInteger shares = new AtomicInteger();
+
+  MemoryBudget(long limit) {
+    this.limit = limit;
+  }
+
+  /** Returns a budget sized for this JVM that fits at least two requests of the maximum size. */
+  public static MemoryBudget of(int maxFrameBytes) {
+    return new MemoryBudget(
+        Math.max(2L * maxFrameBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
+  }
+
+  /** Returns a share for a new connection. Close it when the connection closes. */
+  Share share() {
+    shares.incrementAndGet();
+    return new Share();
+  }
+
+  long taken() {
+    return taken.get();
+  }
+
+  /** The memory reserved by one connection. */
+  final class Share {
+    private final AtomicLong own = new AtomicLong();
+
+    /**
+     * Reserves more memory. Returns false, and reserves nothing, if the budget does not allow it.
+     */
+    boolean tryReserve(long bytes) {
+      long all = taken.addAndGet(bytes);
+      long ownTotal = own.addAndGet(bytes);
+      if (all <= limit || ownTotal <= limit / Math.max(1, shares.get())) {
+        return true;
+      }
+      release(bytes);
+      return false;
+    }
+
+    void release(long bytes) {
+      own.addAndGet(-bytes);
+      taken.addAndGet(-bytes);
+    }
+
+    /** Called when the connection has closed. Its calls release their own reservations. */
+    void close() {
+      shares.decrementAndGet();
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package dev.quoin.kv.transport.grpc.mapping;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The table of {@code docs/grpc.md}, the names of the {@code .proto}, and the code agree. */
+final class StatusTableTest {
+  @ParameterizedTest
+  @EnumSource(ErrorCode.class)
+  void theDocumentSaysTheStatusOfEveryCode(ErrorCode code) throws Exception {
+    String row =
+        documentation().stream()
+            .filter(line -> line.startsWith("| `" + code + "` |"))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("no row for " + code));
+    assertThat(row).contains("| `" + Failures.statusOf(code).getCode() + "` |");
+    assertThat(row).contains(code.isRetryable() ? "| yes |" : "| no |");
+  }
+
+  @ParameterizedTest
+  @EnumSource(ErrorCode.class)
+  void theProtoHasEveryCodeUnderItsNumber(ErrorCode code) {
+    assertThat(dev.quoin.kv.transport.grpc.v1.ErrorCode.forNumber(code.number()))
+        .hasToString("ERROR_CODE_" + code);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Status.Code.class)
+  void aStatusThatIsNotOursHasAMeaning(Status.Code code) {
+    assertThat(Failures.codeOf(Status.fromCode(code))).isNotNull();
+    assertThat(Failures.read(new Metadata())).isNull();
+  }
+
+  @Test
+  void detailsOfALaterVersionAreReadAsFarAsTheyGo() {
+    Metadata trailers = new Metadata();
+    trailers.put(
+        Failures.DETAILS,
+        com.google.rpc.Status.newBuilder()
+            .setMessage("from the future")
+            .addDetails(
+                com.google.protobuf.Any.pack(
+                    com.google.rpc.ErrorInfo.newBuilder()
+                        .setDomain(Failures.DOMAIN)
+                        .setReason("SOMETHING_NEW")
+                        .putMetadata(Failures.OUTCOME, "PERHAPS")
+                        .build()))
+            .build());
+    KvException read = Failures.read(trailers);
+    assertThat(read).hasMessage("from the future");
+    assertThat(read.code()).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(read.outcome()).isEqualTo(Outcome.IN_DOUBT);
+  }
+
+  @Test
+  void detailsOfOthersAreNotOurs() {
+    Metadata trailers = new Metadata();
+    com.google.protobuf.Any broken =
+        com.google.protobuf.Any.newBuilder()
+            .setTypeUrl("type.googleapis.com/google.rpc.ErrorInfo")
+            .setValue(com.google.protobuf.ByteString.copyFromUtf8("\u0001\u0001"))
+            .build();
+    trailers.put(
+        Failures.DETAILS,
+        com.google.rpc.Status.newBuilder()
+            .addDetails(broken)
+            .addDetails(
+                com.google.protobuf.Any.pack(
+                    com.google.rpc.ErrorInfo.newBuilder().setDomain("example.com").build()))
+            .build());
+    assertThat(Failures.read(trailers)).isNull();
+  }
+
+  private static List<String> documentation() throws Exception {
+    return Files.readAllLines(Path.of("..", "docs", "reference", "grpc.md"));
+  }
+}

@@ -1,0 +1,213 @@
+package dev.quoin.kv.transport.grpc.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.spi.message.Request;
+import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.runtime.Clock;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.AnswerListener;
+import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Connection;
+import dev.quoin.kv.spi.transport.Endpoint;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.transport.grpc.ForeignClient;
+import dev.quoin.kv.transport.grpc.GrpcTransport;
+import dev.quoin.kv.transport.grpc.MemoryNode;
+import dev.quoin.kv.transport.grpc.mapping.RpcMethod;
+import dev.quoin.kv.transport.grpc.mapping.RpcMethods;
+import dev.quoin.kv.transport.grpc.v1.ManyRequest;
+import dev.quoin.kv.transport.grpc.v1.PutRequest;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Broken input of all kinds: its connection may end, the node and everybody else go on. */
+final class FuzzTest {
+  private static final int ROUNDS = 300;
+  private static final ListenOptions ANY_PORT =
+      ListenOptions.at(new Endpoint("127.0.0.1", 0))
+          .timeouts(Duration.ofSeconds(5), Duration.ofSeconds(5));
+  private static final Clock CLOCK = Platform.system().clock();
+
+  private final SplittableRandom random = new SplittableRandom(seed());
+  private Listener listener;
+  private ClientTransport client;
+  private Connection unhurt;
+
+  private static long seed() {
+    long seed = Long.getLong("quoin.tck.seed", CLOCK.nanos());
+    System.out.println("[grpc fuzz] repeat with -Dquoin.tck.seed=" + seed);
+    return seed;
+  }
+
+  @BeforeEach
+  void open() throws Exception {
+    listener = GrpcTransport.server().listen(ANY_PORT, new MemoryNode());
+    client = GrpcTransport.client();
+    unhurt = client.connect(listener.endpoint(), Duration.ofSeconds(30)).get(30, TimeUnit.SECONDS);
+    assertUnhurt();
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    assertUnhurt();
+    unhurt.close();
+    client.close();
+    assertThat(listener.drain(Duration.ofSeconds(20))).as("no call is left over").isTrue();
+  }
+
+  private void assertUnhurt() throws Exception {
+    CompletableFuture<Response> answer = new CompletableFuture<>();
+    unhurt.call(
+        RequestContext.until(CLOCK.nanos() + Duration.ofSeconds(30).toNanos()),
+        new Request.Get("default", Bytes.utf8("k"), ReadOptions.DEFAULT),
+        new AnswerListener() {
+          @Override
+          public void answered(Response response, boolean last) {
+            answer.complete(response);
+          }
+
+          @Override
+          public void failed(dev.quoin.kv.KvException failure) {
+            answer.completeExceptionally(failure);
+          }
+        });
+    assertThat(answer.get(30, TimeUnit.SECONDS)).isEqualTo(Response.Found.NOTHING);
+  }
+
+  /** A call of our methods whose messages are whatever bytes they are. */
+  private static MethodDescriptor<byte[], byte[]> raw(RpcMethod<?, ?, ?> rpc) {
+    MethodDescriptor.Marshaller<byte[]> bytes =
+        new MethodDescriptor.Marshaller<>() {
+          @Override
+          public InputStream stream(byte[] value) {
+            return new ByteArrayInputStream(value);
+          }
+
+          @Override
+          public byte[] parse(InputStream stream) {
+            try {
+              return stream.readAllBytes();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+        };
+    return MethodDescriptor.<byte[], byte[]>newBuilder(bytes, bytes)
+        .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+        .setFullMethodName(rpc.method().getFullMethodName())
+        .build();
+  }
+
+  @Test
+  void brokenMessagesAreRefusedOneByOne() throws Exception {
+    byte[] valid =
+        ManyRequest.newBuilder()
+            .addOperations(
+                ManyRequest.Operation.newBuilder()
+                    .setPut(
+                        PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("broken"))
+                            .setValue(ByteString.copyFrom(new byte[300]))))
+            .build()
+            .toByteArray();
+    int refused = 0;
+    try (ForeignClient foreign = new ForeignClient(listener.endpoint())) {
+      for (int round = 0; round < ROUNDS; round++) {
+        byte[] message = round % 2 == 0 ? mutated(valid) : noise(random.nextInt(200));
+        RpcMethod<?, ?, ?> rpc = RpcMethods.ALL.get(random.nextInt(RpcMethods.ALL.size()));
+        try {
+          ClientCalls.blockingServerStreamingCall(
+                  foreign.channel(),
+                  raw(rpc),
+                  CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
+                  message)
+              .forEachRemaining(answer -> assertThat(answer).isNotNull());
+        } catch (StatusRuntimeException e) {
+          assertThat(e.getStatus().getCode())
+              .as("%s of %s", e.getStatus(), rpc.method().getFullMethodName())
+              // Some happen to be whole, and ask for a watch, which this node does not have.
+              .isIn(Status.Code.INVALID_ARGUMENT, Status.Code.UNIMPLEMENTED);
+          refused++;
+        }
+      }
+    }
+    assertThat(refused).isPositive();
+  }
+
+  @Test
+  void aMessageNestedTooDeeplyIsRefused() throws Exception {
+    ByteString.Output deep = ByteString.newOutput();
+    for (int i = 0; i < 10_000; i++) {
+      // A group of an unknown field begins, and none ends.
+      deep.write(0x7B);
+    }
+    try (ForeignClient foreign = new ForeignClient(listener.endpoint())) {
+      StatusRuntimeException failure =
+          org.assertj.core.api.Assertions.catchThrowableOfType(
+              StatusRuntimeException.class,
+              () ->
+                  ClientCalls.blockingServerStreamingCall(
+                          foreign.channel(),
+                          raw(RpcMethods.of(new Request.Ping())),
+                          CallOptions.DEFAULT,
+                          deep.toByteString().toByteArray())
+                      .hasNext());
+      assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    }
+  }
+
+  @Test
+  void aLengthIsNotBelieved() throws Exception {
+    long before = used();
+    for (int i = 0; i < 50; i++) {
+      Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.endpoint().port());
+      socket.getOutputStream().write(Http2Bytes.callOfLength("/quoin.kv.v1.Kv/Put", 19 << 20));
+      socket.close();
+    }
+    assertUnhurt();
+    assertThat(used() - before).as("bytes kept for what was announced").isLessThan(300L << 20);
+  }
+
+  private static long used() {
+    Runtime runtime = Runtime.getRuntime();
+    return runtime.totalMemory() - runtime.freeMemory();
+  }
+
+  private byte[] noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  /** Changes some bytes, and cuts the rest off or not. */
+  private byte[] mutated(byte[] valid) {
+    int length = random.nextBoolean() ? valid.length : random.nextInt(valid.length);
+    byte[] bytes = java.util.Arrays.copyOf(valid, length);
+    for (int changes = random.nextInt(5); changes > 0 && length > 0; changes--) {
+      bytes[random.nextInt(length)] = (byte) random.nextInt();
+    }
+    return bytes;
+  }
+}
