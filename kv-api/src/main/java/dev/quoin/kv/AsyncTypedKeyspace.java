@@ -71,7 +71,7 @@ public final class AsyncTypedKeyspace<K, V> {
 
   /** Writes if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes, Expiry)}. */
   public CompletableFuture<Optional<Version>> putIfAbsent(K key, V value, Expiry expiry) {
-    return keyspace.putIfAbsent(codecs.key(key), codecs.value(value), expiry);
+    return call(() -> keyspace.putIfAbsent(codecs.key(key), codecs.value(value), expiry));
   }
 
   /** Writes a value if the key is absent; see {@link Keyspace#putIfAbsent(Bytes, Bytes)}. */

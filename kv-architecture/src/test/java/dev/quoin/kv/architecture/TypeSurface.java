@@ -48,7 +48,7 @@ final class TypeSurface {
   /** Public only because another package of ours needs them. */
   private static final Set<String> INTERNALS =
       Set.of(
-          "dev.quoin.kv.core.AnswerBudget",
+          "dev.quoin.kv.core.ResponseBudget",
           "dev.quoin.kv.core.PagedScan",
           "dev.quoin.kv.core.ReplicaSeed",
           "dev.quoin.kv.core.StoreExport",

@@ -11,9 +11,9 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Lease;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.client.UpgradeStatus;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.config.NodeConfig;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.tck.FreePorts;
@@ -87,7 +87,7 @@ final class MixedClusterTest {
       await(kv, UpgradeStatus::canFinish);
       kv.admin().finishUpgrade();
       assertThat(await(kv, UpgradeStatus::isFinished).featureLevel())
-          .isEqualTo(FeatureLevel.LATEST);
+          .isEqualTo(Feature.LATEST_LEVEL);
       for (String prefix : List.of("a", "after-1-", "after-2-")) {
         check(keyspace, "new-" + prefix);
         check(keyspace, "old-" + prefix);
@@ -101,7 +101,7 @@ final class MixedClusterTest {
       startOld(node);
     }
     try (KvClient kv = connect()) {
-      assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isLessThan(FeatureLevel.LATEST);
+      assertThat(await(kv, UpgradeStatus::canStop).featureLevel()).isLessThan(Feature.LATEST_LEVEL);
       Path said = directory.resolve("load.log");
       Process oldLoad =
           release.run(UpgradeLoad.class, said, endpoints(), "old", "" + UpgradeLoad.PACE_MILLIS);
@@ -112,11 +112,12 @@ final class MixedClusterTest {
         assertThat(
                 await(kv, now -> now.featureLevel() > 0 && now.canFinish() == (REPLACED == NODES))
                     .featureLevel())
-            .isEqualTo(release == Release.FIRST ? FeatureLevel.FIRST : FeatureLevel.POINT_IN_TIME);
+            .isEqualTo(
+                release == Release.FIRST ? Feature.FIRST_LEVEL : Feature.POINT_IN_TIME.level());
         useNewerFeatures(kv);
         replaceNodes(kv, load);
         assertThat(await(kv, UpgradeStatus::canStop).featureLevel())
-            .isLessThan(FeatureLevel.LATEST);
+            .isLessThan(Feature.LATEST_LEVEL);
 
         end(oldLoad);
         assertThat(oldLoad.exitValue()).as(Files.readString(said)).isZero();

@@ -96,7 +96,7 @@ final class BackupTest extends Fixture {
           fill(kv.keyspace("new"), 2_000);
           kv.dropKeyspace("zebras");
         };
-    Export remote = new RemoteExport(call -> RemoteExport.answer(StoreExport.live(kv), call));
+    Export remote = new RemoteExport(call -> RemoteExport.serve(StoreExport.live(kv), call));
     BackupRun.run(remote, backups.repository(), Backup.USUAL_RATE, false);
     assertThat(content(backups.latest())).containsOnlyKeys("new", "users").isEqualTo(content(kv));
   }

@@ -47,7 +47,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
             request.previous(),
             RESPONSE_BYTES,
             table == null
-                ? Math.min(request.waitMillis(), Query.ReadChanges.LOOK_MILLIS)
+                ? Math.min(request.waitMillis(), Query.ReadChanges.KEYSPACE_POLL_MILLIS)
                 : request.waitMillis());
     CompletableFuture<Response.Changes.Part> part =
         store.feed.read(query, new Deadline(store.clock, store.options.timeout()));
@@ -71,7 +71,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
     boolean exists = store.directory.find(request.keyspace()) != null;
     Response.Changes nothing =
         new Response.Changes(WatchToken.NO_KEYSPACE, exists ? List.of() : List.of(reached));
-    int remainingMillis = request.waitMillis() - Query.ReadChanges.LOOK_MILLIS;
+    int remainingMillis = request.waitMillis() - Query.ReadChanges.KEYSPACE_POLL_MILLIS;
     if (remainingMillis <= 0) {
       return CompletableFuture.completedFuture(nothing);
     }

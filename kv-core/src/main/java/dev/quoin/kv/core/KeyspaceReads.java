@@ -101,7 +101,7 @@ final class KeyspaceReads {
   Response execute(Request request, Deadline deadline) {
     KeyspaceTable keyspace = find();
     return keyspace == null
-        ? EmptyKeyspace.answer(request)
+        ? EmptyKeyspace.respond(request)
         : Query.of(keyspace.route(), request)
             .execute(keyspace.reader(), store.expiries.now(), deadlineCheck(deadline));
   }

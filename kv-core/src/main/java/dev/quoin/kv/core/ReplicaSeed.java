@@ -53,7 +53,7 @@ public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKey
       copy.dropTable(copy.table(StoreLayout.SESSIONS));
     }
     removeAll(copy, meta);
-    KeyspaceStateMachine.begin(copy, seed.index(), revisions.timestamp());
+    KeyspaceStateMachine.initialize(copy, seed.index(), revisions.timestamp());
     return seed;
   }
 

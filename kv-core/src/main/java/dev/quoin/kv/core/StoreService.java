@@ -239,7 +239,7 @@ public final class StoreService implements AutoCloseable {
       @Nullable SharedSync sync,
       List<Response> responses) {
     long sequence = context.sequence();
-    AnswerBudget budget = new AnswerBudget();
+    ResponseBudget budget = new ResponseBudget();
     while (responses.size() < parts.size()) {
       if (tryBatchPuts(context, parts, sync, responses)) {
         continue;

@@ -50,7 +50,7 @@ final class WriteFeed {
    */
   WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, LongSupplier now) {
     this.group = platform.random().nextLong() >>> 2;
-    this.history = new ChangeHistory(HistoryBudget.usual(), platform, StoredChange.endOf(0));
+    this.history = new ChangeHistory(HistoryBudget.defaults(), platform, StoredChange.endOf(0));
     this.locks = locks;
     this.revisions = revisions;
     this.now = now;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quoin.kv.Batch;
+import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonFields;
-import dev.quoin.kv.netty.json.JsonRefusal;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
@@ -45,12 +45,12 @@ final class BatchCall {
     } catch (JsonProcessingException e) {
       throw HttpException.badRequest(
           "invalid request body: invalid JSON: " + e.getOriginalMessage());
-    } catch (JsonRefusal | IOException e) {
+    } catch (InvalidRequestException | IOException e) {
       throw HttpException.badRequest("invalid request body: " + e.getMessage());
     }
   }
 
-  private static Batch read(JsonParser json) throws IOException, JsonRefusal {
+  private static Batch read(JsonParser json) throws IOException, InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT);
     expect("writes".equals(json.nextFieldName()));
     expect(json.nextToken() == JsonToken.START_ARRAY);
@@ -72,9 +72,9 @@ final class BatchCall {
     return batch.build();
   }
 
-  private static void expect(boolean holds) throws JsonRefusal {
+  private static void expect(boolean holds) throws InvalidRequestException {
     if (!holds) {
-      throw new JsonRefusal("a batch must have the form " + FORM);
+      throw new InvalidRequestException("a batch must have the form " + FORM);
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.quoin.kv.http;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionResult;
-import dev.quoin.kv.netty.json.JsonRefusal;
+import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonTransaction;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.transaction.Transactions;
@@ -28,7 +28,7 @@ final class TransactionCall {
   private static JsonTransaction read(byte[] body) {
     try {
       return JsonTransaction.read(body, Kv.DEFAULT_KEYSPACE);
-    } catch (JsonRefusal e) {
+    } catch (InvalidRequestException e) {
       throw HttpException.badRequest("invalid request body: " + e.getMessage());
     }
   }

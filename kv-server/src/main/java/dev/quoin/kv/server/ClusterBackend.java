@@ -2,7 +2,6 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
 import dev.quoin.kv.consensus.cluster.ClusterParts;
@@ -15,6 +14,7 @@ import dev.quoin.kv.server.config.ClusterConfig;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.message.ClusterStatus;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -94,11 +94,11 @@ final class ClusterBackend implements NodeBackend {
         clusterConfig.listen(),
         clusterConfig.peer(),
         config.clusterId(),
-        new ClusterOptions.First(clusterConfig.shards(), config.store().valueLimitBytes()),
+        new ClusterOptions.InitialLayout(clusterConfig.shards(), config.store().valueLimitBytes()),
         clusterConfig.heartbeat(),
         clusterConfig.logBytes(),
         ReplicaOptions.defaults().sessions(config.sessions().idle(), config.sessions().limit()),
-        GroupOptions.usual(),
+        GroupOptions.defaults(),
         clusterConfig.maxClockSkew());
   }
 
@@ -133,7 +133,7 @@ final class ClusterBackend implements NodeBackend {
     facts.put("groups_led", Long.toString(led));
     facts.put("log_bytes", Long.toString(cluster.logBytes()));
     CatalogState catalog = cluster.catalog();
-    facts.put("feature_level", Integer.toString(FeatureLevel.LATEST));
+    facts.put("feature_level", Integer.toString(Feature.LATEST_LEVEL));
     facts.put("cluster_feature_level", Integer.toString(catalog.featureLevel()));
     facts.put("node_feature_levels", featureLevels(catalog));
     cluster.eventualPools().forEach((pool, status) -> facts.put(PoolMode.FACT + pool, status));

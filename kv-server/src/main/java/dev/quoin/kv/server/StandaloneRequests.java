@@ -2,8 +2,8 @@ package dev.quoin.kv.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.core.AnswerBudget;
 import dev.quoin.kv.core.PagedScan;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.StoreService;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.internal.Futures;
@@ -53,7 +53,7 @@ final class StandaloneRequests implements RequestService {
                   if (failure == null) {
                     caller.answer(
                         new Response.Changes(
-                            changes.keyspace(), AnswerBudget.fit(changes.parts(), 0)));
+                            changes.keyspace(), ResponseBudget.fit(changes.parts(), 0)));
                   } else {
                     caller.fail(Futures.unwrap(failure));
                   }

@@ -10,7 +10,7 @@ import dev.quoin.kv.cli.command.StoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
 import dev.quoin.kv.cli.command.TextInput;
 import dev.quoin.kv.cli.command.UsageException;
-import dev.quoin.kv.netty.json.JsonRefusal;
+import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.json.JsonTransaction;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class TxnCommand extends StoreCommand {
     }
     try (InputStream in = TextInput.utf8(isPiped ? terminal().in() : Files.newInputStream(file))) {
       transaction = JsonTransaction.read(in.readAllBytes(), keyspace);
-    } catch (JsonRefusal e) {
+    } catch (InvalidRequestException e) {
       throw new UsageException((isPiped ? "standard input" : file) + ": " + e.getMessage());
     }
   }

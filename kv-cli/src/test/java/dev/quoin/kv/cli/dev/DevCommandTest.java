@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.kv.cli.CommandLineFixture;
 import dev.quoin.kv.cli.CommandLineFixture.Answer;
 import dev.quoin.kv.cli.NodeProcess;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.FreePorts;
@@ -207,7 +207,7 @@ class DevCommandTest {
               endpoints);
       assertThat(finish.code()).as(finish.err()).isZero();
       assertThat(finish.out())
-          .contains("\"canFinish\":true", "\"featureLevel\":" + FeatureLevel.LATEST);
+          .contains("\"canFinish\":true", "\"featureLevel\":" + Feature.LATEST_LEVEL);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -298,7 +299,8 @@ public record CatalogState(
    * @param isPossible whether a move can make progress now
    */
   public Optional<Move> nextMove(Predicate<Move> isPossible) {
-    if (!isBootstrapped() || (!moves.isEmpty() && featureLevel < FeatureLevel.IDENTITIES)) {
+    if (!isBootstrapped()
+        || (!moves.isEmpty() && featureLevel < Feature.CONCURRENT_MOVES.level())) {
       return Optional.empty();
     }
     List<PlacedGroup> planned = placed().stream().map(this::afterMove).toList();

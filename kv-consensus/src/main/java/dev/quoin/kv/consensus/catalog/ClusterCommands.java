@@ -12,6 +12,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState.Node;
 import dev.quoin.kv.consensus.catalog.CatalogState.NodeState;
 import dev.quoin.kv.consensus.catalog.CatalogState.Pool;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import java.util.Collection;
@@ -84,11 +85,11 @@ final class ClusterCommands {
     Checks.name("pool " + name + ", engine", create.engine());
     Checks.range("pool " + name + ", shards", create.shards().size(), 1, MAX_SHARDS);
     create.shards().forEach(replicas -> Checks.replicas("pool " + name, replicas, usable));
-    if (create.mode() == PoolMode.EVENTUAL && draft.featureLevel < FeatureLevel.EVENTUAL_POOLS) {
+    if (create.mode() == PoolMode.EVENTUAL && draft.featureLevel < Feature.EVENTUAL_POOLS.level()) {
       throw new RefusedException(
           Refusal.FEATURE_LEVEL,
           "eventual pool %s needs feature level %s, but the cluster has level %s; run"
-                  .formatted(name, FeatureLevel.EVENTUAL_POOLS, draft.featureLevel)
+                  .formatted(name, Feature.EVENTUAL_POOLS.level(), draft.featureLevel)
               + " \"kv upgrade finish\" once all nodes run this release");
     }
     return draft.addPool(create);

@@ -7,6 +7,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState.Group;
 import dev.quoin.kv.consensus.catalog.CatalogState.Stage;
 import dev.quoin.kv.consensus.placement.Move;
 import dev.quoin.kv.consensus.placement.Placement;
+import dev.quoin.kv.spi.message.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class MoveCommands {
       return move.group();
     }
     if (active != null
-        || (!draft.moves.isEmpty() && draft.featureLevel < FeatureLevel.IDENTITIES)) {
+        || (!draft.moves.isEmpty() && draft.featureLevel < Feature.CONCURRENT_MOVES.level())) {
       throw new RefusedException(
           Refusal.WRONG_STATE,
           "another move is in progress: " + draft.moves.values() + "; wait until it has finished");

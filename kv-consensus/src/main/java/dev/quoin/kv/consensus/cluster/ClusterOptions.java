@@ -35,7 +35,7 @@ public record ClusterOptions(
     Endpoint listen,
     Endpoint reached,
     String wireId,
-    First first,
+    InitialLayout first,
     Duration heartbeat,
     long logBytes,
     ReplicaOptions replica,
@@ -54,7 +54,7 @@ public record ClusterOptions(
    * @param shards the number of shards in the pool
    * @param valueLimitBytes the maximum value size in the keyspace
    */
-  public record First(int shards, int valueLimitBytes) {
+  public record InitialLayout(int shards, int valueLimitBytes) {
     /** The name of the pool and of the keyspace. */
     public static final String NAME = "default";
   }
@@ -85,16 +85,16 @@ public record ClusterOptions(
         endpoint,
         endpoint,
         "quoin",
-        new First(12, 1 << 20),
+        new InitialLayout(12, 1 << 20),
         Duration.ofMillis(100),
         DEFAULT_LOG_BYTES,
         ReplicaOptions.defaults(),
-        GroupOptions.usual(),
+        GroupOptions.defaults(),
         DEFAULT_MAX_CLOCK_SKEW);
   }
 
   /** Returns a copy with another initial pool and keyspace. */
-  public ClusterOptions first(First other) {
+  public ClusterOptions first(InitialLayout other) {
     return new ClusterOptions(
         node,
         directory,

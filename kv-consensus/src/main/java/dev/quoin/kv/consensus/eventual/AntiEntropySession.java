@@ -7,7 +7,7 @@ import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.core.state.ContentPages.Page;
-import dev.quoin.kv.core.state.ContentPages.Place;
+import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.ContentPages.Summary;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.time.Duration;
@@ -130,7 +130,7 @@ final class AntiEntropySession {
         : fetch(ContentPages.BEGIN).thenApply(done -> isUrgent);
   }
 
-  private CompletableFuture<Void> fetch(Place from) {
+  private CompletableFuture<Void> fetch(Position from) {
     return CompletableFuture.supplyAsync(
             () -> replica.store().pages().summary(from, buckets, salt, context.stamps().wall()),
             context.diskExecutor())
@@ -164,7 +164,7 @@ final class AntiEntropySession {
             .platform()
             .scheduler()
             .schedule(() -> paced.complete(null), Duration.ofNanos(context.throttle().take(size)));
-    Place next = page.next();
+    Position next = page.next();
     CompletableFuture<?> stored =
         page.cells().isEmpty()
             ? CompletableFuture.completedFuture(null)

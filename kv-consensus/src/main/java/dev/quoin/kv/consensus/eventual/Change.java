@@ -53,7 +53,7 @@ record Change(
           put.keyspace(),
           List.of(put.key()),
           stamp -> {
-            ValueHeader header = stamp.living(put.lifespan(), ValueHeader.NEVER);
+            ValueHeader header = stamp.withLifespan(put.lifespan(), ValueHeader.NEVER);
             return List.of(Cell.put(put.keyspace(), put.key(), header, put.value()));
           },
           Result.Written::new);

@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.core.state.ContentPages.Page;
-import dev.quoin.kv.core.state.ContentPages.Place;
+import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.ContentPages.Summary;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -106,7 +106,7 @@ public final class EventualCalls {
     BinaryWriter request = new BinaryWriter().octet(FORMAT).number(writes.size());
     request.reserve(writes.values().stream().mapToInt(CellCodec::maxBytes).sum());
     writes.forEach((group, cells) -> CellCodec.write(cells, request.number(group)));
-    return calls.call(node, Kind.TELL, request.finish(), deadlineNanos);
+    return calls.call(node, Kind.PUSH_WRITES, request.finish(), deadlineNanos);
   }
 
   /**
@@ -144,7 +144,7 @@ public final class EventualCalls {
       long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
     place(summary.from(), request);
-    Place to = summary.to();
+    Position to = summary.to();
     request.number(to == null ? 0 : 1);
     if (to != null) {
       place(to, request);
@@ -156,19 +156,20 @@ public final class EventualCalls {
             response -> {
               BinaryReader in = new BinaryReader(response, "anti-entropy page");
               in.format(FORMAT);
-              Place next = in.flag("more") ? place(in) : null;
+              Position next = in.flag("more") ? place(in) : null;
               List<Cell> cells = CellCodec.read(in);
               in.end();
               return new Page(cells, next);
             });
   }
 
-  private static void place(Place place, BinaryWriter out) {
+  private static void place(Position place, BinaryWriter out) {
     out.number(place.keyspace()).bytes(place.key());
   }
 
-  private static Place place(BinaryReader in) {
-    return new Place(in.number("keyspace", 0, Integer.MAX_VALUE), in.bytes("key", MAX_KEY_BYTES));
+  private static Position place(BinaryReader in) {
+    return new Position(
+        in.number("keyspace", 0, Integer.MAX_VALUE), in.bytes("key", MAX_KEY_BYTES));
   }
 
   private static Bytes bytes(List<Integer> numbers) {
@@ -233,13 +234,13 @@ public final class EventualCalls {
               out.optional(isSame ? null : bytes(sums)).finish());
         });
     serve(Kind.MISSING, (replica, in, from) -> missing(replica, in, clock.wall()));
-    calls.serve(Kind.TELL, (from, input) -> receivePush(input, clock));
+    calls.serve(Kind.PUSH_WRITES, (from, input) -> receivePush(input, clock));
   }
 
   private static CompletableFuture<Bytes> missing(
       EventualReplica replica, BinaryReader in, long now) {
-    Place from = place(in);
-    Place to = in.flag("end") ? place(in) : null;
+    Position from = place(in);
+    Position to = in.flag("end") ? place(in) : null;
     Bytes known = in.bytes("known", MAX_KNOWN_BYTES);
     List<Integer> numbers = new ArrayList<>();
     for (ByteBuffer left = known.asByteBuffer(); left.remaining() >= Integer.BYTES; ) {
@@ -254,7 +255,7 @@ public final class EventualCalls {
             .pages()
             .missing(new Summary(from, to, numbers), buckets, salt, now, pageBytes);
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
-    Place next = page.next();
+    Position next = page.next();
     out.number(next == null ? 0 : 1);
     if (next != null) {
       place(next, out);

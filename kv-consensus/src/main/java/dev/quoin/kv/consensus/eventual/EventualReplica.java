@@ -91,10 +91,10 @@ public final class EventualReplica implements AutoCloseable {
     this.store = store;
     this.log = parts.log().group(spec.number());
     this.logging = new SerialTask(parts.loop()::beforeSync, this::log);
-    this.merging = new SerialTask(parts.applying(), this::merge);
+    this.merging = new SerialTask(parts.applyExecutor(), this::merge);
     this.canReadInline = engine.capabilities().contains(Capability.MAPPED_READS);
     this.merged = log.lastIndex();
-    this.synced = log.state().trimMark().index();
+    this.synced = log.state().snapshot().index();
     this.syncedNanos = parts.platform().clock().nanos();
   }
 
@@ -199,7 +199,7 @@ public final class EventualReplica implements AutoCloseable {
       return refused(ErrorCode.CLOSED, "the replica is closed");
     } else if (retired) {
       return refused(ErrorCode.UNAVAILABLE, RETIRED);
-    } else if (lacksRoom || !parts.room().hasRoom(bytes + pending.bytes())) {
+    } else if (lacksRoom || !parts.diskSpace().hasRoom(bytes + pending.bytes())) {
       return refused(
           ErrorCode.NO_SPACE,
           "this node's disk is full; writes resume automatically once a few MiB are free");
@@ -234,7 +234,7 @@ public final class EventualReplica implements AutoCloseable {
 
   /** Returns whether the disk is too full to accept writes. */
   public boolean lacksRoom() {
-    return lacksRoom || parts.room().isShort();
+    return lacksRoom || parts.diskSpace().isFull();
   }
 
   private CompletableFuture<Long> refused(ErrorCode code, String why) {
@@ -332,7 +332,7 @@ public final class EventualReplica implements AutoCloseable {
     maintainedNanos = now;
     if (isDigestSuspect) {
       isDigestSuspect = false;
-      store.sumUpAgain();
+      store.rebuildDigest();
     }
     if (now - sweptNanos >= SWEEP_INTERVAL.toNanos()) {
       sweptNanos = now;

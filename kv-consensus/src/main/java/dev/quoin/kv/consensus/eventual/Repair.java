@@ -91,7 +91,7 @@ public final class Repair {
     ContentPages pages = replica.store().pages();
     long[] sums = pages.sums();
     while (sums == null) {
-      pages.sumUp();
+      pages.computeDigest();
       sums = pages.sums();
     }
     return sums;

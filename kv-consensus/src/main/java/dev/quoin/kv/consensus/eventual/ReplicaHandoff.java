@@ -4,7 +4,7 @@ import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.core.state.ContentPages.Page;
-import dev.quoin.kv.core.state.ContentPages.Place;
+import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +71,7 @@ public final class ReplicaHandoff {
     return false;
   }
 
-  private CompletableFuture<Boolean> send(String node, long epoch, @Nullable Place from) {
+  private CompletableFuture<Boolean> send(String node, long epoch, @Nullable Position from) {
     if (from == null) {
       return CompletableFuture.completedFuture(true);
     }

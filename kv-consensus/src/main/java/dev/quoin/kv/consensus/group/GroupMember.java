@@ -247,7 +247,7 @@ public final class GroupMember {
    * Transfers leadership to a voter. The group rejects proposals as NOT_APPLIED until the transfer
    * succeeds, or times out after a few heartbeats.
    */
-  public CompletableFuture<Void> handOver(NodeId node) {
+  public CompletableFuture<Void> transferLeadership(NodeId node) {
     return translate(group.node().transferLeadership(node));
   }
 

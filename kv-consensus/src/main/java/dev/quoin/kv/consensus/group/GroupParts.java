@@ -5,7 +5,7 @@ import dev.quoin.kv.consensus.peer.GroupPeers;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
@@ -22,11 +22,11 @@ import java.util.concurrent.Executor;
  * @param platform provides time, threads and files
  * @param directory the parent of each replica's directory
  * @param log the node's shared log, which {@code loop} syncs
- * @param room tracks the node's free disk space
+ * @param diskSpace tracks the node's free disk space
  * @param payloads limits the memory used by log entries
  * @param history limits the change history kept for watches
  * @param loop runs the Raft nodes
- * @param applying runs the tasks that apply committed entries
+ * @param applyExecutor runs the tasks that apply committed entries
  * @param router routes Raft messages to other nodes
  * @param peers makes the calls between replicas that are not part of Raft
  * @param opener opens storage engines
@@ -40,11 +40,11 @@ public record GroupParts(
     Platform platform,
     Path directory,
     SharedLog log,
-    DiskRoom room,
+    DiskSpace diskSpace,
     PayloadBudget payloads,
     HistoryBudget history,
     RaftLoop loop,
-    Executor applying,
+    Executor applyExecutor,
     MessageRouter router,
     GroupPeers peers,
     ReplicaEngine.Opener opener,

@@ -20,7 +20,7 @@ import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaEngine;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotPeer;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotSource;
-import dev.quoin.kv.core.AnswerBudget;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.history.HistoryPage;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
@@ -96,7 +96,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
                 this::propose,
                 this::acquireIndex,
                 parts.loop(),
-                parts.applying(),
+                parts.applyExecutor(),
                 parts.history(),
                 parts.platform().withTracer(tracer),
                 parts.replica(),
@@ -176,19 +176,19 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   private CompletableFuture<Applied> submitIfRoom(Submission submission, long deadlineNanos) {
-    return submission.command().addsData() && parts.room().isShort()
+    return submission.command().addsData() && parts.diskSpace().isFull()
         ? CompletableFuture.failedFuture(RaftFailures.noRoom(spec.number()))
         : replica.submit(submission, deadlineNanos);
   }
 
   /** Returns whether a full disk keeps this replica from applying committed entries. */
-  public boolean lacksRoom() {
-    return replica.lacksRoom();
+  public boolean isStalledOnDisk() {
+    return replica.isStalledOnDisk();
   }
 
   private void propose(Bytes payload, PendingEntry pending) {
     int bytes = payload.length();
-    if (!parts.room().reserve(bytes)) {
+    if (!parts.diskSpace().reserve(bytes)) {
       pending.rejected(RaftFailures.noRoom(spec.number()));
       return;
     }
@@ -201,7 +201,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
             .propose(Operation.proposed(payload, pending))
             .whenComplete(
                 (result, failure) -> {
-                  parts.room().release(bytes);
+                  parts.diskSpace().release(bytes);
                   proposed(pending, failure);
                 });
   }
@@ -295,7 +295,8 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
           .thenApply(
               part ->
                   new ReadResult(
-                      1, new Response.Changes(query.keyspace(), List.of(AnswerBudget.fit(part)))));
+                      1,
+                      new Response.Changes(query.keyspace(), List.of(ResponseBudget.fit(part)))));
     }
     CompletableFuture<Long> ready =
         switch (consistency) {
@@ -314,7 +315,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return replica.readWhen(
         ready,
         machine -> {
-          if (consistency != Consistency.EVENTUAL && machine.isHeld(query)) {
+          if (consistency != Consistency.EVENTUAL && machine.isLocked(query)) {
             throw replica.held();
           }
           Response response = machine.read(query, replica.now(), late);
@@ -356,7 +357,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   }
 
   /** Returns the applied index, or -1 while the replica is waiting for a snapshot. */
-  public long learnt() {
+  public long caughtUpIndex() {
     return transfer.isInFlight() ? -1 : replica.appliedIndex();
   }
 
@@ -372,7 +373,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         log.lastIndex(),
         replica.committedIndex(),
         replica.appliedIndex(),
-        log.state().trimMark().index(),
+        log.state().snapshot().index(),
         engine.diskBytes(),
         transfer.isInFlight());
   }

@@ -100,7 +100,7 @@ final class HistoryKeeper {
 
   /** Writes the history, newest page first. Blocks. Page checksums make a sync unnecessary. */
   void save() {
-    if (parts.room().isShort()) {
+    if (parts.diskSpace().isFull()) {
       return;
     }
     FileStore files = parts.platform().files();

@@ -94,11 +94,11 @@ public final class GroupLog {
   /** Deletes the entries from {@code index} on. The index must be after the snapshot. */
   public synchronized void truncateFrom(long index) {
     checkWritable();
-    if (index <= state.trimMark().index()) {
+    if (index <= state.snapshot().index()) {
       throw appender.violation(
           inGroup(
               "cannot truncate from entry %s because the snapshot covers entries up to %s"
-                  .formatted(index, state.trimMark().index())));
+                  .formatted(index, state.snapshot().index())));
     }
     if (index < entryIndex.next()) {
       appender.append(LogRecord.truncation(group, index));
@@ -144,7 +144,7 @@ public final class GroupLog {
    */
   public synchronized void saveSnapshotMetadata(SnapshotMetadata snapshot) {
     checkWritable();
-    long last = state.trimMark().index();
+    long last = state.snapshot().index();
     if (snapshot.index() <= last) {
       throw appender.violation(
           inGroup("snapshot index: " + snapshot.index() + " (expected: > " + last + ")"));

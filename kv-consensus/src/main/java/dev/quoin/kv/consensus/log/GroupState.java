@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param vote the candidate that this replica voted for in that term
  * @param identity this replica's identity
  * @param members the group's initial members
- * @param trimMark the latest snapshot; Raft no longer needs the entries that it covers
+ * @param snapshot the latest snapshot; Raft no longer needs the entries that it covers
  * @param discarded the index of the last snapshot received from another replica; local entries up
  *     to it may have diverged and must not be used
  * @param applied the last index that the group's engine has durably applied
@@ -24,19 +24,19 @@ public record GroupState(
     @Nullable Bytes vote,
     @Nullable Bytes identity,
     @Nullable Bytes members,
-    SnapshotMetadata trimMark,
+    SnapshotMetadata snapshot,
     long discarded,
     long applied) {
   static final GroupState EMPTY = new GroupState(0, null, null, null, SnapshotMetadata.NONE, 0, 0);
 
   /** Returns the index up to which entries are no longer needed. It never decreases. */
   long base() {
-    return Math.max(discarded, Math.min(trimMark.index(), applied));
+    return Math.max(discarded, Math.min(snapshot.index(), applied));
   }
 
   /** Returns this state, or throws TOO_LARGE if a field is too long to be decoded again. */
   GroupState checked() {
-    for (@Nullable Bytes field : Arrays.asList(vote, identity, members, trimMark.members())) {
+    for (@Nullable Bytes field : Arrays.asList(vote, identity, members, snapshot.members())) {
       if (field != null && field.length() > LogRecord.MAX_FIELD_BYTES) {
         throw KvException.notApplied(
             ErrorCode.TOO_LARGE,
@@ -48,15 +48,15 @@ public record GroupState(
   }
 
   GroupState withTerm(int value, @Nullable Bytes newVote) {
-    return new GroupState(value, newVote, identity, members, trimMark, discarded, applied);
+    return new GroupState(value, newVote, identity, members, snapshot, discarded, applied);
   }
 
   GroupState withIdentity(Bytes value) {
-    return new GroupState(term, vote, value, members, trimMark, discarded, applied);
+    return new GroupState(term, vote, value, members, snapshot, discarded, applied);
   }
 
   GroupState withMembers(Bytes value) {
-    return new GroupState(term, vote, identity, value, trimMark, discarded, applied);
+    return new GroupState(term, vote, identity, value, snapshot, discarded, applied);
   }
 
   GroupState withSnapshotMetadata(SnapshotMetadata value, long newDiscarded) {
@@ -64,6 +64,6 @@ public record GroupState(
   }
 
   GroupState withApplied(long value) {
-    return new GroupState(term, vote, identity, members, trimMark, discarded, value);
+    return new GroupState(term, vote, identity, members, snapshot, discarded, value);
   }
 }

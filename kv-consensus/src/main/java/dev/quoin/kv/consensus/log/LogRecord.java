@@ -64,7 +64,7 @@ sealed interface LogRecord {
   }
 
   static ByteBuffer state(long group, GroupState state) {
-    SnapshotMetadata snapshot = state.trimMark();
+    SnapshotMetadata snapshot = state.snapshot();
     BinaryWriter out =
         new BinaryWriter()
             .octet(STATE)

@@ -99,8 +99,8 @@ final class Recovery {
           }
           run.add(location.position(), location.term(), location.bytes());
         });
-    if (run.next() <= state.trimMark().index()) {
-      throw missingEntry(group, run.next(), "the snapshot index is " + state.trimMark().index());
+    if (run.next() <= state.snapshot().index()) {
+      throw missingEntry(group, run.next(), "the snapshot index is " + state.snapshot().index());
     }
     return new GroupLog(group, log, appender, state, replayed.statePosition, run);
   }

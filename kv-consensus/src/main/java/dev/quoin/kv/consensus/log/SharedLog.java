@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe. It starts no threads, and the caller closes the physical log.
  *
  * <p>Groups write at any time, and one {@link #sync} makes all earlier writes durable. The disk
- * holds each group's latest state and live entries, plus the obsolete records that {@link
- * #carryForward} has not dropped yet.
+ * holds each group's latest state and live entries, plus the obsolete records that {@link #compact}
+ * has not dropped yet.
  */
 public final class SharedLog {
   /** The smallest target size that {@link #open} accepts. */
@@ -112,7 +112,7 @@ public final class SharedLog {
    * @return whether more compaction work is ready
    * @throws KvException if the step fails; the node must stop, as after a failed write
    */
-  public boolean carryForward() {
+  public boolean compact() {
     return compactor.step();
   }
 
@@ -120,16 +120,16 @@ public final class SharedLog {
    * Returns the index up to which a group should release its entries so that the log stays within
    * its target size without copying, or 0 if there is no need.
    */
-  public long surplus(long group) {
+  public long releasableIndex(long group) {
     GroupLog groupLog = groups.get(group);
     return groupLog == null ? 0 : groupLog.lastIndexBefore(compactor.releaseBefore());
   }
 
   /**
    * Drops obsolete records from the start of the log without copying any, so it also works on a
-   * full disk. Otherwise behaves like {@link #carryForward}.
+   * full disk. Otherwise behaves like {@link #compact}.
    */
-  public void dropVoid() {
+  public void dropObsolete() {
     compactor.drop();
   }
 

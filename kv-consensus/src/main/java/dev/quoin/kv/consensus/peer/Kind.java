@@ -30,7 +30,7 @@ public final class Kind {
   public static final int TRACED_ENTRY = 9;
 
   /** Exchanges heartbeats, which identify the two nodes to each other. */
-  public static final int GREET = 16;
+  public static final int HEARTBEAT = 16;
 
   /** Reads a node's copy of the catalog. */
   public static final int CATALOG_READ = 17;
@@ -39,7 +39,7 @@ public final class Kind {
   public static final int CATALOG_CHANGE = 18;
 
   /** Transfers a group's leadership to a node. */
-  public static final int HAND_OVER = 19;
+  public static final int TRANSFER_LEADERSHIP = 19;
 
   /** Gets a node's status report for operators. */
   public static final int REPORT = 20;
@@ -54,7 +54,7 @@ public final class Kind {
   public static final int FIND = 23;
 
   /** Pushes writes to eventual replicas without confirming that they are stored. */
-  public static final int TELL = 24;
+  public static final int PUSH_WRITES = 24;
 
   /** Checks whether an eventual replica has the same data as the sender. */
   public static final int COMPARE = 25;

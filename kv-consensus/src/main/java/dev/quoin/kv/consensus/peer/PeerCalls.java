@@ -54,7 +54,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
           Kind.SUBMIT,
           Kind.SUBMIT_TRACED,
           Kind.READ,
-          Kind.GREET,
+          Kind.HEARTBEAT,
           Kind.CATALOG_READ,
           Kind.CATALOG_CHANGE,
           Kind.REPORT,
@@ -105,7 +105,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private final AtomicLong ids;
   private final AtomicInteger serving = new AtomicInteger();
   private volatile boolean closed;
-  private volatile Function<String, @Nullable String> detours = node -> null;
+  private volatile Function<String, @Nullable String> relays = node -> null;
 
   /**
    * Creates an instance with no links or services.
@@ -147,8 +147,8 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
    *
    * @param via returns the node through which a node is reached, or null to use the direct link
    */
-  public void detours(Function<String, @Nullable String> via) {
-    detours = via;
+  public void relays(Function<String, @Nullable String> via) {
+    relays = via;
   }
 
   /** Returns the number of incoming requests in progress. */
@@ -172,7 +172,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
    *     the node fell silent
    */
   public CompletableFuture<Bytes> call(String node, int kind, Bytes request, long deadlineNanos) {
-    String via = detours.apply(node);
+    String via = relays.apply(node);
     return via == null || !RELAYED.contains(kind)
         ? callDirectly(node, kind, request, deadlineNanos)
         : callVia(via, node, kind, request, deadlineNanos);

@@ -3,7 +3,7 @@
  * are not a shard's leader or have no replica of it.
  *
  * <p>Start at {@link dev.quoin.kv.consensus.peer.PeerCalls}. May use {@code replica.snapshot},
- * {@code kv-core} and {@code spi.transport}. Raft messages are in {@code raft.wire}.
+ * {@code kv-core} and {@code spi.transport}. Raft messages are in {@code raft.transport}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.peer;

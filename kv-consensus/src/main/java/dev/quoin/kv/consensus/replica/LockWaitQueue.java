@@ -169,7 +169,7 @@ final class LockWaitQueue {
       for (Waiter other : queue) {
         if (other == waiter) {
           return false;
-        } else if (other.footprint.meets(waiter.footprint)) {
+        } else if (other.footprint.conflictsWith(waiter.footprint)) {
           return true;
         }
       }
@@ -188,7 +188,7 @@ final class LockWaitQueue {
   /** Checks the locks on the leader, to avoid logging a command that would be blocked again. */
   private boolean isStillLocked(Waiter waiter) {
     KeyspaceStateMachine state = leaderState.get();
-    return state != null && state.isHeld(waiter.footprint) && !isPrepared(waiter);
+    return state != null && state.isLocked(waiter.footprint) && !isPrepared(waiter);
   }
 
   private void release() {

@@ -80,7 +80,7 @@ public final class Replica implements AutoCloseable {
             waiters,
             history,
             hybridClock,
-            parts.applying(),
+            parts.applyExecutor(),
             parts.platform().scheduler(),
             clock,
             options,
@@ -90,7 +90,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns whether committed entries are waiting for disk space, which makes reads lag. */
-  public boolean lacksRoom() {
+  public boolean isStalledOnDisk() {
     return applier.isStalled();
   }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
  * @param proposer proposes entries to the log
  * @param readIndex runs quorum rounds for linearizable reads
  * @param loop runs tasks on the group's Raft loop, never inline
- * @param applying runs apply tasks, never inline
+ * @param applyExecutor runs apply tasks, never inline
  * @param history limits the change history kept for watches
  * @param platform provides time, and threads for slow work
  * @param options the replica's limits
@@ -22,7 +22,7 @@ public record ReplicaParts(
     Proposer proposer,
     ReadIndex readIndex,
     Executor loop,
-    Executor applying,
+    Executor applyExecutor,
     HistoryBudget history,
     Platform platform,
     ReplicaOptions options,

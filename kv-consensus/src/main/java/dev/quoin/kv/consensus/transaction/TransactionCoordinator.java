@@ -265,7 +265,7 @@ public final class TransactionCoordinator {
         // If the decision belongs to an earlier attempt of the same request, abort this attempt.
         resolve(decided.id().equals(id) ? decided.time() : 0);
         return CompletableFuture.completedFuture(answer(decided.done()));
-      } else if (result instanceof Result.GivenUp) {
+      } else if (result instanceof Result.Aborted) {
         resolve(0);
         return new Attempt(routing, request, decider, failedCheck).begin();
       } else if (result instanceof Result.Refused refused) {
@@ -276,7 +276,7 @@ public final class TransactionCoordinator {
     }
 
     private Answer answer(Result.Transacted done) {
-      return new Answer(done.toAnswer(request), seen);
+      return new Answer(done.toTransactResponse(request), seen);
     }
 
     /** Returns whether a range check that does not involve the decider permits this branch. */

@@ -10,7 +10,7 @@ import dev.quoin.kv.consensus.raft.loop.Barrier;
 import dev.quoin.kv.consensus.raft.loop.GroupOptions;
 import dev.quoin.kv.consensus.raft.loop.LoopThreads;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaOptions;
 import dev.quoin.kv.consensus.replica.Worlds;
 import dev.quoin.kv.consensus.replica.snapshot.Difference;
@@ -118,16 +118,16 @@ final class TestNode implements GroupPeers, AutoCloseable {
             platform,
             directory.resolve("groups"),
             log,
-            new DiskRoom(platform.files(), directory, physical),
+            new DiskSpace(platform.files(), directory, physical),
             new dev.quoin.kv.consensus.raft.store.PayloadBudget(1 << 10),
-            HistoryBudget.usual(),
+            HistoryBudget.defaults(),
             driver.loop(),
             platform.scheduler()::execute,
             router,
             this,
             at -> Worlds.Engine.MMAP.open(at, platform),
             new Throttle(platform.clock(), 1L << 40),
-            GroupOptions.usual().snapshotEvery(snapshotEvery),
+            GroupOptions.defaults().snapshotEvery(snapshotEvery),
             ReplicaOptions.defaults(),
             failures::add,
             SnapshotListener.NONE);

@@ -196,7 +196,7 @@ class CarryForwardTest {
     writer.start();
     long first = world.physical.firstPosition();
     while (!done.get()) {
-      world.log.carryForward();
+      world.log.compact();
     }
     writer.join();
     assertThat(failure.get()).isNull();
@@ -231,7 +231,7 @@ class CarryForwardTest {
           log.group(1).truncateFrom(1);
           log.group(1).append(1, 2, 1, utf8("another"));
         });
-    while (log.carryForward()) {
+    while (log.compact()) {
       // Until there is nothing to do.
     }
     LoggedEntry another = new LoggedEntry(1, 2, 1, utf8("another"));

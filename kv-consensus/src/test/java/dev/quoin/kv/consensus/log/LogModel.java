@@ -44,8 +44,8 @@ final class LogModel {
       return append(group, seen, last + 1, random);
     } else if (dice < 69) {
       return term(group, seen, random);
-    } else if (dice < 76 && last > state.trimMark().index()) {
-      long from = state.trimMark().index() + 1 + random.nextLong(last - state.trimMark().index());
+    } else if (dice < 76 && last > state.snapshot().index()) {
+      long from = state.snapshot().index() + 1 + random.nextLong(last - state.snapshot().index());
       put(group, state, seen.entries().stream().filter(entry -> entry.index() < from).toList());
       return log -> log.group(group).truncateFrom(from);
     } else if (dice < 85) {
@@ -85,7 +85,7 @@ final class LogModel {
 
   private Step mark(long group, LogWorld.Seen seen, SplittableRandom random) {
     GroupState state = seen.state();
-    long index = state.trimMark().index() + 1 + random.nextInt(8);
+    long index = state.snapshot().index() + 1 + random.nextInt(8);
     LoggedEntry there =
         seen.entries().stream().filter(entry -> entry.index() == index).findAny().orElse(null);
     boolean foreign = there == null || random.nextInt(4) == 0;
@@ -100,7 +100,7 @@ final class LogModel {
   }
 
   private void put(long group, GroupState state, List<LoggedEntry> entries) {
-    long base = Math.max(state.discarded(), Math.min(state.trimMark().index(), state.applied()));
+    long base = Math.max(state.discarded(), Math.min(state.snapshot().index(), state.applied()));
     LogWorld.Seen next =
         new LogWorld.Seen(state, entries.stream().filter(entry -> entry.index() > base).toList());
     if (next.equals(new LogWorld.Seen(GroupState.EMPTY, List.of()))) {
@@ -112,7 +112,7 @@ final class LogModel {
 
   private static long lastOf(LogWorld.Seen seen) {
     int size = seen.entries().size();
-    return size == 0 ? seen.state().trimMark().index() : seen.entries().get(size - 1).index();
+    return size == 0 ? seen.state().snapshot().index() : seen.entries().get(size - 1).index();
   }
 
   private Bytes bytes(SplittableRandom random, int length) {

@@ -73,7 +73,7 @@ final class LogWorld implements AutoCloseable {
   }
 
   void carryAll() {
-    while (log.carryForward()) {
+    while (log.compact()) {
       // Each step has a turn of its own.
     }
   }

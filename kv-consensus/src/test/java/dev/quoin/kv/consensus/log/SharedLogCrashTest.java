@@ -38,7 +38,7 @@ class SharedLogCrashTest {
           world.log.sync();
           moments.subList(0, moments.size() - 1).clear();
         } else if (dice <= 3) {
-          world.log.carryForward();
+          world.log.compact();
           dropped += world.physical.firstPosition() > first ? 1 : 0;
         } else {
           LogModel.Step step = model.draw(random);

@@ -206,7 +206,7 @@ class SharedLogTest {
     refused(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier one failed");
     refused(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier one failed");
     refused(ErrorCode.IO_ERROR, () -> world.log.forget(1), "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, world.log::carryForward, "an earlier one failed");
+    refused(ErrorCode.IO_ERROR, world.log::compact, "an earlier one failed");
     refused(ErrorCode.IO_ERROR, world.log::sync, "an earlier one failed");
     refused(ErrorCode.IO_ERROR, world.log::written, "an earlier one failed");
     assertThat(world.failures).hasSize(1);

@@ -84,7 +84,7 @@ class ReplicaConcurrencyTest {
                   sole::round,
                   loop,
                   platform.scheduler()::execute,
-                  HistoryBudget.usual(),
+                  HistoryBudget.defaults(),
                   platform,
                   ReplicaOptions.defaults(),
                   sole));

@@ -50,7 +50,7 @@ final class TestGroup implements ReplicaListener {
                 this::round,
                 loop,
                 scheduler::execute,
-                HistoryBudget.usual(),
+                HistoryBudget.defaults(),
                 platform,
                 options,
                 this));

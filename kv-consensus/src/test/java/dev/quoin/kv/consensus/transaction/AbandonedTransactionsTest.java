@@ -72,7 +72,7 @@ final class AbandonedTransactionsTest {
       prepare(world);
       // Waits until the key is no longer held.
       assertThat(submit(world, HOLDER, put("other"))).isInstanceOf(Result.Written.class);
-      assertThat(decide(world)).isEqualTo(new Result.GivenUp());
+      assertThat(decide(world)).isEqualTo(new Result.Aborted());
       assertThat(world.getAll("n2")).containsExactly("other", "before");
     }
   }

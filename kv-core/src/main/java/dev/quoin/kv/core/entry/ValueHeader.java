@@ -165,7 +165,7 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
   }
 
   /** Returns this header with a {@link Lifespan} applied, given the entry's current expiry. */
-  public ValueHeader living(long lifespan, long current) {
+  public ValueHeader withLifespan(long lifespan, long current) {
     long now = HybridLogicalClock.millis(timestamp);
     return expiringAt(Lifespan.resolve(lifespan, now, current));
   }

@@ -20,7 +20,7 @@ public final class RemoteExport implements Export {
 
   private final UnaryOperator<Bytes> transport;
 
-  /** Creates a client that sends its calls through {@code transport} to {@link #answer}. */
+  /** Creates a client that sends its calls through {@code transport} to {@link #serve}. */
   public RemoteExport(UnaryOperator<Bytes> transport) {
     this.transport = transport;
   }
@@ -67,7 +67,7 @@ public final class RemoteExport implements Export {
   }
 
   /** Executes an encoded call and returns the encoded response. Blocks. */
-  public static Bytes answer(Export export, Bytes call) {
+  public static Bytes serve(Export export, Bytes call) {
     BinaryReader in = new BinaryReader(call, "export");
     in.format(FORMAT);
     BinaryWriter out = new BinaryWriter();

@@ -26,7 +26,7 @@ public final class HistoryBudget {
   }
 
   /** Returns a budget of the default size: 1/16 of the heap, and at most 256 MiB. */
-  public static HistoryBudget usual() {
+  public static HistoryBudget defaults() {
     return new HistoryBudget(Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
   }
 

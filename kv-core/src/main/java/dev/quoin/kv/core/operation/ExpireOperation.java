@@ -66,7 +66,7 @@ public record ExpireOperation(
       return new Result.Updated(null, 0);
     }
     long current = before.header().expiresAtMillis();
-    long wanted = view.stamp().living(lifespan, current).expiresAtMillis();
+    long wanted = view.stamp().withLifespan(lifespan, current).expiresAtMillis();
     return holds(current, wanted)
         ? Result.updated(view.write(keyspace, key, before.value(), lifespan, before), 0)
         : new Result.Updated(null, 0);

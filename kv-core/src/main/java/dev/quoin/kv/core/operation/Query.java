@@ -189,7 +189,7 @@ public sealed interface Query {
     public static final int NO_KEYSPACE = Integer.MAX_VALUE;
 
     /** The interval between checks whether a watched keyspace has been created. */
-    public static final int LOOK_MILLIS = 100;
+    public static final int KEYSPACE_POLL_MILLIS = 100;
 
     /** Returns the query for the current position. */
     public ReadChanges begin() {

@@ -83,7 +83,7 @@ public final class ReadWriteSet {
   }
 
   /** Returns whether either set writes a key that the other reads or writes. */
-  public boolean meets(ReadWriteSet other) {
+  public boolean conflictsWith(ReadWriteSet other) {
     return writes(other) || other.writes(this);
   }
 

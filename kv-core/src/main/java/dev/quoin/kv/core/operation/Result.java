@@ -153,12 +153,12 @@ public sealed interface Result {
     @Override
     public Response toResponse(Request request) {
       return RequestType.of(request) == RequestType.TRANSACT
-          ? toAnswer((Request.Transact) request)
+          ? toTransactResponse((Request.Transact) request)
           : Response.Done.INSTANCE;
     }
 
     /** Returns the response to the transaction that produced this result. */
-    public Response.Transacted toAnswer(Request.Transact request) {
+    public Response.Transacted toTransactResponse(Request.Transact request) {
       List<Request> parts = failedCheck == ALL_HOLD ? request.then() : request.otherwise();
       List<Response> responses = new ArrayList<>(results.size());
       for (int i = 0; i < results.size(); i++) {
@@ -186,7 +186,7 @@ public sealed interface Result {
   record Prepared(long time, Transacted done) implements Result {}
 
   /** The transaction was aborted. It had no effect, and can no longer commit. */
-  record GivenUp() implements Result {}
+  record Aborted() implements Result {}
 
   /** A prepared transaction has locked the command's keys. It had no effect; retry it. */
   record Locked() implements Result {}

@@ -25,7 +25,7 @@ public final class ResultCodec {
   private static final int TRANSACTED = 9;
   private static final int LOCKED = 10;
   private static final int DECIDED = 11;
-  private static final int GIVEN_UP = 12;
+  private static final int ABORTED = 12;
   private static final int PREPARED = 13;
   private static final int MAX_ENTRY_BYTES = 32 << 20;
   private static final int MAX_MESSAGE_BYTES = 4096;
@@ -80,7 +80,7 @@ public final class ResultCodec {
       out.octet(
           result instanceof Result.Locked
               ? LOCKED
-              : result instanceof Result.GivenUp ? GIVEN_UP : DONE);
+              : result instanceof Result.Aborted ? ABORTED : DONE);
     }
   }
 
@@ -116,7 +116,7 @@ public final class ResultCodec {
           case LOCKED -> new Result.Locked();
           case DECIDED -> new Result.Decided(TransactionCodec.id(in), in.number(), transacted(in));
           case PREPARED -> new Result.Prepared(in.number(), transacted(in));
-          case GIVEN_UP -> new Result.GivenUp();
+          case ABORTED -> new Result.Aborted();
           default -> throw in.malformed("result type: " + kind + " (expected: 1 to 13)");
         };
     in.end();

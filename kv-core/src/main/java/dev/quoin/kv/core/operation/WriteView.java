@@ -49,7 +49,7 @@ public interface WriteView {
     }
     long current = before == null ? ValueHeader.NEVER : before.header().expiresAtMillis();
     ValueHeader stamp = stamp();
-    ValueHeader header = stamp.living(lifespan, current);
+    ValueHeader header = stamp.withLifespan(lifespan, current);
     put(keyspace, key, value, header);
     if (isIndexed) {
       long now = HybridLogicalClock.millis(stamp.timestamp());

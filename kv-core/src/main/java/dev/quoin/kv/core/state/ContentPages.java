@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContentPages implements AutoCloseable {
   /** The position before all keys. */
-  public static final Place BEGIN = new Place(0, Bytes.EMPTY);
+  public static final Position BEGIN = new Position(0, Bytes.EMPTY);
 
   private static final int MAX_SUMMARY_KEYS = 8_192;
 
@@ -35,7 +35,7 @@ public final class ContentPages implements AutoCloseable {
   private static final int MAX_EXAMINED = 200_000;
 
   /** A position in keyspace and key order. The key need not exist. */
-  public record Place(int keyspace, Bytes key) {}
+  public record Position(int keyspace, Bytes key) {}
 
   /**
    * The cells that a replica has in a range.
@@ -44,7 +44,7 @@ public final class ContentPages implements AutoCloseable {
    * @param to the end of the range, exclusive, or null if it is unbounded
    * @param known the salted fingerprints of the cells
    */
-  public record Summary(Place from, @Nullable Place to, List<Integer> known) {
+  public record Summary(Position from, @Nullable Position to, List<Integer> known) {
     /** Copies the list. */
     public Summary {
       known = List.copyOf(known);
@@ -56,7 +56,7 @@ public final class ContentPages implements AutoCloseable {
    *
    * @param next where the next page starts, or null if no keys remain
    */
-  public record Page(List<Cell> cells, @Nullable Place next) {
+  public record Page(List<Cell> cells, @Nullable Position next) {
     /** Copies the list. */
     public Page {
       cells = List.copyOf(cells);
@@ -98,7 +98,7 @@ public final class ContentPages implements AutoCloseable {
    * Adds the cells that existed at opening or at {@link #restart} to the digest; later writes add
    * themselves. Blocks while it reads them all. Does nothing if the digest is complete.
    */
-  public synchronized void sumUp() {
+  public synchronized void computeDigest() {
     Snapshot content = undigested;
     if (ready || content == null) {
       return;
@@ -106,7 +106,7 @@ public final class ContentPages implements AutoCloseable {
     for (int keyspace : unread) {
       scan(
           content,
-          new Place(keyspace, Bytes.EMPTY),
+          new Position(keyspace, Bytes.EMPTY),
           cell -> {
             digest.add(hash(cell), LastWriteWinsStore.weight(cell));
             return true;
@@ -120,7 +120,7 @@ public final class ContentPages implements AutoCloseable {
     return ContentDigest.hash(cell.keyspace(), cell.key());
   }
 
-  /** Resets the digest, so that {@link #sumUp} computes it again. */
+  /** Resets the digest, so that {@link #computeDigest} computes it again. */
   synchronized void restart() {
     close();
     ready = false;
@@ -130,7 +130,7 @@ public final class ContentPages implements AutoCloseable {
     undigested = engine.snapshot();
   }
 
-  /** Returns the digest's sums, or null until {@link #sumUp} has finished. */
+  /** Returns the digest's sums, or null until {@link #computeDigest} has finished. */
   public long @Nullable [] sums() {
     boolean wasReady = ready;
     long[] sums = digest.sums();
@@ -139,10 +139,10 @@ public final class ContentPages implements AutoCloseable {
 
   /** Subtracts a keyspace that is about to be dropped from the digest. */
   void forget(int keyspace) {
-    sumUp();
+    computeDigest();
     scan(
         engine,
-        new Place(keyspace, Bytes.EMPTY),
+        new Position(keyspace, Bytes.EMPTY),
         cell -> {
           digest.add(hash(cell), -LastWriteWinsStore.weight(cell));
           return true;
@@ -150,9 +150,9 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /** Returns a page of the cells written at or after a hybrid time, and of all tombstones. */
-  public Page since(long hybridTime, Place from, int maxBytes) {
+  public Page since(long hybridTime, Position from, int maxBytes) {
     List<Cell> cells = new ArrayList<>();
-    Place[] next = new Place[1];
+    Position[] next = new Position[1];
     long[] bytes = new long[1];
     scanAll(
         from,
@@ -162,7 +162,7 @@ public final class ContentPages implements AutoCloseable {
               && (Long.compareUnsigned(header.index(), hybridTime) >= 0
                   || Cell.isRemoval(header))) {
             if (bytes[0] >= maxBytes) {
-              next[0] = new Place(cell.keyspace(), cell.key());
+              next[0] = new Position(cell.keyspace(), cell.key());
               return false;
             }
             cells.add(cell);
@@ -174,7 +174,7 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /** Visits the cells of one keyspace from a key on. Returns whether the visitor stopped early. */
-  private boolean scan(StorageReader reader, Place from, Visitor visitor) {
+  private boolean scan(StorageReader reader, Position from, Visitor visitor) {
     Table table = engine.table(StoreLayout.table(from.keyspace()));
     KeyRange range = from.key().isEmpty() ? KeyRange.all() : KeyRange.atLeast(from.key());
     try (Cursor cursor = reader.scan(table, ScanRange.forward(range))) {
@@ -187,10 +187,10 @@ public final class ContentPages implements AutoCloseable {
     return false;
   }
 
-  private void scanAll(Place from, Visitor visitor) {
+  private void scanAll(Position from, Visitor visitor) {
     for (int keyspace : keyspaces()) {
       if (keyspace >= from.keyspace()) {
-        Place first = keyspace == from.keyspace() ? from : new Place(keyspace, Bytes.EMPTY);
+        Position first = keyspace == from.keyspace() ? from : new Position(keyspace, Bytes.EMPTY);
         if (scan(engine, first, visitor)) {
           return;
         }
@@ -219,15 +219,15 @@ public final class ContentPages implements AutoCloseable {
    * @param salt a new value for each comparison, because shortened fingerprints can collide
    * @param now the hybrid time that decides which entries have expired
    */
-  public Summary summary(Place from, BitSet buckets, long salt, long now) {
+  public Summary summary(Position from, BitSet buckets, long salt, long now) {
     List<Integer> known = new ArrayList<>();
-    Place[] end = new Place[1];
+    Position[] end = new Position[1];
     int[] examined = new int[1];
     scanAll(
         from,
         cell -> {
           if (known.size() == MAX_SUMMARY_KEYS || examined[0]++ == MAX_EXAMINED) {
-            end[0] = new Place(cell.keyspace(), cell.key());
+            end[0] = new Position(cell.keyspace(), cell.key());
             return false;
           }
           if (buckets.get(ContentDigest.bucket(hash(cell)))) {
@@ -248,9 +248,9 @@ public final class ContentPages implements AutoCloseable {
     Set<Integer> known = new HashSet<>(summary.known());
     List<Cell> cells = new ArrayList<>();
     long[] bytes = new long[1];
-    Place[] next = new Place[1];
+    Position[] next = new Position[1];
     int[] examined = new int[1];
-    Place end = summary.to();
+    Position end = summary.to();
     scanAll(
         summary.from(),
         stored -> {
@@ -258,13 +258,13 @@ public final class ContentPages implements AutoCloseable {
           if (end != null && isBefore(end, cell)) {
             return false;
           } else if (examined[0]++ == MAX_EXAMINED) {
-            next[0] = new Place(cell.keyspace(), cell.key());
+            next[0] = new Position(cell.keyspace(), cell.key());
             return false;
           }
           long fingerprint = buckets.get(ContentDigest.bucket(hash(cell))) ? fingerprint(cell) : 0;
           if (fingerprint != 0 && !known.contains(ContentDigest.salted(fingerprint, salt))) {
             if (bytes[0] >= maxBytes) {
-              next[0] = new Place(cell.keyspace(), cell.key());
+              next[0] = new Position(cell.keyspace(), cell.key());
               return false;
             }
             cells.add(cell);
@@ -276,12 +276,12 @@ public final class ContentPages implements AutoCloseable {
   }
 
   /** Returns whether {@code end} is at or before the cell. */
-  private static boolean isBefore(Place end, Cell cell) {
+  private static boolean isBefore(Position end, Cell cell) {
     return end.keyspace() < cell.keyspace()
         || (end.keyspace() == cell.keyspace() && end.key().compareTo(cell.key()) <= 0);
   }
 
-  /** Releases the snapshot that {@link #sumUp} would read. Idempotent. */
+  /** Releases the snapshot that {@link #computeDigest} would read. Idempotent. */
   @Override
   public synchronized void close() {
     Snapshot content = undigested;

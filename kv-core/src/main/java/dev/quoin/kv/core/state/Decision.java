@@ -9,7 +9,7 @@ import java.util.List;
  * @param others the groups that must learn the outcome before this record is deleted
  */
 public record Decision(long time, List<Long> others) {
-  static final Decision GIVEN_UP = new Decision(0, List.of());
+  static final Decision ABORTED = new Decision(0, List.of());
 
   /** Copies the list. */
   public Decision {

@@ -13,7 +13,7 @@ public final class EmptyKeyspace {
   private EmptyKeyspace() {}
 
   /** Returns the response to a request that does not create the keyspace. */
-  public static Response answer(Request request) {
+  public static Response respond(Request request) {
     if (request.isWrite()) {
       return remove(request).toResponse(request);
     }

@@ -96,7 +96,7 @@ public final class KeyspaceStateMachine {
    * Durably marks an engine that holds only keyspace entries as a replica that has applied the log
    * up to {@code index}.
    */
-  public static void begin(StorageEngine engine, long index, long timestamp) {
+  public static void initialize(StorageEngine engine, long index, long timestamp) {
     Table meta = engine.table(MetaRecord.TABLE);
     StoreLayout.claim(engine, meta, StoreLayout.REPLICA, StoreLayout.unlogged(engine));
     engine.put(meta, APPLIED, applied(index, timestamp), StoreLayout.unlogged(engine));
@@ -290,12 +290,12 @@ public final class KeyspaceStateMachine {
    * Returns whether a query reads keys that a prepared transaction has locked. The caller should
    * then retry shortly, because the result could be stale.
    */
-  public boolean isHeld(Query query) {
+  public boolean isLocked(Query query) {
     return transactions.holds(query, tables.hasExpiring());
   }
 
   /** Returns whether a command's keys conflict with the locks of a prepared transaction. */
-  public boolean isHeld(ReadWriteSet footprint) {
+  public boolean isLocked(ReadWriteSet footprint) {
     return transactions.holds(footprint);
   }
 

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * times; for each key, the greatest version wins. Engines of any kind that receive the same writes
  * have equal entries.
  *
- * <p>Calls of {@link #merge}, {@link #sweep}, {@link #drop}, {@link #sumUpAgain} and {@link #mark}
- * must be serialized. Other methods are thread-safe. The caller closes the engine.
+ * <p>Calls of {@link #merge}, {@link #sweep}, {@link #drop}, {@link #rebuildDigest} and {@link
+ * #mark} must be serialized. Other methods are thread-safe. The caller closes the engine.
  */
 public final class LastWriteWinsStore {
   private static final Bytes CLOCK = Bytes.utf8("clock");
@@ -91,7 +91,7 @@ public final class LastWriteWinsStore {
   }
 
   /** Durably marks an engine that holds only entries up to {@code latest} as such a store. */
-  public static void begin(StorageEngine engine, long latest) {
+  public static void initialize(StorageEngine engine, long latest) {
     LastWriteWinsStore store =
         new LastWriteWinsStore(engine, StoreLayout.unlogged(engine), Duration.ZERO);
     store.latest = latest;
@@ -328,7 +328,7 @@ public final class LastWriteWinsStore {
   }
 
   /** Starts rebuilding the digest, after damage has made it differ from the stored entries. */
-  public void sumUpAgain() {
+  public void rebuildDigest() {
     pages.restart();
   }
 

@@ -84,7 +84,7 @@ final class PreparedTransactions {
 
   boolean holds(ReadWriteSet footprint) {
     for (Held each : held) {
-      if (each.footprint().meets(footprint)) {
+      if (each.footprint().conflictsWith(footprint)) {
         return true;
       }
     }
@@ -144,7 +144,9 @@ final class PreparedTransactions {
   private boolean isHeld(ReadWriteSet footprint, @Nullable TransactionId except) {
     for (Held each : held) {
       TransactionId id = each.prepared().id();
-      if (!id.equals(except) && !resolved.contains(id) && each.footprint().meets(footprint)) {
+      if (!id.equals(except)
+          && !resolved.contains(id)
+          && each.footprint().conflictsWith(footprint)) {
         return true;
       }
     }
@@ -187,7 +189,7 @@ final class PreparedTransactions {
   private Result prepare(Command.Prepare prepare, long now, Overlay overlay) {
     TransactionId id = prepare.id();
     if (now > id.notAfter()) {
-      return new Result.GivenUp();
+      return new Result.Aborted();
     }
     Held fresh = new Held(prepare, now);
     if (isHeld(fresh.footprint(), id)) {
@@ -210,7 +212,7 @@ final class PreparedTransactions {
   private Result decide(Command.Decide decide, long now, Overlay overlay) {
     TransactionId id = decide.id();
     if (now > id.notAfter() || decisions.containsKey(id)) {
-      return new Result.GivenUp();
+      return new Result.Aborted();
     }
     if (!held.isEmpty() && isHeld(ReadWriteSet.of(decide), null)) {
       return new Result.Locked();
@@ -219,7 +221,7 @@ final class PreparedTransactions {
     if (!(result instanceof Result.Transacted done)
         || done.failedCheck() != Result.Transacted.ALL_HOLD) {
       // Record the abort: a duplicate of this command may arrive after other groups have unlocked.
-      put(id, Decision.GIVEN_UP, overlay);
+      put(id, Decision.ABORTED, overlay);
       return result;
     }
     put(id, new Decision(now, decide.others()), overlay);
@@ -234,10 +236,10 @@ final class PreparedTransactions {
   private Result abort(TransactionId id, long now, Overlay overlay) {
     Decision known = decisions.get(id);
     if (known == null && now <= id.notAfter()) {
-      put(id, Decision.GIVEN_UP, overlay);
+      put(id, Decision.ABORTED, overlay);
     }
     return known == null || known.time() == 0
-        ? new Result.GivenUp()
+        ? new Result.Aborted()
         : new Result.Decided(
             id, known.time(), new Result.Transacted(Result.Transacted.ALL_HOLD, List.of()));
   }

@@ -127,7 +127,7 @@ class CodecTest {
     golden.put(
         "010b09ffffffffffffffffff01080002030107000a010701016b02767605" + "04",
         new Result.Decided(ID, 8, TRANSACTED));
-    golden.put("010c", new Result.GivenUp());
+    golden.put("010c", new Result.Aborted());
     golden.put("010d070000", new Result.Prepared(7, new Result.Transacted(-1, List.of())));
     golden.put("010a", new Result.Locked());
     return golden;

@@ -10,7 +10,7 @@ import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.ContentPages.Page;
-import dev.quoin.kv.core.state.ContentPages.Place;
+import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.ContentPages.Summary;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Durability;
@@ -55,7 +55,7 @@ class LastWriteWinsStoreTest {
     engines.add(engine);
     LastWriteWinsStore store =
         LastWriteWinsStore.open(engine, Durability.BUFFERED, Duration.ofHours(1));
-    store.pages().sumUp();
+    store.pages().computeDigest();
     return store;
   }
 
@@ -92,7 +92,7 @@ class LastWriteWinsStoreTest {
       different.set(i, own[i] != its[i]);
     }
     int taken = 0;
-    for (Place next = ContentPages.BEGIN; next != null; ) {
+    for (Position next = ContentPages.BEGIN; next != null; ) {
       Summary summary = into.pages().summary(next, different, 17, HOUR);
       Page page = from.pages().missing(summary, different, 17, HOUR, mostBytes);
       into.merge(page.cells());
@@ -149,7 +149,7 @@ class LastWriteWinsStoreTest {
     one = LastWriteWinsStore.open(engine, Durability.BUFFERED, Duration.ofHours(1));
     assertThat(one.pages().sums()).isNull();
     one.merge(List.of(put("b", 5, "y")));
-    one.pages().sumUp();
+    one.pages().computeDigest();
     other.merge(List.of(put("b", 5, "y")));
     assertThat(one.pages().sums()).isEqualTo(other.pages().sums()).isNotEqualTo(before);
   }

@@ -47,9 +47,9 @@ public final class JsonFields {
    *     bytes
    */
   public static JsonFields read(JsonParser json, String operation, List<String> allowed)
-      throws IOException, JsonRefusal {
+      throws IOException, InvalidRequestException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
-      throw new JsonRefusal(
+      throw new InvalidRequestException(
           "the value of \"" + operation + "\" must be an object with fields from " + allowed);
     }
     JsonFields fields = new JsonFields(operation);
@@ -57,11 +57,11 @@ public final class JsonFields {
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       if (!allowed.contains(name)) {
-        throw new JsonRefusal(
+        throw new InvalidRequestException(
             "unknown field \"" + name + "\" in " + operation + "; the valid fields are " + allowed);
       }
       if (!seen.add(name)) {
-        throw new JsonRefusal("duplicate field \"" + name + "\"");
+        throw new InvalidRequestException("duplicate field \"" + name + "\"");
       }
       json.nextToken();
       fields.read(json, name);
@@ -69,7 +69,7 @@ public final class JsonFields {
     return fields;
   }
 
-  private void read(JsonParser json, String name) throws IOException, JsonRefusal {
+  private void read(JsonParser json, String name) throws IOException, InvalidRequestException {
     switch (name) {
       case KEYSPACE -> {
         expect(json.currentToken() == JsonToken.VALUE_STRING, name, "a string");
@@ -112,7 +112,8 @@ public final class JsonFields {
     }
   }
 
-  private static Bytes bytes(JsonParser json, String name) throws IOException, JsonRefusal {
+  private static Bytes bytes(JsonParser json, String name)
+      throws IOException, InvalidRequestException {
     if (json.currentToken() == JsonToken.VALUE_STRING) {
       return JsonText.utf8(name, json.getText());
     }
@@ -126,17 +127,18 @@ public final class JsonFields {
     return decoded;
   }
 
-  private static void expect(boolean holds, String name, String what) throws JsonRefusal {
+  private static void expect(boolean holds, String name, String what)
+      throws InvalidRequestException {
     if (!holds) {
-      throw new JsonRefusal("field \"" + name + "\" must be " + what);
+      throw new InvalidRequestException("field \"" + name + "\" must be " + what);
     }
   }
 
   /** Returns the value of a required bytes field. */
-  public Bytes bytes(String name) throws JsonRefusal {
+  public Bytes bytes(String name) throws InvalidRequestException {
     Bytes found = bytes.get(name);
     if (found == null) {
-      throw new JsonRefusal("missing field \"" + name + "\" in " + operation);
+      throw new InvalidRequestException("missing field \"" + name + "\" in " + operation);
     }
     return found;
   }

@@ -95,24 +95,25 @@ public final class JsonText {
   }
 
   /** Encodes a string as UTF-8, rejecting unpaired surrogates. */
-  static Bytes utf8(String field, String text) throws JsonRefusal {
+  static Bytes utf8(String field, String text) throws InvalidRequestException {
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
       return UnsafeBytes.wrap(
           encoded.array(), encoded.arrayOffset() + encoded.position(), encoded.remaining());
     } catch (CharacterCodingException e) {
-      throw new JsonRefusal(
+      throw new InvalidRequestException(
           "field \""
               + field
               + "\" contains an unpaired surrogate; send binary data as {\"base64\":\"…\"}");
     }
   }
 
-  static Bytes base64(String field, String text) throws JsonRefusal {
+  static Bytes base64(String field, String text) throws InvalidRequestException {
     try {
       return UnsafeBytes.wrap(Base64.getDecoder().decode(text));
     } catch (IllegalArgumentException e) {
-      throw new JsonRefusal("field \"" + field + "\" is not valid base64: " + e.getMessage());
+      throw new InvalidRequestException(
+          "field \"" + field + "\" is not valid base64: " + e.getMessage());
     }
   }
 }

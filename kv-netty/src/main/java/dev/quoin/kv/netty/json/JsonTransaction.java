@@ -29,19 +29,20 @@ public final class JsonTransaction {
    * Parses a transaction.
    *
    * @param keyspace the keyspace for comparisons and operations that do not specify one
-   * @throws JsonRefusal if the input is not a valid transaction
+   * @throws InvalidRequestException if the input is not a valid transaction
    */
-  public static JsonTransaction read(byte[] utf8, String keyspace) throws JsonRefusal {
+  public static JsonTransaction read(byte[] utf8, String keyspace) throws InvalidRequestException {
     // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
     if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(utf8), StandardCharsets.UTF_8)) {
-      throw new JsonRefusal("the input is not valid UTF-8; send binary data as {\"base64\":…}");
+      throw new InvalidRequestException(
+          "the input is not valid UTF-8; send binary data as {\"base64\":…}");
     }
     try (JsonParser json = JsonText.parser(utf8)) {
       return new JsonTransaction(new JsonTransactionReader(json, keyspace).read());
     } catch (JsonProcessingException e) {
-      throw new JsonRefusal("invalid JSON: " + e.getOriginalMessage());
+      throw new InvalidRequestException("invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      throw new JsonRefusal("invalid JSON: " + e.getMessage());
+      throw new InvalidRequestException("invalid JSON: " + e.getMessage());
     }
   }
 

@@ -28,7 +28,7 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
   private static final String VALUE = "value";
   private static final Pattern VERSION = Pattern.compile("([0-9]{1,20})\\.([0-9]{1,10})");
 
-  TransactionRequest read() throws IOException, JsonRefusal {
+  TransactionRequest read() throws IOException, InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT, "a transaction must be a JSON object");
     TransactionRequest.Builder request = TransactionRequest.builder();
     Set<String> seen = new HashSet<>();
@@ -49,7 +49,8 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     return request.build();
   }
 
-  private void addComparison(TransactionRequest.Builder request) throws IOException, JsonRefusal {
+  private void addComparison(TransactionRequest.Builder request)
+      throws IOException, InvalidRequestException {
     JsonFields fields = fields("if", JsonFields.VERSION, JsonFields.ABSENT);
     String version = fields.version();
     expect(
@@ -62,7 +63,7 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     }
   }
 
-  private static Version version(String text) throws JsonRefusal {
+  private static Version version(String text) throws InvalidRequestException {
     Matcher parts = VERSION.matcher(text);
     try {
       if (parts.matches()) {
@@ -72,11 +73,11 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     } catch (NumberFormatException e) {
       // The number is out of range; report it below.
     }
-    throw new JsonRefusal(
+    throw new InvalidRequestException(
         "invalid version \"" + text + "\"; use the version returned by a read, such as \"17.0\"");
   }
 
-  private Operation[] operation() throws IOException, JsonRefusal {
+  private Operation[] operation() throws IOException, InvalidRequestException {
     expect(json.currentToken() == JsonToken.START_OBJECT, "an operation must be a JSON object");
     String kind = String.valueOf(json.nextFieldName());
     json.nextToken();
@@ -85,14 +86,14 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     return read;
   }
 
-  private Operation[] operation(String kind) throws IOException, JsonRefusal {
+  private Operation[] operation(String kind) throws IOException, InvalidRequestException {
     JsonFields fields =
         switch (kind) {
           case "get", "delete" -> fields(kind);
           case "put" -> fields(kind, VALUE, JsonFields.TTL);
           case "increment" -> fields(kind, JsonFields.DELTA);
           default ->
-              throw new JsonRefusal(
+              throw new InvalidRequestException(
                   "unknown operation \"" + kind + "\" (expected: get, put, delete or increment)");
         };
     String in = fields.keyspace(keyspace);
@@ -109,15 +110,16 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     };
   }
 
-  private JsonFields fields(String kind, String... more) throws IOException, JsonRefusal {
+  private JsonFields fields(String kind, String... more)
+      throws IOException, InvalidRequestException {
     List<String> allowed = new ArrayList<>(List.of(JsonFields.KEYSPACE, KEY));
     allowed.addAll(List.of(more));
     return JsonFields.read(json, kind, allowed);
   }
 
-  private static void expect(boolean holds, String found) throws JsonRefusal {
+  private static void expect(boolean holds, String found) throws InvalidRequestException {
     if (!holds) {
-      throw new JsonRefusal(found + "; the format is " + FORM);
+      throw new InvalidRequestException(found + "; the format is " + FORM);
     }
   }
 }

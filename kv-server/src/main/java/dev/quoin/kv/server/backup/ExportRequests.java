@@ -16,7 +16,7 @@ public record ExportRequests(RequestService others, Export export) implements Re
   public void execute(RequestContext context, Request request, Caller caller) {
     if (RequestType.of(request) == RequestType.EXPORT) {
       Bytes call = ((Request.Export) request).call();
-      caller.answer(new Response.Exported(RemoteExport.answer(export, call)));
+      caller.answer(new Response.Exported(RemoteExport.serve(export, call)));
     } else {
       others.execute(context, request, caller);
     }

@@ -5,11 +5,11 @@ import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.backup.Restore;
 import dev.quoin.kv.backup.ScheduledBackups;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.recovery.NodeStorage;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.server.config.BackupConfig;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.KeyHash;
 import dev.quoin.kv.spi.routing.ShardMap;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   private static boolean isUpgraded(@Nullable Cluster cluster) {
-    return cluster == null || cluster.catalog().featureLevel() >= FeatureLevel.POINT_IN_TIME;
+    return cluster == null || cluster.catalog().featureLevel() >= Feature.POINT_IN_TIME.level();
   }
 
   private static void trialRestore(Restore restore, Path path, NodeStorage storage) {

@@ -4,7 +4,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
@@ -12,6 +11,7 @@ import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -47,7 +47,7 @@ final class CatalogOperations {
 
   private ShardMap withTimes(ShardMap map) {
     CatalogState state = cluster.catalog();
-    if (state.featureLevel() < FeatureLevel.IDENTITIES) {
+    if (state.featureLevel() < Feature.STAMPS.level()) {
       return map;
     }
     long now = HybridLogicalClock.at(cluster.time().millis());
@@ -110,7 +110,7 @@ final class CatalogOperations {
 
   private CatalogCommand creation(
       RoutingContext routing, Request.CreateKeyspace create, int limit) {
-    boolean isEnforced = cluster.catalog().featureLevel() >= FeatureLevel.IDENTITIES;
+    boolean isEnforced = cluster.catalog().featureLevel() >= Feature.KEYSPACE_LIMIT.level();
     String pool = create.pool().isEmpty() ? firstPool(routing.map()) : create.pool();
     return new CatalogCommand.CreateKeyspace(
         create.name(),
@@ -145,7 +145,7 @@ final class CatalogOperations {
   }
 
   CompletableFuture<Answer> finishUpgrade(RoutingContext routing) {
-    return change(routing, new CatalogCommand.RaiseFeatureLevel(FeatureLevel.LATEST));
+    return change(routing, new CatalogCommand.RaiseFeatureLevel(Feature.LATEST_LEVEL));
   }
 
   /** Commits and propagates a change, because the client's next request may go to any node. */

@@ -6,7 +6,7 @@ import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
-import dev.quoin.kv.core.AnswerBudget;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
@@ -112,7 +112,7 @@ public final class ClusterRequests implements RequestService {
         ? new DeferredScan(
             unknown.find(routing, scan),
             () -> scan(context, scan),
-            routing.envelope(Answer.of(EmptyKeyspace.answer(scan))))
+            routing.envelope(Answer.of(EmptyKeyspace.respond(scan))))
         : new MergedPages(shards, routing, scan, executor);
   }
 
@@ -128,7 +128,7 @@ public final class ClusterRequests implements RequestService {
               found ->
                   found
                       ? answer(routing.withMap(shards.map()), request)
-                      : completed(EmptyKeyspace.answer(request)));
+                      : completed(EmptyKeyspace.respond(request)));
     }
     return switch (type) {
       case GET, GET_EXPIRY -> keys.read(routing, request);
@@ -221,7 +221,7 @@ public final class ClusterRequests implements RequestService {
   }
 
   private static Answer combine(List<Answer> answers) {
-    AnswerBudget budget = new AnswerBudget();
+    ResponseBudget budget = new ResponseBudget();
     List<Response> responses = new ArrayList<>(answers.size());
     ReadToken seen = AnswerCollector.seen(answers);
     for (Answer answer : answers) {

@@ -6,7 +6,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.core.AnswerBudget;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Request;
@@ -99,7 +99,7 @@ final class ClusterWatches {
                 parts ->
                     Answer.of(
                         new Response.Changes(
-                            number, AnswerBudget.fit(parts, polls.get() & 0xFFFF))));
+                            number, ResponseBudget.fit(parts, polls.get() & 0xFFFF))));
     return isNonWaiting && !isInitial && request.waitMillis() > 0
         ? answer.thenCompose(immediate -> pollAgainIfEmpty(routing, request, token, immediate))
         : answer;
@@ -163,7 +163,7 @@ final class ClusterWatches {
             WatchToken.decode(request.token()).positions().index(any.group()),
             false,
             1,
-            Math.min(request.waitMillis(), Query.ReadChanges.LOOK_MILLIS));
+            Math.min(request.waitMillis(), Query.ReadChanges.KEYSPACE_POLL_MILLIS));
     return shards
         .changes(any.group(), pause, routing.deadlineNanos())
         .handle((done, failure) -> routing.withMap(shards.map()))

@@ -7,7 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.RoutingContext;
-import dev.quoin.kv.core.AnswerBudget;
+import dev.quoin.kv.core.ResponseBudget;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.KeyspaceLimits;
 import dev.quoin.kv.core.operation.Operation;
@@ -70,11 +70,11 @@ final class MultiShardOperations {
         bytes += entry.key().length() + entry.value().length();
       }
     }
-    if (bytes > AnswerBudget.MAX_BYTES && found.size() > 1) {
+    if (bytes > ResponseBudget.MAX_BYTES && found.size() > 1) {
       throw KvException.notApplied(
           ErrorCode.TOO_LARGE,
           "the requested entries of keyspace %s exceed %s bytes in total; request fewer keys at a time"
-              .formatted(keyspace, AnswerBudget.MAX_BYTES));
+              .formatted(keyspace, ResponseBudget.MAX_BYTES));
     }
     List<Entry> entries = new ArrayList<>(found.size());
     for (Bytes key : keys) {

@@ -20,6 +20,10 @@ public enum Feature {
   STAMPS(6, 32, "client timestamps"),
   LEASES(6, 64, "leases"),
   CONCURRENT_MOVES(6, 0, "concurrent replica moves"),
+  /** The catalog itself enforces the maximum number of keyspaces. */
+  KEYSPACE_LIMIT(6, 0, "keyspace limits"),
+  /** Nodes report their clocks in heartbeats and follow the majority's time. */
+  CLUSTER_CLOCK(6, 0, "cluster clocks"),
   /** Leases that survive a forward jump of the cluster's time. */
   TIME_JUMPS(7, 0, "time jumps");
 

@@ -81,7 +81,11 @@ abstract class TypedSuite extends KvSuite {
 
     users.put(utf8("Alice"), utf8("thirty"));
     for (CompletableFuture<?> failing :
-        List.of(async.get("Alice"), async.scan(Scan.all()), async.put("\uD800", 1L))) {
+        List.of(
+            async.get("Alice"),
+            async.scan(Scan.all()),
+            async.put("\uD800", 1L),
+            async.putIfAbsent("\uD800", 1L, Expiry.NEVER))) {
       assertThat(failing.handle((answer, failure) -> failure).join())
           .isInstanceOfSatisfying(
               KvException.class,

@@ -10,5 +10,6 @@ import dev.quoin.kv.consensus.raft.loop.GroupOptions;
  */
 record LogLimits(long bytes, GroupOptions groups) {
   /** So small that logs are cut by size, and a follower that was briefly away needs a snapshot. */
-  static final LogLimits TIGHT = new LogLimits(64 << 10, GroupOptions.usual().snapshotEvery(100));
+  static final LogLimits TIGHT =
+      new LogLimits(64 << 10, GroupOptions.defaults().snapshotEvery(100));
 }

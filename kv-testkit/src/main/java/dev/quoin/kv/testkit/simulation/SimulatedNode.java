@@ -143,7 +143,7 @@ final class SimulatedNode {
         peer,
         peer,
         "simulation",
-        new ClusterOptions.First(options.shards(), VALUE_LIMIT_BYTES),
+        new ClusterOptions.InitialLayout(options.shards(), VALUE_LIMIT_BYTES),
         options.heartbeat(),
         logLimits.bytes(),
         ReplicaOptions.defaults(),

@@ -3,12 +3,12 @@ package dev.quoin.kv.consensus.cluster.controller;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.hosting.HostedGroups;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.core.operation.Command;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -73,7 +73,7 @@ final class KeyspacePurger {
               }
               Command.Purge purge = new Command.Purge(keyspace, BATCH_ENTRIES);
               Command delete =
-                  state.featureLevel() >= FeatureLevel.POINT_IN_TIME ? purge : purge.removal();
+                  state.featureLevel() >= Feature.POINT_IN_TIME.level() ? purge : purge.removal();
               return replica.submit(Submission.of(delete), deadline).thenApply(applied -> true);
             });
   }

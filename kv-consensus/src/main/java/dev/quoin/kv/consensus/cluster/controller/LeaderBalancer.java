@@ -62,7 +62,7 @@ final class LeaderBalancer {
     this.replication = replication;
     this.self = self;
     this.changedNanos = clock.nanos();
-    calls.serve(Kind.HAND_OVER, (from, request) -> serve(request));
+    calls.serve(Kind.TRANSFER_LEADERSHIP, (from, request) -> serve(request));
   }
 
   void tick(CatalogState state) {
@@ -137,7 +137,8 @@ final class LeaderBalancer {
     Bytes request = new BinaryWriter().number(transfer.group()).text(transfer.node()).finish();
     return leader.equals(self)
         ? serve(request)
-        : calls.call(leader.name(), Kind.HAND_OVER, request, clock.nanos() + TIMEOUT.toNanos());
+        : calls.call(
+            leader.name(), Kind.TRANSFER_LEADERSHIP, request, clock.nanos() + TIMEOUT.toNanos());
   }
 
   private CompletableFuture<Bytes> serve(Bytes request) {
@@ -170,6 +171,6 @@ final class LeaderBalancer {
                 + " to "
                 + successor
                 + ", whose log is behind")
-        : member.handOver(successor).thenApply(done -> Bytes.EMPTY);
+        : member.transferLeadership(successor).thenApply(done -> Bytes.EMPTY);
   }
 }

@@ -46,7 +46,7 @@ public final class LeadershipHandover {
       NodeId successor = successor(LogPositions.of(member), live, assigned);
       if (successor != null) {
         assigned.merge(successor.name(), 1, Integer::sum);
-        transfers.add(member.handOver(successor).exceptionally(failure -> null));
+        transfers.add(member.transferLeadership(successor).exceptionally(failure -> null));
       }
     }
     return transfers;

@@ -165,7 +165,9 @@ final class MoveExecutor {
   private CompletableFuture<?> handOver(GroupMember member) {
     NodeId successor =
         LeadershipHandover.successor(LeadershipHandover.LogPositions.of(member), peerNodes.live());
-    return successor == null ? CompletableFuture.completedFuture(null) : member.handOver(successor);
+    return successor == null
+        ? CompletableFuture.completedFuture(null)
+        : member.transferLeadership(successor);
   }
 
   private MoveStep.NewReplica newReplica(Move move, Progress progress, GroupMember member) {

@@ -31,7 +31,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
   private static final Operation NOTHING = Operation.of(Bytes.EMPTY);
 
   /** The snapshot interval bounds the number of entries that are replayed at startup. */
-  private static final GroupOptions OPTIONS = GroupOptions.usual().snapshotEvery(500);
+  private static final GroupOptions OPTIONS = GroupOptions.defaults().snapshotEvery(500);
 
   private final GroupParts parts;
   private final GroupLog log;
@@ -159,7 +159,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
         log.lastIndex(),
         member.commitIndex(),
         member.commitIndex(),
-        log.state().trimMark().index(),
+        log.state().snapshot().index(),
         0,
         false);
   }

@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
-import dev.quoin.kv.consensus.group.DiskRoom;
+import dev.quoin.kv.consensus.group.DiskSpace;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.log.SharedLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Keeps a node's shared log near its target size. Not thread-safe. */
 record LogMaintenance(
-    SharedLog log, long targetBytes, DiskRoom room, HostedGroups groups, PeerDirectory nodes) {
+    SharedLog log, long targetBytes, DiskSpace room, HostedGroups groups, PeerDirectory nodes) {
   private static final Duration IDLE = Duration.ofMillis(500);
 
   /** The log may grow to this multiple of its target size while a member is absent. */
@@ -18,12 +18,12 @@ record LogMaintenance(
 
   /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
-    room.look();
+    room.refresh();
     groups.all().forEach(replica -> truncate(replica.member()));
-    if (room.mayCarry()) {
-      return log.carryForward() ? Duration.ZERO : IDLE;
+    if (room.canCompact()) {
+      return log.compact() ? Duration.ZERO : IDLE;
     }
-    log.dropVoid();
+    log.dropObsolete();
     return IDLE;
   }
 
@@ -32,11 +32,11 @@ record LogMaintenance(
    * the leader when it returns.
    */
   private void truncate(GroupMember member) {
-    long surplus = log.surplus(member.group().id());
+    long surplus = log.releasableIndex(member.group().id());
     List<NodeId> absent =
         member.members().stream().filter(id -> !nodes.isLive(id.node().text())).toList();
     if (surplus > 0 && (absent.isEmpty() || log.bytes() > GROWTH_FOR_ABSENT * targetBytes)) {
-      member.group().cutUpTo(surplus, absent);
+      member.group().compactUpTo(surplus, absent);
     }
   }
 }

@@ -8,7 +8,7 @@ import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.eventual.EventualReplica;
-import dev.quoin.kv.consensus.group.DiskRoom;
+import dev.quoin.kv.consensus.group.DiskSpace;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.group.GroupParts;
 import dev.quoin.kv.consensus.group.GroupReplica;
@@ -25,7 +25,7 @@ import dev.quoin.kv.consensus.raft.loop.LoopListener;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.consensus.replica.ReplicaListener;
 import dev.quoin.kv.consensus.replica.snapshot.SnapshotListener;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
@@ -84,7 +84,7 @@ public final class Replication implements AutoCloseable {
   private final Context context;
   private final ClusterListener listener;
   private final Closers opened = new Closers();
-  private final DiskRoom room;
+  private final DiskSpace room;
   private final GroupParts parts;
   private final EventualGroups eventual;
   private final HostedGroups groups;
@@ -101,7 +101,7 @@ public final class Replication implements AutoCloseable {
       PhysicalLog physical = given.log().open(directory.log(), given.platform());
       opened.add(physical::close);
       SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
-      this.room = new DiskRoom(given.platform().files(), options.directory(), physical);
+      this.room = new DiskSpace(given.platform().files(), options.directory(), physical);
       LoopDriver driver = startLoop(options, given, log);
       opened.add(driver::close);
       this.parts =
@@ -111,7 +111,7 @@ public final class Replication implements AutoCloseable {
               log,
               room,
               new PayloadBudget(PAYLOAD_BYTES),
-              HistoryBudget.usual(),
+              HistoryBudget.defaults(),
               driver.loop(),
               new BoundedExecutor(given.platform().scheduler()::execute, APPLYING_THREADS),
               context.router(),
@@ -277,7 +277,7 @@ public final class Replication implements AutoCloseable {
 
   /** Returns whether this node's disk is full, so that it should give up leadership. */
   public boolean lacksRoom() {
-    return room.isShort() || groups.all().stream().anyMatch(GroupReplica::lacksRoom);
+    return room.isFull() || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
   }
 
   public HostedGroups groups() {
@@ -342,7 +342,7 @@ public final class Replication implements AutoCloseable {
           var unused = member.refresh();
           catchingUp.put(group, member.commitIndex());
         } else {
-          long learnt = replica.learnt();
+          long learnt = replica.caughtUpIndex();
           if (learnt >= 0) {
             catchingUp.put(group, learnt);
           }

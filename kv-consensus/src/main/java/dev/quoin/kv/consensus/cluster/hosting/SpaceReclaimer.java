@@ -1,7 +1,7 @@
 package dev.quoin.kv.consensus.cluster.hosting;
 
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.consensus.group.DiskRoom;
+import dev.quoin.kv.consensus.group.DiskSpace;
 import dev.quoin.kv.consensus.group.GroupReplica;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
@@ -23,14 +23,14 @@ final class SpaceReclaimer {
 
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
 
-  private final DiskRoom room;
+  private final DiskSpace room;
   private final HostedGroups groups;
   private final Clock clock;
 
   /** The applied index of each group at its last compaction. */
   private final Map<Long, Long> compacted = new HashMap<>();
 
-  SpaceReclaimer(DiskRoom room, HostedGroups groups, Clock clock) {
+  SpaceReclaimer(DiskSpace room, HostedGroups groups, Clock clock) {
     this.room = room;
     this.groups = groups;
     this.clock = clock;
@@ -46,7 +46,7 @@ final class SpaceReclaimer {
     long reusable = 0;
     for (GroupReplica replica : groups.all()) {
       try {
-        if (room.isShort() && markIfChanged(replica)) {
+        if (room.isFull() && markIfChanged(replica)) {
           replica.engine().compact();
         }
         reusable += replica.engine().statistics().details().getOrDefault(REUSABLE, 0L);

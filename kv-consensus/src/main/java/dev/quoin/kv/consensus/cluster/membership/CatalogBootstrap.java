@@ -5,12 +5,12 @@ import dev.quoin.kv.consensus.catalog.CatalogCommand.Bootstrap;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreateKeyspace;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.CreatePool;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.NewNode;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
-import dev.quoin.kv.consensus.cluster.ClusterOptions.First;
+import dev.quoin.kv.consensus.cluster.ClusterOptions.InitialLayout;
 import dev.quoin.kv.consensus.placement.PlacedGroup;
 import dev.quoin.kv.consensus.placement.Placement;
 import dev.quoin.kv.core.operation.CommandCodec;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
@@ -44,15 +44,15 @@ public final class CatalogBootstrap {
               NodeHeartbeat heartbeat = others.get(name);
               int level =
                   name.equals(options.node())
-                      ? FeatureLevel.LATEST
-                      : heartbeat == null ? FeatureLevel.FIRST : heartbeat.featureLevel();
+                      ? Feature.LATEST_LEVEL
+                      : heartbeat == null ? Feature.FIRST_LEVEL : heartbeat.featureLevel();
               nodes.add(new NewNode(name, disk, level, endpoints));
               ids.add(name + "#1");
             });
-    First first = options.first();
+    InitialLayout first = options.first();
     List<PlacedGroup> groups = new ArrayList<>();
     for (long group = 1; group <= first.shards(); group++) {
-      groups.add(new PlacedGroup(group, First.NAME, List.of()));
+      groups.add(new PlacedGroup(group, InitialLayout.NAME, List.of()));
     }
     List<List<String>> shards =
         Placement.place(groups, ids, Placement.COPIES).stream().map(PlacedGroup::replicas).toList();
@@ -60,10 +60,10 @@ public final class CatalogBootstrap {
             founding.clusterId(),
             nodes,
             founding.catalog(),
-            new CreatePool(First.NAME, engine, shards),
+            new CreatePool(InitialLayout.NAME, engine, shards),
             new CreateKeyspace(
-                First.NAME,
-                First.NAME,
+                InitialLayout.NAME,
+                InitialLayout.NAME,
                 RouteRule.tag(),
                 CommandCodec.MAX_KEY_BYTES,
                 first.valueLimitBytes()))

@@ -1,9 +1,9 @@
 package dev.quoin.kv.consensus.cluster.membership;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.Collections;
 import java.util.Map;
@@ -58,7 +58,7 @@ public record NodeHeartbeat(
     out.number(epoch).number(leaving ? 1 : 0).number(leads.size());
     leads.forEach((group, term) -> out.number(group).number(term));
     Map<Long, Long> fields = new TreeMap<>(catchingUp);
-    if (featureLevel != FeatureLevel.FIRST) {
+    if (featureLevel != Feature.FIRST_LEVEL) {
       fields.put(FEATURE_LEVEL, (long) featureLevel);
     }
     if (time != null) {
@@ -87,7 +87,7 @@ public record NodeHeartbeat(
     }
     in.end();
     Long level = catchingUp.remove(FEATURE_LEVEL);
-    int featureLevel = level == null ? FeatureLevel.FIRST : Math.toIntExact(level);
+    int featureLevel = level == null ? Feature.FIRST_LEVEL : Math.toIntExact(level);
     Long system = catchingUp.remove(SYSTEM_MILLIS);
     Long lead = catchingUp.remove(LEAD_MILLIS);
     ClusterClock.Reading time =

@@ -142,7 +142,7 @@ public final class PeerNodes implements AutoCloseable {
     this.linkFactory = linkFactory;
     this.self = self;
     this.calls = new PeerCalls(node, CHANNEL, platform);
-    calls.serve(Kind.GREET, (from, request) -> answer(NodeHeartbeat.decode(request)));
+    calls.serve(Kind.HEARTBEAT, (from, request) -> answer(NodeHeartbeat.decode(request)));
   }
 
   /** Returns the handler for messages on {@link #CHANNEL}. */
@@ -308,13 +308,13 @@ public final class PeerNodes implements AutoCloseable {
     long deadlineNanos = now + TIMEOUT.toNanos();
     var unused =
         calls
-            .call(peer.name, Kind.GREET, heartbeat, deadlineNanos)
+            .call(peer.name, Kind.HEARTBEAT, heartbeat, deadlineNanos)
             .thenAccept(answer -> onResponse(peer, NodeHeartbeat.decode(answer), now));
     String via = peer.isSuspect(now) ? nextRelay(peer, now) : null;
     if (via != null) {
       var unusedRelayed =
           calls
-              .callVia(via, peer.name, Kind.GREET, heartbeat, deadlineNanos)
+              .callVia(via, peer.name, Kind.HEARTBEAT, heartbeat, deadlineNanos)
               .thenAccept(answer -> onRelayedResponse(via, peer, NodeHeartbeat.decode(answer)));
     }
   }

@@ -73,7 +73,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
         Kind.EXPORT,
         (from, call) ->
             CompletableFuture.supplyAsync(
-                () -> RemoteExport.answer(export, call), platform.scheduler()::execute));
+                () -> RemoteExport.serve(export, call), platform.scheduler()::execute));
     ShardService.start(
         calls,
         platform.clock(),

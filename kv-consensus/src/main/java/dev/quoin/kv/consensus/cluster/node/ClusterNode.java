@@ -7,7 +7,6 @@ import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogResult;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterHealth;
 import dev.quoin.kv.consensus.cluster.ClusterOptions;
@@ -37,6 +36,7 @@ import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.transaction.UnresolvedTransactions;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.TransactionId;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -197,7 +197,7 @@ public final class ClusterNode implements Cluster {
         options.reached(),
         view.state().epoch(),
         leaving || failure.isDone() || (local != null && local.lacksRoom()),
-        FeatureLevel.LATEST,
+        Feature.LATEST_LEVEL,
         local == null ? Map.of() : local.leads(),
         local == null ? Map.of() : local.catchingUp(),
         clock.reading());
@@ -213,7 +213,7 @@ public final class ClusterNode implements Cluster {
     lifecycle.tick();
     Replication local = lifecycle.replication();
     clock.update(clockSources(), local == null ? 0 : local.hybridMillis());
-    if (local != null && view.state().featureLevel() >= FeatureLevel.TIME_JUMPS) {
+    if (local != null && view.state().featureLevel() >= Feature.TIME_JUMPS.level()) {
       local.protectLeases();
     }
     return TICK;
@@ -227,7 +227,7 @@ public final class ClusterNode implements Cluster {
     }
     Set<String> names = new HashSet<>();
     for (CatalogState.Node node : state.nodes().values()) {
-      if (node.isMember() && node.featureLevel() >= FeatureLevel.IDENTITIES) {
+      if (node.isMember() && node.featureLevel() >= Feature.CLUSTER_CLOCK.level()) {
         names.add(node.name());
       }
     }

@@ -18,7 +18,7 @@ import dev.quoin.kv.consensus.cluster.routing.QuorumView;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -164,7 +164,7 @@ final class NodeLifecycle implements AutoCloseable {
             leads,
             quorums,
             this::replication);
-    created.peers().detours(context.peerNodes()::via);
+    created.peers().relays(context.peerNodes()::via);
     created
         .peers()
         .serve(

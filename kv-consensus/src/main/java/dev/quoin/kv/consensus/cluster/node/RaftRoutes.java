@@ -4,7 +4,7 @@ import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.transport.PeerLink;
 import java.util.HashMap;
 import java.util.Map;

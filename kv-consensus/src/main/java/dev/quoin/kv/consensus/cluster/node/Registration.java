@@ -3,12 +3,12 @@ package dev.quoin.kv.consensus.cluster.node;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.CatalogCommand.RegisterNode;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.membership.NodeAddresses;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.routing.CatalogClient;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
@@ -71,7 +71,7 @@ final class Registration {
             identity.node(),
             identity.incarnation(),
             identity.disk(),
-            FeatureLevel.LATEST,
+            Feature.LATEST_LEVEL,
             endpoints);
     var unused =
         catalog
@@ -90,7 +90,7 @@ final class Registration {
     return awaitsBootstrap
         || (known != null
             && identity.incarnation() == known.incarnation()
-            && known.featureLevel() == FeatureLevel.LATEST
+            && known.featureLevel() == Feature.LATEST_LEVEL
             && known.endpoints().equals(endpoints));
   }
 

@@ -7,7 +7,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.catalog.Catalog;
 import dev.quoin.kv.consensus.catalog.CatalogCommand;
 import dev.quoin.kv.consensus.catalog.CatalogState;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.hosting.CatalogReplica;
 import dev.quoin.kv.consensus.cluster.membership.CatalogFile;
 import dev.quoin.kv.consensus.cluster.membership.FoundingRecord;
@@ -26,6 +25,7 @@ import dev.quoin.kv.core.export.Row;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.LastWriteWinsStore;
 import dev.quoin.kv.spi.message.Arguments;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.runtime.Closers;
@@ -111,7 +111,7 @@ public final class ClusterImport {
         .forEach(
             (name, disk) ->
                 founders.add(
-                    new CatalogCommand.NewNode(name, disk, FeatureLevel.LATEST, Map.of())));
+                    new CatalogCommand.NewNode(name, disk, Feature.LATEST_LEVEL, Map.of())));
     List<PlacedGroup> groups = new ArrayList<>();
     layout
         .pools()
@@ -183,9 +183,9 @@ public final class ClusterImport {
   private void finish(Seed seed) {
     seed.rows().flush();
     if (seed.mode() == PoolMode.EVENTUAL) {
-      LastWriteWinsStore.begin(seed.engine(), seed.rows().lastIndex());
+      LastWriteWinsStore.initialize(seed.engine(), seed.rows().lastIndex());
     } else {
-      KeyspaceStateMachine.begin(
+      KeyspaceStateMachine.initialize(
           seed.engine(),
           seed.rows().nextIndex(),
           HybridLogicalClock.at(image.layout().millis() + 1));

@@ -150,7 +150,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
 
   private static CatalogState catalogOf(GroupLog log) {
     Catalog catalog = new Catalog();
-    SnapshotMetadata mark = log.state().trimMark();
+    SnapshotMetadata mark = log.state().snapshot();
     if (mark.index() > 0) {
       catalog.restore(mark.chunks().stream().reduce(Bytes.EMPTY, Bytes::concat));
     }
@@ -175,7 +175,7 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   }
 
   private static int lastTerm(GroupLog log) {
-    SnapshotMetadata mark = log.state().trimMark();
+    SnapshotMetadata mark = log.state().snapshot();
     return log.lastIndex() > mark.index() ? log.term(log.lastIndex()) : mark.term();
   }
 

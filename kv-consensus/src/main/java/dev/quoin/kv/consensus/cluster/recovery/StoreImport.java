@@ -153,7 +153,7 @@ public final class StoreImport {
           new KeyspaceRoute(
               Kv.DEFAULT_KEYSPACE,
               last,
-              ClusterOptions.First.NAME,
+              ClusterOptions.InitialLayout.NAME,
               RouteRule.tag(),
               CommandCodec.MAX_KEY_BYTES,
               options.first().valueLimitBytes()));

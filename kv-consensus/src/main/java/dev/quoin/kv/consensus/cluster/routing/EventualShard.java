@@ -5,7 +5,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.Version;
-import dev.quoin.kv.consensus.catalog.FeatureLevel;
 import dev.quoin.kv.consensus.cluster.Failure;
 import dev.quoin.kv.consensus.cluster.Shard;
 import dev.quoin.kv.consensus.cluster.hosting.EventualRing;
@@ -24,6 +23,7 @@ import dev.quoin.kv.core.operation.DeleteRangeOperation;
 import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.operation.Submission;
+import dev.quoin.kv.spi.message.Feature;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import java.time.Duration;
@@ -170,7 +170,7 @@ public final class EventualShard implements Shard {
     Forwarding forwarding = new Forwarding(primary, local, isRepeatable, deadlineNanos);
     if (isStamped) {
       return forwarding.send(EventualWrite.stamped(command, clientStamp));
-    } else if (isRepeatable && context.view.state().featureLevel() >= FeatureLevel.IDENTITIES) {
+    } else if (isRepeatable && context.view.state().featureLevel() >= Feature.STAMPS.level()) {
       return forwarding.stampAndSend(command, true);
     }
     Duration validity =

@@ -329,7 +329,7 @@ public final class RoutedShard implements Shard {
       Query query, Consistency consistency, long seen, long deadlineNanos) {
     GroupReplica local = context.groups.get(group);
     boolean cannotCatchUp =
-        local != null && (isCutOff(local) || (local.lacksRoom() && !local.member().leads()));
+        local != null && (isCutOff(local) || (local.isStalledOnDisk() && !local.member().leads()));
     if (local != null && !(cannotCatchUp && consistency == Consistency.LINEARIZABLE)) {
       return local.read(query, consistency, seen, deadlineNanos);
     }

@@ -30,7 +30,7 @@ public record GroupOptions(int snapshotEvery, int maxPending, int maxPerRequest)
   }
 
   /** Returns the default options. */
-  public static GroupOptions usual() {
+  public static GroupOptions defaults() {
     return DEFAULTS;
   }
 

@@ -133,7 +133,7 @@ public final class RaftGroup {
    *
    * @param absent members not to wait for; they will need a snapshot when they return
    */
-  public void cutUpTo(long index, Collection<? extends RaftEndpoint> absent) {
+  public void compactUpTo(long index, Collection<? extends RaftEndpoint> absent) {
     loop.execute(
         () -> {
           long last = Math.min(index, state.commitIndex());

@@ -41,7 +41,7 @@ public final class GroupStore implements RaftStore {
   public GroupStore(GroupLog log, PayloadBudget budget) {
     this.log = log;
     this.budget = budget;
-    log.retainFrom(log.state().trimMark().index() + 1);
+    log.retainFrom(log.state().snapshot().index() + 1);
   }
 
   @Override

@@ -57,7 +57,7 @@ public final class RestoredGroup {
           null);
     }
     try {
-      SnapshotMetadata metadata = state.trimMark();
+      SnapshotMetadata metadata = state.snapshot();
       RaftGroupMembersView initialMembers =
           decodeFully(state.members(), "members", RaftCodec::members);
       List<LogEntry> entries = entries(log, metadata);

@@ -75,7 +75,7 @@ public final class World implements AutoCloseable {
 
   public ClusterOptions options(String node) {
     return ClusterOptions.of(node, directory(node), founders, endpoint(node))
-        .first(new ClusterOptions.First(shards, 1 << 20));
+        .first(new ClusterOptions.InitialLayout(shards, 1 << 20));
   }
 
   public ClusterParts parts() {

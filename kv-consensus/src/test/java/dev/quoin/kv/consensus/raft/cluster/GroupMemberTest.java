@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GroupMemberTest {
-  private final SimCluster cluster = new SimCluster(3, 1, GroupOptions.usual(), 1);
+  private final SimCluster cluster = new SimCluster(3, 1, GroupOptions.defaults(), 1);
 
   private GroupMember at(String node) {
     return cluster.nodes.get(node).members.get(1L);
@@ -62,7 +62,7 @@ class GroupMemberTest {
     cluster.accept(1, "before");
     GroupMember old = cluster.awaitLeader(1).members.get(1L);
     String next = old.self().text().equals("a") ? "b" : "a";
-    done(old.handOver(new NodeId(next)));
+    done(old.transferLeadership(new NodeId(next)));
     cluster.until(next + " leads", () -> at(next).leads());
     cluster.until("the old one knows", () -> new NodeId(next).equals(old.leader()));
     cluster.accept(1, "after");
@@ -101,7 +101,7 @@ class GroupMemberTest {
     KvException refused = failure(follower.remove(leader.self()));
     assertThat(refused.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    assertThat(failure(leader.handOver(new NodeId("x"))).code())
+    assertThat(failure(leader.transferLeadership(new NodeId("x"))).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 

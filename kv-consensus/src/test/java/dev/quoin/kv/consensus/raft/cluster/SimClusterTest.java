@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SimClusterTest {
   private static SimCluster cluster(int groups) {
-    return new SimCluster(3, groups, GroupOptions.usual(), 1);
+    return new SimCluster(3, groups, GroupOptions.defaults(), 1);
   }
 
   @Test
@@ -97,7 +97,7 @@ class SimClusterTest {
 
   @Test
   void aFollowerWhosePositionIsGoneIsSentTheSnapshot() {
-    SimCluster cluster = new SimCluster(3, 1, GroupOptions.usual().snapshotEvery(100), 1);
+    SimCluster cluster = new SimCluster(3, 1, GroupOptions.defaults().snapshotEvery(100), 1);
     cluster.accept(1, "first");
     String away = cluster.awaitLeader(1).id.text().equals("a") ? "b" : "a";
     cluster.crash(away);

@@ -36,7 +36,7 @@ class SimCrashTest {
     long seed = Seeds.next("crashing cluster");
     SplittableRandom random = new SplittableRandom(seed);
     SimCluster cluster =
-        new SimCluster(3, GROUPS, GroupOptions.usual().snapshotEvery(60), random.nextLong());
+        new SimCluster(3, GROUPS, GroupOptions.defaults().snapshotEvery(60), random.nextLong());
     List<Proposed> proposed = new ArrayList<>();
     for (int round = 0; round < 400; round++) {
       disturb(cluster, random);

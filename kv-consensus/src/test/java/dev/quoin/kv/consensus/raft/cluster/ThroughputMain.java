@@ -14,7 +14,7 @@ import dev.quoin.kv.consensus.raft.loop.RaftGroup;
 import dev.quoin.kv.consensus.raft.loop.RaftLoop;
 import dev.quoin.kv.consensus.raft.store.GroupStore;
 import dev.quoin.kv.consensus.raft.store.PayloadBudget;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.spi.transport.Endpoint;
@@ -193,7 +193,12 @@ public final class ThroughputMain {
                 report -> {});
         RaftGroup group =
             RaftGroup.create(
-                number, driver.loop(), GroupOptions.usual().maxPending(4_096), parts, id, members);
+                number,
+                driver.loop(),
+                GroupOptions.defaults().maxPending(4_096),
+                parts,
+                id,
+                members);
         groups.add(group);
         router.join(group);
         group.start().join();

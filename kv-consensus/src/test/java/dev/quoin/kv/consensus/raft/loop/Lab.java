@@ -52,7 +52,7 @@ final class Lab implements Outbox {
     this.log = log;
     loop = new RaftLoop(clock, 10, log, syncs::add, this, halts::add);
     RaftGroup.Parts parts = new RaftGroup.Parts(log.store(1), machine, () -> 42, report -> {});
-    GroupOptions options = GroupOptions.usual().snapshotEvery(snapshotEvery);
+    GroupOptions options = GroupOptions.defaults().snapshotEvery(snapshotEvery);
     var image = log.images().get(1L);
     group =
         image == null

@@ -79,7 +79,7 @@ class LogCutTest {
 
   @Test
   void aLogIsNotCutTwiceWithinWhatIsKeptBelowASnapshot() {
-    GroupOptions options = GroupOptions.usual().snapshotEvery(100);
+    GroupOptions options = GroupOptions.defaults().snapshotEvery(100);
     assertThat(options.canSnapshotAt(450)).isTrue();
     assertThat(options.canSnapshotAt(451)).isFalse();
     assertThat(options.canSnapshotAt(500)).isTrue();
@@ -93,11 +93,11 @@ class LogCutTest {
   void aLeaderCutsForSizeOnlyOnceEveryMemberHasTheEntries() {
     lab.elect(B);
     commit(20);
-    lab.group.cutUpTo(10, List.of());
+    lab.group.compactUpTo(10, List.of());
     lab.run();
     assertThat(lab.snapshotIndex()).isZero();
     acknowledge(C);
-    lab.group.cutUpTo(10, List.of());
+    lab.group.compactUpTo(10, List.of());
     lab.run();
     assertThat(lab.snapshotIndex()).isEqualTo(lab.commitIndex());
   }
@@ -107,7 +107,7 @@ class LogCutTest {
     for (int index = 1; index <= 20; index++) {
       lab.tell(Lab.append(B, 1, index - 1, index == 1 ? 0 : 1, index, Lab.entry(index, 1)));
       if (index == 10) {
-        lab.group.cutUpTo(8, List.of());
+        lab.group.compactUpTo(8, List.of());
         lab.run();
       }
     }

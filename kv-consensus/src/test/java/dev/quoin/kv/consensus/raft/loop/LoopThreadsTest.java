@@ -7,7 +7,7 @@ import dev.quoin.kv.consensus.raft.cluster.ListMachine;
 import dev.quoin.kv.consensus.raft.cluster.MemoryLog;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.Operation;
-import dev.quoin.kv.consensus.raft.wire.MessageRouter;
+import dev.quoin.kv.consensus.raft.transport.MessageRouter;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.runtime.Threads;
 import dev.quoin.kv.tck.Awaits;
@@ -83,7 +83,7 @@ class LoopThreadsTest {
           RaftGroup.create(
               1,
               driver.loop(),
-              GroupOptions.usual(),
+              GroupOptions.defaults(),
               new RaftGroup.Parts(log.store(1), machine, () -> 1, report -> {}),
               self,
               List.of(self));

@@ -166,10 +166,10 @@ class RaftLoopTest {
 
   @Test
   void optionsThatMakeNoSenseAreRefused() {
-    assertThatThrownBy(() -> GroupOptions.usual().maxPending(0))
+    assertThatThrownBy(() -> GroupOptions.defaults().maxPending(0))
         .hasMessage("maxPending: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new GroupOptions(1_000, 10, 100))
         .hasMessageContaining("maxPerRequest: 100 (expected: >= 1 and < snapshotEvery / 10 = 100");
-    assertThat(GroupOptions.usual().snapshotEvery(100).maxPerRequest()).isEqualTo(9);
+    assertThat(GroupOptions.defaults().snapshotEvery(100).maxPerRequest()).isEqualTo(9);
   }
 }

@@ -196,7 +196,7 @@ class GroupStoreTest {
     store.persistSnapshotChunk(chunk(5, 1, 0, 3));
     store.persistSnapshotChunk(chunk(5, 1, 2, 3));
     store.persistSnapshotChunk(chunk(5, 1, 2, 3));
-    assertThat(world.log.group(7).state().trimMark().index()).isZero();
+    assertThat(world.log.group(7).state().snapshot().index()).isZero();
     store.persistSnapshotChunk(chunk(5, 1, 1, 3));
     store.truncateLogEntriesUntil(5);
     assertThat(world.log.group(7).firstIndex()).isEqualTo(1);

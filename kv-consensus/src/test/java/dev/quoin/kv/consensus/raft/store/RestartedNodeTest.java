@@ -157,7 +157,7 @@ class RestartedNodeTest {
         assertThat(life.replicate(payload)).isTrue();
         acknowledged.add(payload);
       }
-      snapshots |= life.world.log.group(1).state().trimMark().index() > 0;
+      snapshots |= life.world.log.group(1).state().snapshot().index() > 0;
       disk = disk.afterPowerLoss(random.nextLong());
     }
     assertThat(snapshots).isTrue();

@@ -1,7 +1,7 @@
 package dev.quoin.kv.transport.netty.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import dev.quoin.kv.netty.json.JsonRefusal;
+import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.text.Dialect;
 import dev.quoin.kv.netty.text.Step;
 import io.netty.buffer.ByteBuf;
@@ -61,7 +61,7 @@ final class JsonDialect implements Dialect {
     }
     try {
       return requests.read(line);
-    } catch (JsonRefusal e) {
+    } catch (InvalidRequestException e) {
       return (Step.Reply) out -> JsonReplies.error(out, String.valueOf(e.getMessage()));
     } catch (JsonProcessingException e) {
       return finalReply("invalid JSON: " + e.getOriginalMessage());

@@ -9,8 +9,8 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Scan;
+import dev.quoin.kv.netty.json.InvalidRequestException;
 import dev.quoin.kv.netty.json.JsonFields;
-import dev.quoin.kv.netty.json.JsonRefusal;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.text.Login;
@@ -49,13 +49,13 @@ final class JsonRequests {
    * Parses one line.
    *
    * @throws IOException if the line is not valid JSON
-   * @throws JsonRefusal if the line is valid JSON but not a valid request
+   * @throws InvalidRequestException if the line is valid JSON but not a valid request
    */
-  Step read(byte[] line) throws IOException, JsonRefusal {
+  Step read(byte[] line) throws IOException, InvalidRequestException {
     try (JsonParser json = JsonText.parser(line)) {
       try {
         return read(json);
-      } catch (JsonRefusal e) {
+      } catch (InvalidRequestException e) {
         while (json.nextToken() != null) {
           // Parse to the end, so that a syntax error takes precedence over this exception.
         }
@@ -64,23 +64,23 @@ final class JsonRequests {
     }
   }
 
-  private Step read(JsonParser json) throws IOException, JsonRefusal {
+  private Step read(JsonParser json) throws IOException, InvalidRequestException {
     if (json.nextToken() != JsonToken.START_OBJECT) {
-      throw new JsonRefusal("a request must be a JSON object such as " + FORM);
+      throw new InvalidRequestException("a request must be a JSON object such as " + FORM);
     }
     if (json.nextToken() != JsonToken.FIELD_NAME) {
-      throw new JsonRefusal("the request is empty; send an object such as " + FORM);
+      throw new InvalidRequestException("the request is empty; send an object such as " + FORM);
     }
     String operation = json.currentName();
     json.nextToken();
     Step step = read(json, operation);
     if (json.nextToken() != JsonToken.END_OBJECT || json.nextToken() != null) {
-      throw new JsonRefusal("a line must contain only one request");
+      throw new InvalidRequestException("a line must contain only one request");
     }
     return step;
   }
 
-  private Step read(JsonParser json, String operation) throws IOException, JsonRefusal {
+  private Step read(JsonParser json, String operation) throws IOException, InvalidRequestException {
     return switch (operation) {
       case "Set" -> set(fields(json, operation, KEY, VALUE, JsonFields.TTL, JsonFields.ACK));
       case "Get" -> get(fields(json, operation, KEY));
@@ -98,14 +98,14 @@ final class JsonRequests {
       case "Expiry" -> expiry(fields(json, operation, KEY));
       case "Login" -> login(JsonFields.read(json, operation, List.of(NAME, PASSWORD)));
       default ->
-          throw new JsonRefusal(
+          throw new InvalidRequestException(
               "unknown request \""
                   + operation
                   + "\" (expected: Set, Get, Remove, Scan, Incr, Append, Expire, Expiry, Login)");
     };
   }
 
-  private Step login(JsonFields fields) throws JsonRefusal {
+  private Step login(JsonFields fields) throws InvalidRequestException {
     return new Login(
         connection,
         new Credentials(fields.bytes(NAME).toUtf8(), fields.bytes(PASSWORD).toUtf8()),
@@ -119,13 +119,13 @@ final class JsonRequests {
   }
 
   private static JsonFields fields(JsonParser json, String operation, String... names)
-      throws IOException, JsonRefusal {
+      throws IOException, InvalidRequestException {
     List<String> allowed = new ArrayList<>(List.of(names));
     allowed.add(JsonFields.KEYSPACE);
     return JsonFields.read(json, operation, allowed);
   }
 
-  private Step set(JsonFields fields) throws JsonRefusal {
+  private Step set(JsonFields fields) throws InvalidRequestException {
     PutOptions options = PutOptions.ALWAYS.expires(fields.expiry());
     Acknowledgement by = fields.acknowledgement();
     return new JsonCall<>(
@@ -138,7 +138,7 @@ final class JsonRequests {
         (written, out) -> JsonReplies.done(out));
   }
 
-  private Step get(JsonFields fields) throws JsonRefusal {
+  private Step get(JsonFields fields) throws InvalidRequestException {
     return new JsonCall<>(
         new Request.Get(fields.keyspace(defaultKeyspace), fields.bytes(KEY), ReadOptions.DEFAULT),
         Response.Found.class,
@@ -153,14 +153,14 @@ final class JsonRequests {
   }
 
   /** Returns a step that applies an edit and replies with the new number or value length. */
-  private Step count(JsonFields fields, Edit edit) throws JsonRefusal {
+  private Step count(JsonFields fields, Edit edit) throws InvalidRequestException {
     return new JsonCall<>(
         new Request.Update(fields.keyspace(defaultKeyspace), fields.bytes(KEY), edit),
         Response.Updated.class,
         (updated, out) -> JsonReplies.number(out, updated.number()));
   }
 
-  private Step expire(JsonFields fields) throws JsonRefusal {
+  private Step expire(JsonFields fields) throws InvalidRequestException {
     Edit edit = new Edit.Expire(fields.expiry(), Edit.When.ALWAYS);
     return new JsonCall<>(
         new Request.Update(fields.keyspace(defaultKeyspace), fields.bytes(KEY), edit),
@@ -168,7 +168,7 @@ final class JsonRequests {
         (updated, out) -> doneIf(updated.version() != null, out));
   }
 
-  private Step expiry(JsonFields fields) throws JsonRefusal {
+  private Step expiry(JsonFields fields) throws InvalidRequestException {
     return new JsonCall<>(
         new Request.GetExpiry(
             fields.keyspace(defaultKeyspace), fields.bytes(KEY), ReadOptions.DEFAULT),
@@ -183,7 +183,7 @@ final class JsonRequests {
         });
   }
 
-  private Step remove(JsonFields fields) throws JsonRefusal {
+  private Step remove(JsonFields fields) throws InvalidRequestException {
     Acknowledgement by = fields.acknowledgement();
     return new JsonCall<>(
         new Request.Delete(

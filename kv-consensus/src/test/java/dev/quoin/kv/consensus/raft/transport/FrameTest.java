@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.raft.wire;
+package dev.quoin.kv.consensus.raft.transport;
 
 import static dev.quoin.kv.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.raft.wire;
+package dev.quoin.kv.consensus.raft.transport;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.raft.wire;
+package dev.quoin.kv.consensus.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,7 +122,8 @@ class MessageRouterTest {
         new RaftLoop(clock, 10, new MemoryLog(), Runnable::run, router.outbox(), halts::add);
     MemoryLog log = new MemoryLog();
     var parts = new RaftGroup.Parts(log.store(4), new ListMachine(), () -> 1, report -> {});
-    RaftGroup group = RaftGroup.create(4, loop, GroupOptions.usual(), parts, A, List.of(A, B, C));
+    RaftGroup group =
+        RaftGroup.create(4, loop, GroupOptions.defaults(), parts, A, List.of(A, B, C));
     var started = group.start();
     run(loop);
     assertThat(started).isCompleted();

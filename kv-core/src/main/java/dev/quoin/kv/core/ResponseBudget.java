@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Limits the total size of the responses that are sent in one message. Not thread-safe. */
-public final class AnswerBudget {
+public final class ResponseBudget {
   /** The maximum size of the keys and values in one message. */
   public static final long MAX_BYTES = KeyspaceReader.MAX_RESPONSE_BYTES;
 
@@ -29,7 +29,7 @@ public final class AnswerBudget {
   private long bytes;
 
   /** Creates an unused budget. */
-  public AnswerBudget() {}
+  public ResponseBudget() {}
 
   /** Returns the response, or OVERLOADED if it exceeds the budget. The first always fits. */
   public Response take(Response response) {
@@ -53,7 +53,7 @@ public final class AnswerBudget {
     long total = 0;
     for (int i = 0; i < parts.size(); i++) {
       Part part = fit(parts.get(Math.floorMod(first + i, parts.size())));
-      long size = part.changes().stream().mapToLong(AnswerBudget::bytes).sum();
+      long size = part.changes().stream().mapToLong(ResponseBudget::bytes).sum();
       if (size == 0 || total == 0 || total + size <= MAX_CHANGES_BYTES) {
         kept.add(part);
         total += size;

@@ -1,4 +1,4 @@
-package dev.quoin.kv.consensus.raft.wire;
+package dev.quoin.kv.consensus.raft.transport;
 
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.consensus.raft.loop.RejectedAppend;

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * as they fit in those files. Writes that add data are rejected earlier, while the engines still
  * have space to apply them. Thread-safe.
  */
-public final class DiskRoom {
+public final class DiskSpace {
   /** Below this much free space, the node rejects new data and gives up leadership if it can. */
   private static final long MIN_FREE_BYTES = 64L << 20;
 
@@ -39,14 +39,14 @@ public final class DiskRoom {
 
   private volatile long usable;
   private volatile long reusable;
-  private volatile boolean isShort;
+  private volatile boolean isFull;
 
   /** Creates a tracker and takes the first measurement. */
-  public DiskRoom(FileStore files, Path directory, PhysicalLog log) {
+  public DiskSpace(FileStore files, Path directory, PhysicalLog log) {
     this.files = files;
     this.directory = directory;
     this.log = log;
-    look();
+    refresh();
   }
 
   /**
@@ -54,7 +54,7 @@ public final class DiskRoom {
    *
    * @throws KvException IO_ERROR if the directory was removed, since later writes would be lost
    */
-  public void look() {
+  public void refresh() {
     try {
       usable = files.usableBytes(directory);
     } catch (IOException e) {
@@ -65,7 +65,7 @@ public final class DiskRoom {
       // The next write will report the underlying problem.
       usable = Long.MAX_VALUE;
     }
-    isShort = usable < (isShort ? RESUME_BYTES : MIN_FREE_BYTES) - reusable;
+    isFull = usable < (isFull ? RESUME_BYTES : MIN_FREE_BYTES) - reusable;
   }
 
   /** Returns whether free space is low enough that engines should reclaim some. */
@@ -79,8 +79,8 @@ public final class DiskRoom {
   }
 
   /** Returns whether the disk is too full to accept writes that add data. */
-  public boolean isShort() {
-    return isShort;
+  public boolean isFull() {
+    return isFull;
   }
 
   /** Returns whether {@code bytes} of new entries fit in the log. */
@@ -106,7 +106,7 @@ public final class DiskRoom {
   }
 
   /** Returns whether the log has enough space for compaction. */
-  public boolean mayCarry() {
+  public boolean canCompact() {
     return hasRoom(COMPACTION_BYTES);
   }
 }
