@@ -196,6 +196,14 @@ public sealed interface Edit {
       return Objects.requireNonNull(BY_CLASS.get(edit.getClass()));
     }
 
+    /** Returns the size of the edit's variable-length fields. */
+    static int payloadBytes(Edit edit) {
+      return switch (of(edit)) {
+        case APPEND -> ((Append) edit).suffix().length();
+        case INCREMENT, EXPIRE, LEASE -> 0;
+      };
+    }
+
     Feature feature() {
       return feature;
     }

@@ -211,8 +211,7 @@ public sealed interface Request {
 
     @Override
     public long bytes() {
-      return (long) key.length()
-          + (edit instanceof Edit.Append append ? append.suffix().length() : 0);
+      return (long) key.length() + Edit.Type.payloadBytes(edit);
     }
   }
 
