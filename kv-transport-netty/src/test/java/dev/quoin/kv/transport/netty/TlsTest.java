@@ -275,7 +275,7 @@ final class TlsTest {
     TlsFiles other = authority.files("other");
     Path missing = directory.resolve("missing");
     refused(new TlsFiles(missing, good.key(), null), missing + ": no such file");
-    refused(new TlsFiles(good.key(), good.key(), null), good.key() + ": no certificate");
+    refused(new TlsFiles(good.key(), good.key(), null), good.key() + ": no readable certificate");
     refused(
         new TlsFiles(good.certificate(), good.certificate(), null),
         good.certificate() + ": CERTIFICATE (expected: an unencrypted private key in PKCS#8");
