@@ -72,9 +72,7 @@ final class WriteFeed {
     }
   }
 
-  /**
-   * Calls {@link ChangeHistory#read}. The first call turns the feed on and awaits running writes.
-   */
+  /** Reads the history. The first call turns the feed on and waits for writes in flight. */
   CompletableFuture<Response.Changes.Part> read(Query.ReadChanges query, Deadline deadline) {
     enableLock.lock();
     try {

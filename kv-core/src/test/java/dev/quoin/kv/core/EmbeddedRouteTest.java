@@ -39,7 +39,9 @@ class EmbeddedRouteTest {
     assertThat(failure.code()).isEqualTo(ErrorCode.CROSS_SHARD);
     assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(failure)
-        .hasMessage("keyspace carts, route tag: keys {a}1 and {b}1 (expected: keys of one route)");
+        .hasMessage(
+            "keyspace carts, route tag: keys {a}1 and {b}1 have different routes and cannot be in"
+                + " one batch; use a transaction");
     assertThat(keyspace.count(KeyRange.all())).isEqualTo(before);
   }
 

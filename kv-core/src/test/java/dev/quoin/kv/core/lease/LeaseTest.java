@@ -105,7 +105,7 @@ class LeaseTest {
     assertThatThrownBy(() -> lease.put("services", utf8("a"), utf8("1")))
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLOSED))
-        .hasMessageContaining("it was not renewed for PT10S");
+        .hasMessageContaining("it was not renewed within PT10S");
     threads.advance(Duration.ofMinutes(1));
     assertThat(losses).hasValue(1);
     lease.onLost(losses::incrementAndGet);
@@ -167,7 +167,7 @@ class LeaseTest {
     assertThat(losses).hasValue(1);
     assertThat(hold.isValid()).isFalse();
     assertThatThrownBy(() -> lease.lock("other").tryLock())
-        .hasMessageContaining("somebody has removed")
+        .hasMessageContaining("another client deleted")
         .hasMessageContaining("billing");
     lease.close();
     assertThat(services.get(utf8("a"))).isEmpty();

@@ -150,7 +150,7 @@ class LockTest {
         .cause()
         .isInstanceOfSatisfying(
             KvException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED))
-        .hasMessageContaining("lock billing was held by others for PT3S");
+        .hasMessageContaining("after PT3S waiting for lock billing, which was held by others");
     held.close();
     assertThat(lease.lock("billing").tryLock()).isPresent();
   }
@@ -264,7 +264,8 @@ class LockTest {
     Lease lease = world.lease();
     assertThatThrownBy(() -> lease.lock("")).hasMessageContaining("1 to 200 bytes");
     assertThatThrownBy(() -> lease.lock("a}")).hasMessageContaining("without braces");
-    assertThatThrownBy(() -> lease.election("é".repeat(101))).hasMessageContaining("election: ");
+    assertThatThrownBy(() -> lease.election("é".repeat(101)))
+        .hasMessageContaining("election name: ");
     assertThatThrownBy(() -> lease.semaphore("gpu", 0))
         .hasMessage("semaphore gpu: 0 permits (expected: 1 to 1000)");
   }

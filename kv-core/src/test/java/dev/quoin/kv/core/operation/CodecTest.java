@@ -222,7 +222,7 @@ class CodecTest {
   @Test
   void laterFormatsAreToldByName() {
     assertThatThrownBy(() -> CommandCodec.decode(bytes("0200")))
-        .hasMessage("command of format 2 (expected: <= 1)")
+        .hasMessage("command has format 2 (expected: <= 1)")
         .extracting(e -> ((KvException) e).code())
         .isEqualTo(ErrorCode.FORMAT_TOO_NEW);
     assertThatThrownBy(() -> ResultCodec.decode(bytes("0205")))
@@ -234,16 +234,16 @@ class CodecTest {
   void malformedInputIsRefusedWithThePlace() {
     Map<String, String> commands =
         Map.ofEntries(
-            Map.entry("", "malformed command at byte 0: it ends here"),
+            Map.entry("", "malformed command at byte 0: unexpected end of input"),
             Map.entry("0000", "format: 0"),
-            Map.entry("010000", "kind: 0 (expected: 1 to 21)"),
-            Map.entry("010018", "kind: 24"),
+            Map.entry("010000", "unknown command type 0"),
+            Map.entry("010018", "unknown command type 24"),
             Map.entry("01000200016b00", "keyspace: 0 (expected: 1 to 2147483647)"),
             Map.entry("010002070000", "empty key"),
             Map.entry("01000207e103", "key of 481 bytes (expected: <= 480)"),
-            Map.entry("01000207026b", "key of 2 bytes (expected: <= 1, the rest)"),
+            Map.entry("01000207026b", "key of 2 bytes is truncated: only 1 bytes remain"),
             Map.entry("01000207016b03", "condition: 3"),
-            Map.entry("01000207016b0000", "1 bytes follow its end"),
+            Map.entry("01000207016b0000", "1 unexpected trailing bytes"),
             Map.entry("01000207016b020180808080" + "10", "ordinal: 4294967296"),
             Map.entry("0100" + "0107016b81808008", "value of 16777217 bytes"),
             Map.entry("0100" + "0907016b0005", "condition: 5"),
@@ -254,7 +254,7 @@ class CodecTest {
             Map.entry("01000500", "session: 0"),
             Map.entry("0101000005016b00", "sequence 0, acknowledged 0"),
             Map.entry("010102ffffffffffffffffff01", "sequence 2, acknowledged -1"),
-            Map.entry("01000680" + "00", "longer than it need be"),
+            Map.entry("01000680" + "00", "not in its shortest form"),
             Map.entry("010006ffffffffffffffffff02", "longer than 64 bits"),
             Map.entry("010006ffffffffffffffffffff01", "longer than 64 bits"));
     commands.forEach((hex, message) -> refuses(CommandCodec::decode, hex, message));
@@ -263,22 +263,22 @@ class CodecTest {
             "00",
             "format: 0",
             "010e",
-            "malformed result at byte 2: kind: 14 (expected: 1 to 13)",
+            "malformed result at byte 2: result type: 14 (expected: 1 to 13)",
             "010203" + "02",
             "more: 2 (expected: 0 to 1)",
             "0102ffffffffffffffffff0100",
             "count: -1",
             "0104630100",
-            "code: 99",
+            "unknown error code 99",
             "0104020400",
             "outcome: 4",
             "010500",
-            "1 bytes follow");
+            "1 unexpected trailing bytes");
     results.forEach((hex, message) -> refuses(ResultCodec::decode, hex, message));
     Map<String, String> queries =
         Map.of(
             "010007",
-            "kind: 0 (expected: 1 to 6)",
+            "query type: 0 (expected: 1 to 6)",
             "010100016b",
             "keyspace: 0",
             "010207ffffff7f",
