@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 /** {@code reference.conf} and {@code docs/reference/configuration.md} say the same. */
 class ConfigurationPageTest {
   private static final Pattern ROW =
-      Pattern.compile("\\| `(quoin\\.[^`]+)` \\| `([^`]*)` \\| (.+) \\|");
+      Pattern.compile("\\| `(quoin\\.[^`]+)` \\|(?: `([^`]+)`)? \\| (.+) \\|");
 
-  /** A row of what a client may take. */
+  /** A row of the table "Client limits". */
   private static final Pattern LIMIT = Pattern.compile("\\| .+ \\| `(.+)` \\| `(quoin\\..+)` \\|");
 
   private static Path page() {
@@ -34,13 +34,14 @@ class ConfigurationPageTest {
   }
 
   private static Map<String, String> documented() throws IOException {
-    // An empty default is written as nothing between two backquotes.
+    // An empty default is an empty cell.
     Map<String, String> documented = new LinkedHashMap<>();
     for (String line : Files.readAllLines(page())) {
       Matcher row = ROW.matcher(line);
       if (row.matches()) {
         assertThat(row.group(3)).as("what %s says", row.group(1)).hasSizeGreaterThan(10);
-        assertThat(documented.put(row.group(1), row.group(2))).as("%s twice", line).isNull();
+        String value = row.group(2) == null ? "" : row.group(2);
+        assertThat(documented.put(row.group(1), value)).as("%s twice", line).isNull();
       }
     }
     return documented;
