@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,8 +34,12 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ShellLinesTest {
   private static final CommandLine ALL = Commands.all();
 
-  /** A table of all verbs, in which words in capitals stand for what people have. */
-  private static final Path SYNOPSIS = Path.of("docs/reference/command.md");
+  private static final Path REFERENCE = Path.of("docs/reference/command.md");
+
+  /** The start of a row in the reference's command tables, up to the first placeholder. */
+  private static final Pattern COMMAND_ROW = Pattern.compile("\\| `kv((?: [a-z]+)+)");
+
+  private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]*");
 
   /** A call of {@code kv} up to the end of the shell's command, of a code span or of the line. */
   private static final Pattern CALL =
@@ -85,11 +90,8 @@ final class ShellLinesTest {
     for (Path document : Block.documents()) {
       List<String> lines = Block.lines(document);
       for (int i = 0; i < lines.size(); i++) {
-        boolean synopsis = document.equals(SYNOPSIS) && lines.get(i).startsWith("./kv ");
         for (MatchResult found : CALL.matcher(lines.get(i)).results().toList()) {
-          if (!synopsis) {
-            calls.add(new Call(document, i + 1, found.group(1).strip()));
-          }
+          calls.add(new Call(document, i + 1, found.group(1).strip()));
         }
       }
     }
@@ -111,28 +113,36 @@ final class ShellLinesTest {
   }
 
   @Test
-  void theSynopsisHasVerbsAndFlagsThatThereAre() {
-    Set<String> flags = new TreeSet<>();
-    collectFlags(Commands.all().getCommandSpec(), flags);
-    List<String> synopsis =
-        Block.lines(SYNOPSIS).stream()
-            .dropWhile(line -> !line.startsWith("```"))
-            .skip(1)
-            .takeWhile(line -> !line.startsWith("```"))
-            .toList();
-    assertThat(synopsis).isNotEmpty();
-    for (String line : synopsis) {
-      assertThat(flags)
-          .containsAll(
-              Pattern.compile("--[a-z-]+")
-                  .matcher(line)
-                  .results()
-                  .map(MatchResult::group)
-                  .toList());
-      if (line.startsWith("./kv ")) {
-        assertThat(Commands.all().getSubcommands()).containsKey(line.split(" ", 3)[1]);
+  void theReferenceListsEveryCommandWithOptionsThatItHas() {
+    Set<String> listed = new TreeSet<>();
+    for (String line : Block.lines(REFERENCE)) {
+      Matcher row = COMMAND_ROW.matcher(line);
+      if (row.lookingAt()) {
+        String[] names = words(row.group(1));
+        CommandLine command = ALL;
+        for (String name : names) {
+          command = Objects.requireNonNull(command.getSubcommands().get(name), line);
+        }
+        assertThat(options(line))
+            .as(line)
+            .isSubsetOf(command.getCommandSpec().optionsMap().keySet());
+        listed.add(names[0]);
       }
     }
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(ALL.getSubcommands().keySet());
+  }
+
+  @Test
+  void theReferenceMentionsOnlyOptionsThatExist() {
+    Set<String> flags = new TreeSet<>();
+    collectFlags(ALL.getCommandSpec(), flags);
+    assertThat(Block.lines(REFERENCE))
+        .filteredOn(line -> line.startsWith("| "))
+        .allSatisfy(row -> assertThat(options(row)).as(row).isSubsetOf(flags));
+  }
+
+  private static List<String> options(String line) {
+    return OPTION.matcher(line).results().map(MatchResult::group).toList();
   }
 
   private static void collectFlags(CommandSpec command, Set<String> flags) {
