@@ -22,7 +22,7 @@ VOLUME /data
 # Keeps the class cache of short commands off the data volume.
 ENV KV_CACHE=/dev/null
 
-# Any node setting can be given as an environment variable; see docs/configuration.md.
+# Any node setting can be given as an environment variable; see docs/reference/configuration.md.
 ENV QUOIN_STORE_DATA=/data/store \
     QUOIN_DEFAULT_ENDPOINT=0.0.0.0:7400
 EXPOSE 7400

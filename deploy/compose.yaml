@@ -1,4 +1,4 @@
-# Three nodes with Prometheus and Grafana, for trying Quoin on one machine; see docs/deploy.md.
+# Three nodes with Prometheus and Grafana, for trying Quoin on one machine; see docs/guides/deploy.md.
 # Authentication and TLS are off, so ports are published on the loopback interface only.
 name: quoin
 

@@ -1,4 +1,4 @@
-# Alerting rules for Quoin. They assume one scrape job per cluster; see docs/metrics.md.
+# Alerting rules for Quoin. They assume one scrape job per cluster; see docs/reference/metrics.md.
 groups:
   - name: quoin-cluster
     rules:

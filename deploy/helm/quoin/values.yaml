@@ -1,4 +1,4 @@
-# docs/deploy.md explains how to use these values.
+# docs/guides/deploy.md explains how to use these values.
 
 image:
   # Build the image from deploy/Dockerfile and push it to your registry.
@@ -9,7 +9,7 @@ image:
   # For example: [{name: my-registry}]
   pullSecrets: []
 
-# The number of nodes. Read "Scaling" in docs/deploy.md before you change it.
+# The number of nodes. Read "Scaling" in docs/guides/deploy.md before you change it.
 replicas: 3
 # The number of nodes that form the initial cluster. Do not change it after installation.
 founders: 3

@@ -148,7 +148,7 @@ final class MixedClusterTest {
     poll(() -> kv.keyspace("carts").get(utf8("a")), Optional::isPresent);
   }
 
-  /** Restarts nodes on the build that they do not run now, as docs/upgrade.md describes. */
+  /** Restarts nodes on the build that they do not run now, as docs/guides/upgrade.md describes. */
   private void replaceNodes(KvClient kv, UpgradeLoad load) throws Exception {
     for (int node = 0; node < REPLACED; node++) {
       Node running = today.remove(node);

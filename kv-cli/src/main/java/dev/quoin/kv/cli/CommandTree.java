@@ -10,6 +10,7 @@ import dev.quoin.kv.cli.backup.BackupCommand;
 import dev.quoin.kv.cli.backup.RecoverCommand;
 import dev.quoin.kv.cli.backup.RestoreCommand;
 import dev.quoin.kv.cli.command.Terminal;
+import dev.quoin.kv.cli.command.TerminalCommand;
 import dev.quoin.kv.cli.data.AppendCommand;
 import dev.quoin.kv.cli.data.CountCommand;
 import dev.quoin.kv.cli.data.DelCommand;
@@ -31,6 +32,7 @@ import dev.quoin.kv.cli.security.UserCommand;
 import dev.quoin.kv.cli.server.ClusterCommand;
 import dev.quoin.kv.cli.server.ConfigCommand;
 import dev.quoin.kv.cli.server.ServerCommand;
+import java.lang.reflect.Constructor;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -121,5 +123,25 @@ public final class CommandTree {
       kv.addSubcommand(contribution.command());
     }
     return kv;
+  }
+
+  /** Instantiates commands for picocli, passing the terminal to each {@link TerminalCommand}. */
+  private static final class CommandFactory implements IFactory {
+    private final Terminal terminal;
+    private final IFactory others = CommandLine.defaultFactory();
+
+    CommandFactory(Terminal terminal) {
+      this.terminal = terminal;
+    }
+
+    @Override
+    public <K> K create(Class<K> type) throws Exception {
+      if (TerminalCommand.class.isAssignableFrom(type)) {
+        Constructor<K> constructor = type.getDeclaredConstructor(Terminal.class);
+        constructor.setAccessible(true);
+        return constructor.newInstance(terminal);
+      }
+      return others.create(type);
+    }
   }
 }

@@ -2,16 +2,20 @@ package dev.quoin.kv.core;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.ExpiryIndex;
+import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.operation.LeaseIndex;
 import dev.quoin.kv.core.operation.LeaseOperation;
 import dev.quoin.kv.core.operation.Operation;
 import dev.quoin.kv.core.operation.Precondition;
 import dev.quoin.kv.core.operation.Result;
+import dev.quoin.kv.core.operation.StoredEntry;
 import dev.quoin.kv.core.operation.TransactOperation;
+import dev.quoin.kv.core.operation.WriteView;
 import dev.quoin.kv.core.session.Receipt;
 import dev.quoin.kv.spi.message.Arguments;
 import dev.quoin.kv.spi.message.Check;
@@ -164,5 +168,60 @@ final class EmbeddedTransactions implements TransactionalStore {
   @Override
   public void pause(Duration time) {
     LockSupport.parkNanos(time.toNanos());
+  }
+
+  /**
+   * A transaction's view of several keyspaces of an embedded store. All changes go into one batch.
+   *
+   * @param keyspaces the view of each keyspace, by number; not empty
+   * @param index the view of the expiry index
+   */
+  private record TransactionView(Map<Integer, LockedView> keyspaces, IndexView index)
+      implements WriteView {
+    private WriteView of(int keyspace) {
+      return keyspace == ExpiryIndex.KEYSPACE
+          ? index
+          : Objects.requireNonNull(keyspaces.get(keyspace));
+    }
+
+    @Override
+    public ValueHeader stamp() {
+      return of(ExpiryIndex.KEYSPACE).stamp();
+    }
+
+    @Override
+    public @Nullable StoredEntry find(int keyspace, Bytes key) {
+      return of(keyspace).find(keyspace, key);
+    }
+
+    @Override
+    public boolean has(int keyspace, Bytes key) {
+      return of(keyspace).has(keyspace, key);
+    }
+
+    @Override
+    public boolean hasRoom(int count, long keysAndValues) {
+      return true;
+    }
+
+    @Override
+    public void put(int keyspace, Bytes key, Bytes value, ValueHeader header) {
+      of(keyspace).put(keyspace, key, value, header);
+    }
+
+    @Override
+    public void remove(int keyspace, Bytes key) {
+      of(keyspace).remove(keyspace, key);
+    }
+
+    @Override
+    public Keys keys(int keyspace, KeyRange range) {
+      return of(keyspace).keys(keyspace, range);
+    }
+
+    @Override
+    public Result.Measured measure(int keyspace, KeyRange range) {
+      return of(keyspace).measure(keyspace, range);
+    }
   }
 }

@@ -367,7 +367,7 @@ class EmbeddedTransactionsTest {
         tx -> {
           tx.increment("a", utf8("padded"), 1);
           assertThatThrownBy(() -> tx.get("a", utf8("padded")))
-              .hasMessageContaining("no integer in decimal");
+              .hasMessageContaining("not a 64-bit decimal integer");
           tx.put("a", utf8("padded"), utf8("8"));
           return null;
         });

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The Redis protocol (RESP2 and RESP3), for redis-cli, redis-benchmark and Redis client libraries.
- * It is detected by a leading array or the name of an inline command. {@code docs/protocol.md}
- * lists the commands.
+ * It is detected by a leading array or the name of an inline command. {@code
+ * docs/reference/protocol.md} lists the commands.
  */
 public final class RespProtocol implements WireProtocol {
 

@@ -158,7 +158,7 @@ final class ClusterBackend implements NodeBackend {
     if (!stuck.isEmpty()) {
       facts.put(
           ClusterStatus.WARNING_FACT + "majority",
-          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of the runbook"
+          "groups %s have no majority, so their replicas cannot be moved or repaired; see entry 3 of docs/guides/operations.md"
               .formatted(stuck));
     }
     cluster

@@ -1,5 +1,6 @@
 package dev.quoin.kv.server;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.consensus.cluster.ClusterListener;
@@ -9,12 +10,32 @@ import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.overview.RequestTotals;
 import dev.quoin.kv.spi.event.StorageListener;
+import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.runtime.Closers;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.File;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,5 +182,154 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
   @Override
   public void close() {
     closers.close();
+  }
+
+  /**
+   * Forwards each event to the node's own listener, which never throws, and then to the
+   * application's.
+   */
+  private record CompositeClusterListener(ClusterListener builtIn, ClusterListener application)
+      implements ClusterListener {
+    @Override
+    public void logSynced(long nanos) {
+      builtIn.logSynced(nanos);
+      application.logSynced(nanos);
+    }
+
+    @Override
+    public void ledBy(long group, @Nullable String leader, int term) {
+      builtIn.ledBy(group, leader, term);
+      application.ledBy(group, leader, term);
+    }
+
+    @Override
+    public void proposed(int commands, int bytes) {
+      builtIn.proposed(commands, bytes);
+      application.proposed(commands, bytes);
+    }
+
+    @Override
+    public void applied(int entries, long nanos) {
+      builtIn.applied(entries, nanos);
+      application.applied(entries, nanos);
+    }
+
+    @Override
+    public void repaired(long group, String node, int entries, long bytes) {
+      builtIn.repaired(group, node, entries, bytes);
+      application.repaired(group, node, entries, bytes);
+    }
+
+    @Override
+    public void readRound(int reads, long nanos) {
+      builtIn.readRound(reads, nanos);
+      application.readRound(reads, nanos);
+    }
+  }
+
+  /**
+   * The per-replica gauges {@code quoin.raft.replica.*}, which exist as long as the replica does.
+   */
+  private static final class ReplicaGauges {
+    private final Map<MultiGauge, ToLongFunction<ReplicaStatus>> gauges = new LinkedHashMap<>();
+
+    ReplicaGauges(MeterRegistry registry) {
+      add(registry, "leads", "1 if this replica leads its group", ReplicaGauges::leads);
+      add(registry, "term", "Current Raft term", ReplicaStatus::term);
+      add(
+          registry,
+          "commit.index",
+          "Index of the last entry known to be committed",
+          ReplicaStatus::commitIndex);
+      add(
+          registry,
+          "applied.index",
+          "Index of the last applied entry",
+          ReplicaStatus::appliedIndex);
+    }
+
+    private void add(
+        MeterRegistry registry,
+        String name,
+        String description,
+        ToLongFunction<ReplicaStatus> metric) {
+      gauges.put(
+          MultiGauge.builder("quoin.raft.replica." + name)
+              .description(description)
+              .register(registry),
+          metric);
+    }
+
+    private static long leads(ReplicaStatus replica) {
+      return replica.role() == ReplicaStatus.Role.LEADER ? 1 : 0;
+    }
+
+    /** Updates all gauges from the replicas' current status. */
+    void set(List<ReplicaStatus> replicas) {
+      gauges.forEach(
+          (gauge, metric) ->
+              gauge.register(
+                  replicas.stream()
+                      .map(
+                          replica ->
+                              MultiGauge.Row.of(
+                                  Tags.of(
+                                      "group",
+                                      Long.toString(replica.group()),
+                                      "pool",
+                                      replica.pool()),
+                                  metric.applyAsLong(replica)))
+                      .toList(),
+                  true));
+    }
+  }
+
+  /** Metrics of the node's build, process, JVM and data disk. */
+  private static final class ProcessMetrics implements AutoCloseable {
+    private static final double NANOS = 1e9;
+
+    private final JvmGcMetrics pauses = new JvmGcMetrics();
+
+    static ProcessMetrics in(MeterRegistry registry, Path data) {
+      ProcessMetrics metrics = new ProcessMetrics();
+      Gauge.builder("quoin.build.info", () -> 1)
+          .description("Versions of Quoin and Java")
+          .tag("version", NodeFacts.version())
+          .tag("java", Runtime.version().toString())
+          .register(registry);
+      // Micrometer's built-in meter reports nanoseconds rather than seconds.
+      FunctionCounter.builder(
+              "process.cpu",
+              ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class),
+              system -> system.getProcessCpuTime() / NANOS)
+          .baseUnit("seconds")
+          .description("CPU time used by the process")
+          .register(registry);
+      Stream.<MeterBinder>of(
+              metrics.pauses,
+              new JvmMemoryMetrics(),
+              new JvmThreadMetrics(),
+              new UptimeMetrics(),
+              new FileDescriptorMetrics())
+          .forEach(binder -> binder.bindTo(registry));
+      // Micrometer's binder would publish the directory's path to anyone who can scrape.
+      File directory = data.toFile();
+      Gauge.builder("disk.free", directory::getUsableSpace)
+          .tag("path", "data")
+          .baseUnit("bytes")
+          .description("Usable space on the data disk")
+          .register(registry);
+      Gauge.builder("disk.total", directory::getTotalSpace)
+          .tag("path", "data")
+          .baseUnit("bytes")
+          .description("Size of the data disk")
+          .register(registry);
+      return metrics;
+    }
+
+    @Override
+    public void close() {
+      pauses.close();
+    }
   }
 }

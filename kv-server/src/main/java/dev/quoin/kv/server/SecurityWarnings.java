@@ -20,7 +20,7 @@ final class SecurityWarnings {
     if (!open.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "{0} accepts remote connections without TLS at {1}: {2}; see docs/security.md",
+          "{0} accepts remote connections without TLS at {1}: {2}; see docs/guides/security.md",
           config.name(),
           String.join(", ", open),
           config.security().enabled()
@@ -31,14 +31,15 @@ final class SecurityWarnings {
       LOG.log(
           System.Logger.Level.WARNING,
           "{0} authenticates users but not other nodes: any program that reaches its peer port can"
-              + " read and change all data. Set quoin.cluster.peer.tls; see docs/security.md",
+              + " read and change all data. Set quoin.cluster.peer.tls; see"
+              + " docs/guides/security.md",
           config.name());
     }
     if (!config.security().enabled() && !config.security().isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
           "{0} neither authenticates clients nor writes an audit log: quoin.security has settings,"
-              + " but quoin.security.enabled is false; see docs/security.md",
+              + " but quoin.security.enabled is false; see docs/guides/security.md",
           config.name());
     }
   }

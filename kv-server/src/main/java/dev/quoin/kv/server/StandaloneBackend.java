@@ -1,6 +1,8 @@
 package dev.quoin.kv.server;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.consensus.cluster.Cluster;
 import dev.quoin.kv.core.EmbeddedKv;
 import dev.quoin.kv.core.EmbeddedOptions;
@@ -13,9 +15,13 @@ import dev.quoin.kv.server.config.StoreConfig;
 import dev.quoin.kv.server.dispatch.RequestService;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.runtime.Closers;
+import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.trace.Tracer;
 import dev.quoin.kv.spi.transport.Endpoint;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -101,5 +107,68 @@ final class StandaloneBackend implements NodeBackend {
   @Override
   public CompletableFuture<KvException> failure() {
     return device.failure();
+  }
+
+  /** Completes a future when the engine reports that the storage device has failed. */
+  private static final class DeviceFailureListener implements StorageListener {
+    private final CompletableFuture<KvException> failure = new CompletableFuture<>();
+
+    @Override
+    public void deviceFailed(Path directory, KvException cause) {
+      failure.complete(
+          KvException.inDoubt(
+              cause.code(),
+              "the storage device of %s failed (%s); the node has stopped, and its latest writes may not be durable until it is restarted"
+                  .formatted(directory, cause.getMessage()),
+              cause));
+    }
+
+    /** Returns a future that completes with a descriptive exception when the device fails. */
+    CompletableFuture<KvException> failure() {
+      return failure;
+    }
+  }
+
+  /**
+   * Reports a device failure if the data directory is removed. Writes to open files would still
+   * succeed after that, but would be lost when the process exits.
+   */
+  private static final class DirectoryMonitor implements AutoCloseable {
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    private final Path directory;
+    private final Platform platform;
+    private final StorageListener listener;
+    private Scheduler.Cancellable next;
+    private boolean closed;
+
+    DirectoryMonitor(Path directory, Platform platform, StorageListener listener) {
+      this.directory = directory;
+      this.platform = platform;
+      this.listener = listener;
+      this.next = platform.scheduler().schedule(this::check, PERIOD);
+    }
+
+    private void check() {
+      boolean directoryExists = platform.files().exists(directory);
+      synchronized (this) {
+        if (closed) {
+          return;
+        }
+        if (directoryExists) {
+          next = platform.scheduler().schedule(this::check, PERIOD);
+          return;
+        }
+      }
+      listener.deviceFailed(
+          directory,
+          new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, "the directory was removed"));
+    }
+
+    @Override
+    public synchronized void close() {
+      closed = true;
+      next.cancel();
+    }
   }
 }

@@ -7,8 +7,8 @@ import java.util.Map;
 
 /**
  * Opens backup targets of the form {@code s3://bucket/prefix}. Credentials, region and endpoint
- * come only from the standard {@code AWS_…} environment variables, which {@code docs/backup-s3.md}
- * lists.
+ * come only from the standard {@code AWS_…} environment variables, which {@code
+ * docs/guides/backup-s3.md} lists.
  */
 public final class S3TargetFactory implements BackupTargetFactory {
   @Override

@@ -3,6 +3,7 @@ package dev.quoin.kv.bench.cluster;
 import dev.quoin.kv.bench.TimingOptions;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
 import dev.quoin.kv.bench.cluster.store.EtcdStore;
+import dev.quoin.kv.bench.cluster.store.OfferedWrites;
 import dev.quoin.kv.bench.cluster.store.QuoinStore;
 import dev.quoin.kv.bench.cluster.store.Store;
 import dev.quoin.kv.bench.cluster.store.StoreTarget;
@@ -13,15 +14,24 @@ import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.bench.report.Machine;
 import dev.quoin.kv.bench.transports.EchoFloor;
 import dev.quoin.kv.bench.workload.Directories;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,5 +154,94 @@ final class ClusterComparison {
             medians.entrySet().stream().map(row -> new Row(row.getKey(), row.getValue())).toList(),
             ClusterRatios.of(plan, medians));
     plan.output().print(report.text(), report.json(measurements), out);
+  }
+
+  /** Runs one workload against one store. */
+  private static final class ClusterRun {
+    private final ClusterPlan plan;
+    private final Runner runner;
+    private final Clock clock;
+
+    ClusterRun(ClusterPlan plan, Runner runner, Clock clock) {
+      this.plan = plan;
+      this.runner = runner;
+      this.clock = clock;
+    }
+
+    /**
+     * Runs the workload and returns its metrics.
+     *
+     * @param seconds the measurement time, excluding the warm-up
+     * @param seed the seed for the arrival times of an open-loop workload
+     */
+    LoadMetrics run(StoreTarget store, Workload workload, double seconds, long seed)
+        throws InterruptedException {
+      return switch (workload) {
+        case WRITES -> closed(store, Operation.SET, plan.clients(), seconds);
+        case OFFERED ->
+            new OfferedWrites(
+                    clock, runner.payload().keyCount(), plan.rate(), plan.timing().warmupSeconds())
+                .run(store, seconds, seed);
+        case SINGLE -> closed(store, Operation.SET, 1, seconds);
+        case READS -> closed(store, Operation.GET, plan.readers(), seconds);
+        case FSYNC, ECHO ->
+            throw new IllegalArgumentException(
+                workload + " is a baseline and cannot run against a store");
+      };
+    }
+
+    private LoadMetrics closed(StoreTarget store, Operation operation, int clients, double seconds)
+        throws InterruptedException {
+      return runner.run(store, operation, clients, 1, plan.timing().warmupSeconds(), seconds);
+    }
+  }
+
+  /**
+   * Measures the latency of an fsync, which is the lower bound for a replicated write. One thread
+   * per replica repeatedly appends a record to a separate file and syncs it.
+   */
+  private static final class FsyncFloor {
+    private static final long MAX_LATENCY_NANOS = 60_000_000_000L;
+
+    /** The approximate number of bytes that a log record adds to its key and value. */
+    private static final int FRAMING_BYTES = 64;
+
+    /** Runs the measurement in a directory, which should be on the same disk as the stores. */
+    static LoadMetrics run(Path directory, int writers, int recordBytes, double seconds)
+        throws IOException, InterruptedException {
+      ConcurrentHistogram latencies = new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
+      ExecutorService threads = Executors.newFixedThreadPool(writers);
+      try {
+        long end = System.nanoTime() + (long) (seconds * 1e9);
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (int i = 0; i < writers; i++) {
+          Path file = directory.resolve("fsync-" + i);
+          all.add(
+              CompletableFuture.runAsync(
+                  () -> write(file, recordBytes + FRAMING_BYTES, end, latencies), threads));
+        }
+        all.forEach(CompletableFuture::join);
+      } finally {
+        threads.shutdown();
+      }
+      return LoadMetrics.of(latencies, seconds, Double.NaN, Double.NaN, 0, null);
+    }
+
+    private static void write(Path file, int bytes, long end, ConcurrentHistogram latencies) {
+      ByteBuffer content = ByteBuffer.allocateDirect(bytes);
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        for (long start = System.nanoTime(); start - end < 0; ) {
+          channel.write(content.clear());
+          channel.force(false);
+          long now = System.nanoTime();
+          latencies.recordValue(Math.min(now - start, MAX_LATENCY_NANOS));
+          start = now;
+        }
+        Files.delete(file);
+      } catch (IOException e) {
+        throw new java.io.UncheckedIOException(e);
+      }
+    }
   }
 }

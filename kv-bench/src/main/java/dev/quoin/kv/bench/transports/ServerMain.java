@@ -1,5 +1,6 @@
 package dev.quoin.kv.bench.transports;
 
+import com.sun.management.GarbageCollectionNotificationInfo;
 import dev.quoin.kv.server.Node;
 import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
@@ -17,12 +18,22 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import javax.management.Notification;
+import javax.management.NotificationEmitter;
+import javax.management.openmbean.CompositeData;
 
 /**
  * The entry point of a server process, which runs a node or an echo baseline. It prints its
@@ -126,6 +137,53 @@ final class ServerMain {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       var unused = context.close();
+    }
+  }
+
+  /**
+   * Tracks the peak heap usage of this process after garbage collections. Usage before a collection
+   * would only reflect the size of the young generation.
+   */
+  private static final class HeapMonitor {
+    private final AtomicLong peak = new AtomicLong();
+    private final Set<String> pools =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .map(MemoryPoolMXBean::getName)
+            .collect(Collectors.toSet());
+
+    /** Creates a monitor and subscribes it to garbage collection notifications. */
+    static HeapMonitor start() {
+      HeapMonitor monitor = new HeapMonitor();
+      for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+        ((NotificationEmitter) collector)
+            .addNotificationListener((event, nothing) -> monitor.collected(event), null, null);
+      }
+      return monitor;
+    }
+
+    private void collected(Notification event) {
+      if (!event
+          .getType()
+          .equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
+        return;
+      }
+      Map<String, MemoryUsage> after =
+          GarbageCollectionNotificationInfo.from((CompositeData) event.getUserData())
+              .getGcInfo()
+              .getMemoryUsageAfterGc();
+      long used = 0;
+      for (Map.Entry<String, MemoryUsage> pool : after.entrySet()) {
+        used += pools.contains(pool.getKey()) ? pool.getValue().getUsed() : 0;
+      }
+      peak.accumulateAndGet(used, Math::max);
+    }
+
+    /**
+     * Returns and resets the peak usage. Returns 0 if no collection has run since the last call.
+     */
+    long peak() {
+      return peak.getAndSet(0);
     }
   }
 }

@@ -1,13 +1,20 @@
 package dev.quoin.kv.bench.transports;
 
+import static dev.quoin.kv.bench.transports.RespFormat.ascii;
+
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.spi.runtime.Platform;
+import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import dev.quoin.kv.transport.grpc.GrpcTransport;
 import dev.quoin.kv.transport.netty.NettyOptions;
 import dev.quoin.kv.transport.netty.NettyTransport;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the servers under test and writes the keys to them. Closing it stops the servers and their
@@ -214,5 +222,101 @@ final class Servers implements AutoCloseable {
   public void close() {
     connectors.values().forEach(Connector::close);
     running.forEach(RunningServer::close);
+  }
+
+  /** The JSON lines protocol, for keys and values that need no escaping. */
+  private static final class JsonFormat implements Format {
+    private static final byte[] GET = ascii("{\"Get\":{\"key\":\"");
+    private static final byte[] SET = ascii("{\"Set\":{\"key\":\"");
+    private static final byte[] VALUE = ascii("\",\"value\":\"");
+    private static final byte[] END = ascii("\"}}\n");
+
+    /** The length of {@code {"Ok":""}}, the envelope around a value. */
+    private static final int ENVELOPE_BYTES = 9;
+
+    @Override
+    public void write(ByteBuf out, Operation operation, byte[] key, byte[] value) {
+      out.writeBytes(operation == Operation.GET ? GET : SET);
+      out.writeBytes(key);
+      if (operation == Operation.SET) {
+        out.writeBytes(VALUE);
+        out.writeBytes(value);
+      }
+      out.writeBytes(END);
+    }
+
+    @Override
+    public @Nullable Reply read(ByteBuf in, Operation operation, int valueLength) {
+      int line = in.bytesBefore((byte) '\n');
+      if (line < 0) {
+        return null;
+      }
+      int start = in.readerIndex();
+      in.skipBytes(line + 1);
+      boolean done = line > 2 && in.getByte(start + 2) == 'O';
+      if (done && (operation == Operation.SET || line == ENVELOPE_BYTES + valueLength)) {
+        return Reply.OK;
+      }
+      return new Reply(in.toString(start, Math.min(line, 200), StandardCharsets.UTF_8));
+    }
+  }
+
+  /** An externally managed Redis server. Its CPU time is read with {@code INFO}. */
+  private record RedisServer(Endpoint endpoint) implements RunningServer {
+    private static final int TIMEOUT_MILLIS = 5_000;
+
+    @Override
+    public Endpoint endpoint(String listener) {
+      return endpoint;
+    }
+
+    @Override
+    public long cpuNanos() throws IOException {
+      String info = info("cpu");
+      return (long) ((metric(info, "used_cpu_sys:") + metric(info, "used_cpu_user:")) * 1e9);
+    }
+
+    /** Returns the server's version and endpoint. */
+    String describe() throws IOException {
+      return "redis " + line(info("server"), "redis_version:") + " at " + endpoint;
+    }
+
+    private static double metric(String info, String name) throws IOException {
+      return Double.parseDouble(line(info, name));
+    }
+
+    private static String line(String info, String name) throws IOException {
+      return info.lines()
+          .filter(line -> line.startsWith(name))
+          .map(line -> line.substring(name.length()).strip())
+          .findFirst()
+          .orElseThrow(() -> new IOException("the INFO reply has no field " + name));
+    }
+
+    private String info(String section) throws IOException {
+      try (Socket socket = new Socket(endpoint.host(), endpoint.port())) {
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.getOutputStream().write(RespFormat.ascii("INFO " + section + "\r\n"));
+        InputStream in = socket.getInputStream();
+        String head = head(in);
+        if (!head.startsWith("$")) {
+          throw new IOException("unexpected reply to INFO from " + endpoint + ": " + head);
+        }
+        byte[] body = in.readNBytes(Integer.parseInt(head.substring(1)));
+        return new String(body, StandardCharsets.UTF_8);
+      }
+    }
+
+    private static String head(InputStream in) throws IOException {
+      StringBuilder line = new StringBuilder();
+      for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+        line.append((char) next);
+      }
+      return line.toString().strip();
+    }
+
+    /** Does nothing, because the benchmark did not start the server. */
+    @Override
+    public void close() {}
   }
 }

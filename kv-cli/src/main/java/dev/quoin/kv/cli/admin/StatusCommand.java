@@ -63,7 +63,7 @@ public final class StatusCommand extends NodeAdminCommand {
     if (2 * silent > members.size() || !(hasLeader || isElection)) {
       throw KvException.notApplied(
           ErrorCode.UNAVAILABLE,
-          "no majority: %s of %s nodes are not responding; see entry 3 of docs/operations.md"
+          "no majority: %s of %s nodes are not responding; see entry 3 of docs/guides/operations.md"
               .formatted(silent, members.size()));
     }
   }

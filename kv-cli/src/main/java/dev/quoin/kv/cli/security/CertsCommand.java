@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Create a private CA and TLS certificates for nodes and clients.",
-      "See docs/security.md for how to install them."
+      "See docs/guides/security.md for how to install them."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {CertsCommand.Create.class, CertsCommand.Client.class})

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     description = {
       "Run a node.",
       "On Ctrl-C or SIGTERM, the node completes in-flight requests and closes its store. See"
-          + " docs/configuration.md for all settings."
+          + " docs/reference/configuration.md for all settings."
     },
     sortOptions = false)
 public final class ServerCommand extends TerminalCommand implements Callable<Integer> {

@@ -4,7 +4,7 @@
  *
  * <p>Start at {@link dev.quoin.kv.consensus.log.SharedLog}; {@link
  * dev.quoin.kv.consensus.log.GroupLog} is one group's view. May use {@code spi.log} and {@code
- * spi.codec}. {@code docs/replication-log.md} describes the record format and the design.
+ * spi.codec}. {@code docs/internals/replication-log.md} describes the record format and the design.
  */
 @NullMarked
 package dev.quoin.kv.consensus.log;

@@ -182,11 +182,6 @@ final class Proposals {
     turns.run();
   }
 
-  /** Returns the number of commands that are queued or in flight. */
-  int pending() {
-    return count.get();
-  }
-
   private void turn() {
     for (PendingCommand next = inbox.poll(); next != null; next = inbox.poll()) {
       waiting.add(next);

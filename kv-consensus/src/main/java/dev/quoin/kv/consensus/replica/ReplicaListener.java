@@ -5,8 +5,7 @@ package dev.quoin.kv.consensus.replica;
  * and must not block.
  */
 public interface ReplicaListener {
-  /** A listener that ignores all events. */
-  ReplicaListener NONE = error -> {};
+  ;
 
   /**
    * Called when applying entries or syncing the engine fails. The replica has stopped, because it

@@ -9,8 +9,6 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
 /** A check of a transaction, with its keyspace identified by number. Immutable. */
 public sealed interface Precondition {
-  /** Returns the number of the keyspace. */
-  int keyspace();
 
   /**
    * Validates a check of a transaction and returns its precondition.

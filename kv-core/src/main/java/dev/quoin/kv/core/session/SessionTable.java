@@ -16,6 +16,12 @@ import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import dev.quoin.kv.spi.storage.WriteBatch;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -336,5 +342,44 @@ public final class SessionTable implements AutoCloseable {
   public void close() {
     closed = true;
     cancelExpiry();
+  }
+
+  /** Chooses the sessions to evict when a store has too many. */
+  private static final class IdleSessions {
+    /** Evicts 1/16 of the limit at once, so that not every new session has to sort all sessions. */
+    private static final int EVICTION_DIVISOR = 16;
+
+    /** A snapshot of a session's sort key, which can change during the sort. */
+    private record Candidate(Session session, boolean isOverShare, long lastUsedNanos) {}
+
+    /**
+     * Returns the sessions to evict: first those of clients with more than an even share, and
+     * within each class the least recently used.
+     *
+     * @param limit the maximum number of sessions
+     */
+    static List<Session> toEvict(Collection<Session> all, int limit) {
+      List<Session> sessions = new ArrayList<>(all);
+      Map<String, Integer> counts = new HashMap<>();
+      sessions.forEach(session -> counts.merge(session.client(), 1, Integer::sum));
+      int share = limit / Math.max(1, counts.size());
+      // Nanosecond times may wrap around, so compare their difference.
+      Comparator<Candidate> order =
+          Comparator.comparing(Candidate::isOverShare)
+              .reversed()
+              .thenComparing(
+                  (one, other) -> Long.signum(one.lastUsedNanos() - other.lastUsedNanos()));
+      return sessions.stream()
+          .map(
+              session ->
+                  new Candidate(
+                      session,
+                      counts.getOrDefault(session.client(), 0) > share,
+                      session.lastUsedNanos()))
+          .sorted(order)
+          .limit(Math.max(1, sessions.size() - limit + limit / EVICTION_DIVISOR))
+          .map(Candidate::session)
+          .toList();
+    }
   }
 }

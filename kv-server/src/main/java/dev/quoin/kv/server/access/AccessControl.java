@@ -19,6 +19,10 @@ import dev.quoin.kv.spi.transport.Credentials;
 import dev.quoin.kv.spi.transport.Identity;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.Responder;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +30,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -399,7 +406,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
         LOG.log(
             System.Logger.Level.WARNING,
             "there is no administrator, so users cannot be managed; set"
-                + " quoin.security.administrator.password, or see docs/security.md");
+                + " quoin.security.administrator.password, or see docs/guides/security.md");
       }
       return;
     }
@@ -430,5 +437,47 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       dueKeys.cancel();
     }
     audit.close();
+  }
+
+  /** Extracts the user name from a client certificate's subject. */
+  private static final class CertificateNames {
+
+    /** Returns the common name in a subject like {@code CN=alice,O=Example}, or "" if absent. */
+    static String name(String subject) {
+      try {
+        // LdapName lists the most specific component last.
+        String name = "";
+        for (Rdn part : new LdapName(subject).getRdns()) {
+          if (part.getType().equalsIgnoreCase("CN")) {
+            name = String.valueOf(part.getValue());
+          }
+        }
+        return name;
+      } catch (InvalidNameException e) {
+        return "";
+      }
+    }
+  }
+
+  /** Hashes credentials, so that they can be recognized again without being stored. Thread-safe. */
+  private static final class CredentialHasher {
+    private final byte[] salt = new byte[32];
+
+    CredentialHasher() {
+      new SecureRandom().nextBytes(salt);
+    }
+
+    /** Returns a SHA-256 hash with a salt that is unique to this instance. */
+    Bytes of(Credentials credentials) {
+      try {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        digest.update(salt);
+        digest.update(credentials.name().getBytes(StandardCharsets.UTF_8));
+        digest.update((byte) 0);
+        return Bytes.copyOf(digest.digest(credentials.password().getBytes(StandardCharsets.UTF_8)));
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("SHA-256 is not available", e);
+      }
+    }
   }
 }

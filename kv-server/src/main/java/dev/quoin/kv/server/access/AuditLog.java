@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.access;
 
+import com.typesafe.config.ConfigUtil;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KeyRange;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -303,6 +305,23 @@ final class AuditLog implements AutoCloseable {
   public void close() {
     if (file != null) {
       file.close();
+    }
+  }
+
+  /** Formats strings, numbers and lists of strings as a JSON object on one line. */
+  private static final class JsonLine {
+
+    static String of(Map<String, Object> fields) {
+      return fields.entrySet().stream()
+          .map(field -> ConfigUtil.quoteString(field.getKey()) + ":" + value(field.getValue()))
+          .collect(Collectors.joining(",", "{", "}\n"));
+    }
+
+    private static String value(Object value) {
+      if (value instanceof List<?> list) {
+        return list.stream().map(JsonLine::value).collect(Collectors.joining(",", "[", "]"));
+      }
+      return value instanceof Number ? value.toString() : ConfigUtil.quoteString(value.toString());
     }
   }
 }

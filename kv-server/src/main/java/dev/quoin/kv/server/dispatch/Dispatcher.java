@@ -5,6 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
+import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -351,5 +352,22 @@ public final class Dispatcher implements RequestHandler {
 
   void ended(ScanStream stream) {
     streams.remove(stream);
+  }
+
+  /** Estimates the memory that an in-flight request uses. */
+  private static final class RequestSize {
+    /** The overhead of a request beyond its keys and values. */
+    private static final long OVERHEAD_BYTES = 128;
+
+    /** An upper bound on the size of a scan page, whatever size is requested. */
+    private static final int MAX_PAGE_BYTES = 2 << 20;
+
+    static long of(Request request) {
+      long more =
+          RequestType.of(request) == RequestType.SCAN
+              ? Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES)
+              : OVERHEAD_BYTES * RequestType.parts(request).size();
+      return OVERHEAD_BYTES + request.bytes() + more;
+    }
   }
 }

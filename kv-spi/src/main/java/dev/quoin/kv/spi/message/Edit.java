@@ -34,14 +34,13 @@ public sealed interface Edit {
       if (number == null) {
         throw KvException.notApplied(
             ErrorCode.CONDITION_FAILED,
-            "key %s: the value is no integer in decimal (expected: one of 64 bits)".formatted(key));
+            "key %s: the value is not a 64-bit decimal integer".formatted(key));
       }
       long sum = number + delta;
       if (((number ^ sum) & (delta ^ sum)) < 0) {
         throw KvException.notApplied(
             ErrorCode.TOO_LARGE,
-            "key %s: %s and %s make more than 64 bits (expected: a sum that fits)"
-                .formatted(key, number, delta));
+            "key %s: adding %s and %s overflows 64 bits".formatted(key, number, delta));
       }
       return sum;
     }

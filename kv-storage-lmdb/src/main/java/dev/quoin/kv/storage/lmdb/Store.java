@@ -11,11 +11,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import jnr.ffi.Pointer;
 import org.jspecify.annotations.Nullable;
+import org.lmdbjava.BufferProxy;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.EnvInfo;
@@ -347,6 +350,69 @@ final class Store {
           ErrorCode.IO_ERROR,
           "cannot mark the store in " + directory.path() + " as closed: " + e,
           e);
+    }
+  }
+
+  /**
+   * An lmdbjava buffer proxy that passes {@link NativeBytes} to and from LMDB by address.
+   *
+   * <p>lmdbjava's built-in proxies are unsuitable. The two for {@code ByteBuffer} modify private
+   * JDK fields and need {@code --add-opens}. The one for {@code byte[]} allocates native memory for
+   * every key and value, and copies values that the caller never reads. This proxy needs no JVM
+   * flag and copies only the bytes that the caller receives.
+   */
+  private static final class NativeBytesProxy extends BufferProxy<NativeBytes> {
+    static final NativeBytesProxy INSTANCE = new NativeBytesProxy();
+
+    private static final Comparator<NativeBytes> BY_CONTENT =
+        (a, b) -> a.copy().compareTo(b.copy());
+
+    @Override
+    protected NativeBytes allocate() {
+      return new NativeBytes();
+    }
+
+    @Override
+    protected void deallocate(NativeBytes bytes) {
+      // A view owns no memory.
+    }
+
+    @Override
+    protected byte[] getBytes(NativeBytes bytes) {
+      return bytes.copy().toByteArray();
+    }
+
+    /** Required by every Dbi, but called only by lmdbjava's iterator, which is not used here. */
+    @Override
+    protected Comparator<NativeBytes> getSignedComparator() {
+      return BY_CONTENT;
+    }
+
+    @Override
+    protected Comparator<NativeBytes> getUnsignedComparator() {
+      return BY_CONTENT;
+    }
+
+    @Override
+    protected Pointer in(NativeBytes bytes, Pointer value) {
+      value.putLong(STRUCT_FIELD_OFFSET_SIZE, bytes.length());
+      value.putAddress(STRUCT_FIELD_OFFSET_DATA, bytes.address());
+      return value;
+    }
+
+    /** Passes only the size, for {@code MDB_RESERVE}; LMDB fills in the address. */
+    @Override
+    protected Pointer in(NativeBytes bytes, int size, Pointer value) {
+      value.putLong(STRUCT_FIELD_OFFSET_SIZE, size);
+      return value;
+    }
+
+    @Override
+    protected NativeBytes out(NativeBytes bytes, Pointer value) {
+      bytes.pointTo(
+          value.getAddress(STRUCT_FIELD_OFFSET_DATA),
+          Math.toIntExact(value.getLong(STRUCT_FIELD_OFFSET_SIZE)));
+      return bytes;
     }
   }
 }

@@ -19,7 +19,12 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import dev.quoin.kv.storage.mmap.index.IndexBudget;
 import dev.quoin.kv.storage.mmap.index.MmapTable;
 import dev.quoin.kv.storage.mmap.index.TableCatalog;
+import dev.quoin.kv.storage.mmap.index.TreeWalk;
+import dev.quoin.kv.storage.mmap.index.View;
+import dev.quoin.kv.storage.mmap.segment.Address;
 import dev.quoin.kv.storage.mmap.segment.Failures;
+import dev.quoin.kv.storage.mmap.segment.RecordFormat;
+import dev.quoin.kv.storage.mmap.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -28,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A storage engine that appends every write to a log of segment files and keeps an index of all
- * keys in memory. It suits data whose keys fit in the heap (about 40 bytes each); values need not
- * fit in memory. Instances are thread-safe.
+ * keys in memory. It suits data whose keys fit in the heap (about 30 bytes for a 16-byte key);
+ * values need not fit in memory. Instances are thread-safe.
  *
  * <p>A read copies the value once from a memory-mapped segment and takes no lock. Background
  * compaction discards overwritten records and sorts the remaining ones by key.
@@ -50,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * throughput. The trees are updated from the delta, in the background and whenever a cursor or
  * snapshot is opened. Mappings are released only by the garbage collector, so memory is never
  * unmapped under a reader, and a file is reused only after all its readers have finished. {@code
- * docs/mmap-engine.md} describes the file formats and the recovery rules.
+ * docs/internals/mmap-engine.md} describes the file formats and the recovery rules.
  */
 public final class MmapEngine implements StorageEngine {
   /** The name by which this engine is selected. */
@@ -314,6 +319,62 @@ public final class MmapEngine implements StorageEngine {
   public void close() {
     if (gate.close()) {
       new EngineCloser(parts).close();
+    }
+  }
+
+  /** Drops a table: removes it durably from the manifest, then marks its records as garbage. */
+  private static final class TableDrop {
+    private static final int GROUP = 256;
+
+    private final EngineParts parts;
+
+    TableDrop(EngineParts parts) {
+      this.parts = parts;
+    }
+
+    /** Pauses compaction while dropping, since a half-removed table has wrong live-byte counts. */
+    void drop(MmapTable table) throws IOException {
+      parts.compactor().runPaused(() -> dropNow(table));
+      parts.compactor().tableDropped();
+    }
+
+    private void dropNow(MmapTable table) {
+      if (!parts.tables().drop(table)) {
+        return;
+      }
+      // Wait for any write in progress. Later writes see that the table is dropped.
+      parts.writeLock().lock();
+      parts.writeLock().unlock();
+      View view = parts.merger().current();
+      TreeWalk walk = new TreeWalk(view.root(table.id), view.keys());
+      walk.seek(null, 0, 0);
+      while (markGarbage(walk, view)) {
+        Thread.onSpinWait();
+      }
+      parts.writeLock().lock();
+      try {
+        table.index.clear();
+      } finally {
+        parts.writeLock().unlock();
+      }
+      parts.merger().drop(table.id);
+    }
+
+    private boolean markGarbage(TreeWalk walk, View view) {
+      parts.writeLock().lock();
+      try {
+        for (int i = 0; i < GROUP; i++) {
+          long address = walk.next();
+          if (address == 0) {
+            return false;
+          }
+          Segment segment = view.keys().segment(address);
+          segment.addLive(-RecordFormat.size(segment.shapeAt(Address.offset(address))));
+        }
+        return true;
+      } finally {
+        parts.writeLock().unlock();
+      }
     }
   }
 }

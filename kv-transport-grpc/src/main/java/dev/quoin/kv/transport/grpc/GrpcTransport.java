@@ -11,8 +11,8 @@ import dev.quoin.kv.transport.grpc.server.GrpcServerTransport;
  * Creates the gRPC transports for clients, servers and connections between nodes.
  *
  * <p>A failed write has the outcome {@code NOT_APPLIED} only if it was never handed to a connection
- * or the node reported that outcome; see {@code docs/grpc.md}. gRPC's transparent retries are
- * disabled, so each call is sent at most once.
+ * or the node reported that outcome; see {@code docs/reference/grpc.md}. gRPC's transparent retries
+ * are disabled, so each call is sent at most once.
  */
 public final class GrpcTransport {
   /** The name of this transport in configuration and shard maps. */

@@ -1,7 +1,7 @@
 /**
  * The gRPC transport. It carries the same requests as the other transports, in a published protocol
  * from which clients in other languages can be generated. Start at {@link
- * dev.quoin.kv.transport.grpc.GrpcTransport}; {@code docs/grpc.md} is the user guide.
+ * dev.quoin.kv.transport.grpc.GrpcTransport}; {@code docs/reference/grpc.md} is the user guide.
  *
  * <p>The subpackages are internal: {@code client}, {@code server} and {@code peer} implement the
  * three transports, {@code mapping} converts to and from protobuf, and {@code channel} has the

@@ -7,7 +7,10 @@ import dev.quoin.kv.netty.server.NettyServer;
 import dev.quoin.kv.netty.server.WireProtocol;
 import dev.quoin.kv.resp.RespProtocol;
 import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.ListenOptions;
+import dev.quoin.kv.spi.transport.Listener;
 import dev.quoin.kv.spi.transport.PeerTransport;
+import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import dev.quoin.kv.transport.netty.binary.NativeProtocol;
 import dev.quoin.kv.transport.netty.client.ClientSettings;
@@ -16,6 +19,8 @@ import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import dev.quoin.kv.transport.netty.peer.NettyPeers;
 import dev.quoin.kv.transport.netty.peer.PeerSettings;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * Factory methods for the Netty transport, which runs over TCP with optional TLS. Clients and nodes
@@ -104,5 +109,30 @@ public final class NettyTransport {
 
   private static int defaultClientThreads() {
     return Math.min(2, processors());
+  }
+
+  /**
+   * The server transport for the native protocol, RESP and JSON lines.
+   *
+   * @param name the name of the transport
+   * @param server binds the listeners
+   * @param loops creates the event loops of a listener
+   * @param service creates the state that the connections of a listener share
+   */
+  private record NettyServerTransport(
+      String name,
+      NettyServer server,
+      Supplier<EventLoops> loops,
+      BiFunction<ListenOptions, RequestHandler, ListenerContext> service)
+      implements ServerTransport {
+    @Override
+    public boolean hasTls() {
+      return true;
+    }
+
+    @Override
+    public Listener listen(ListenOptions options, RequestHandler handler) {
+      return server.listen(loops.get(), service.apply(options, handler));
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.kv.bench.cluster.eventual;
 
 import dev.quoin.kv.Acknowledgement;
+import dev.quoin.kv.AsyncKeyspace;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.PutOptions;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Compares writes and reads in an eventual pool with those in the default strict pool. */
@@ -102,5 +104,31 @@ final class EventualRun {
   private List<Ratio> ratios() {
     return List.of(
         loads.throughput(FAST_PUTS, STRICT_PUTS), loads.throughput(LOCAL_GETS, STRICT_GETS));
+  }
+
+  /**
+   * A store backed by one keyspace with fixed read and write options. Does not own the keyspace's
+   * client.
+   */
+  private record KeyspaceStore(
+      String name, AsyncKeyspace keyspace, Payload payload, PutOptions writing, ReadOptions reading)
+      implements Store {
+    @Override
+    public String describe() {
+      return name;
+    }
+
+    @Override
+    public CompletableFuture<?> call(Operation operation, int key) {
+      return operation == Operation.GET
+          ? keyspace
+              .get(payload.keyBytes(key), reading)
+              .thenAccept(
+                  entry -> payload.check(entry.map(found -> found.value().length()).orElse(-1)))
+          : keyspace.put(payload.keyBytes(key), payload.valueBytes(key), writing);
+    }
+
+    @Override
+    public void close() {}
   }
 }

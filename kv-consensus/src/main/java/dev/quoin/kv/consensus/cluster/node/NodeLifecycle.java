@@ -11,6 +11,7 @@ import dev.quoin.kv.consensus.cluster.membership.CatalogView;
 import dev.quoin.kv.consensus.cluster.membership.ClusterClock;
 import dev.quoin.kv.consensus.cluster.membership.Founders;
 import dev.quoin.kv.consensus.cluster.membership.NodeDirectory;
+import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.NodeIdentity;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.cluster.routing.GroupLeaders;
@@ -18,8 +19,11 @@ import dev.quoin.kv.consensus.cluster.routing.QuorumView;
 import dev.quoin.kv.consensus.group.GroupMember;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
+import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.transport.MessageRouter;
+import dev.quoin.kv.spi.transport.PeerLink;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -300,6 +304,51 @@ final class NodeLifecycle implements AutoCloseable {
     } finally {
       if (current != null) {
         current.close();
+      }
+    }
+  }
+
+  /**
+   * Routes Raft messages to peers whose heartbeat gave their cluster and incarnation. Thread-safe.
+   */
+  private static final class RaftRoutes implements PeerNodes.LinkUser {
+    private final MessageRouter router;
+    private final String clusterId;
+    private final Map<String, MessageRouter.Links> links = new HashMap<>();
+    private final Map<String, NodeId> connected = new HashMap<>();
+
+    RaftRoutes(MessageRouter router, String clusterId) {
+      this.router = router;
+      this.clusterId = clusterId;
+    }
+
+    @Override
+    public synchronized void connect(String node, PeerLink urgent, PeerLink bulk) {
+      disconnect(node);
+      links.put(node, new MessageRouter.Links(urgent, bulk));
+    }
+
+    @Override
+    public synchronized void disconnect(String node) {
+      links.remove(node);
+      NodeId id = connected.remove(node);
+      if (id != null) {
+        router.disconnect(id);
+      }
+    }
+
+    synchronized void onHeartbeat(NodeHeartbeat heartbeat) {
+      NodeIdentity identity = heartbeat.identity();
+      MessageRouter.Links peerLinks = links.get(heartbeat.node());
+      if (peerLinks == null || !identity.isMember() || !identity.clusterId().equals(clusterId)) {
+        return;
+      }
+      NodeId before = connected.put(heartbeat.node(), identity.id());
+      if (!identity.id().equals(before)) {
+        router.connect(identity.id(), peerLinks);
+        if (before != null) {
+          router.disconnect(before);
+        }
       }
     }
   }

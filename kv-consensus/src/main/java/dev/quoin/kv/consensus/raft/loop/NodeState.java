@@ -24,8 +24,8 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes the internal state of a MicroRaft node to the adapters. This is the only class that
- * depends on the implementation of MicroRaft 0.7. Confined to the loop thread.
+ * Exposes the internal state of a MicroRaft node to the adapters. It depends on the implementation
+ * of MicroRaft 0.7. Confined to the loop thread.
  */
 final class NodeState {
   private final RaftNodeImpl node;

@@ -6,15 +6,19 @@ import io.microraft.QueryPolicy;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNode.RaftNodeBuilder;
+import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReportListener;
 import io.microraft.statemachine.StateMachine;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -241,6 +245,61 @@ public final class RaftGroup {
     }
     if (next != null) {
       startRound(next);
+    }
+  }
+
+  /**
+   * Wraps a group's state machine to answer read index queries with the commit index. Forwards
+   * MicroRaft's internal commits if the delegate is {@link InternalCommitAware}.
+   */
+  private static final class ReadIndexStateMachine
+      implements MarkedStateMachine, InternalCommitAware {
+    /** The query that returns the commit index. */
+    static final Object READ_INDEX_QUERY = new Object();
+
+    private final StateMachine delegate;
+    private final LongConsumer committed;
+
+    /** Wraps {@code delegate}, and reports each committed index to {@code committed}. */
+    ReadIndexStateMachine(StateMachine delegate, LongConsumer committed) {
+      this.delegate = delegate;
+      this.committed = committed;
+    }
+
+    @Override
+    public Object runOperation(long commitIndex, Object operation) {
+      if (operation == READ_INDEX_QUERY) {
+        return commitIndex;
+      }
+      committed.accept(commitIndex);
+      return delegate.runOperation(commitIndex, operation);
+    }
+
+    @Override
+    public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
+      delegate.takeSnapshot(commitIndex, chunks);
+    }
+
+    @Override
+    public void installSnapshot(long commitIndex, List<Object> chunks) {
+      delegate.installSnapshot(commitIndex, chunks);
+    }
+
+    @Override
+    public boolean hasState(long index) {
+      return !(delegate instanceof MarkedStateMachine marked) || marked.hasState(index);
+    }
+
+    @Override
+    public Object getNewTermOperation() {
+      return delegate.getNewTermOperation();
+    }
+
+    @Override
+    public void onInternalCommit(long commitIndex) {
+      if (delegate instanceof InternalCommitAware aware) {
+        aware.onInternalCommit(commitIndex);
+      }
     }
   }
 }

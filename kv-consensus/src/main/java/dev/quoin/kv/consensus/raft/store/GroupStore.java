@@ -1,6 +1,7 @@
 package dev.quoin.kv.consensus.raft.store;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.log.GroupLog;
 import dev.quoin.kv.consensus.log.SnapshotMetadata;
@@ -15,7 +16,11 @@ import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores one group's Raft state in the shared log. Confined to the group's loop thread.
@@ -127,6 +132,54 @@ public final class GroupStore implements RaftStore {
       change.run();
     } catch (KvException e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Collects the chunks of incomplete snapshots. There can be two at once: one from the leader and
+   * one being taken locally. Not thread-safe.
+   */
+  private static final class SnapshotChunks {
+    private final TreeMap<Long, @Nullable Bytes[]> byIndex = new TreeMap<>();
+
+    /**
+     * Adds a chunk. If that completes its snapshot, removes and returns the snapshot; else null.
+     */
+    @Nullable SnapshotMetadata add(SnapshotChunk chunk) {
+      long index = chunk.getIndex();
+      int number = chunk.getSnapshotChunkIndex();
+      int count = chunk.getSnapshotChunkCount();
+      if (number < 0 || number >= count || count > SnapshotMetadata.MAX_CHUNKS) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "invalid chunk %s of %s in the snapshot at index %s (expected: chunk < count <= %s)"
+                .formatted(number, count, index, SnapshotMetadata.MAX_CHUNKS));
+      }
+      if (!(chunk.getOperation() instanceof Operation operation)) {
+        throw KvException.notApplied(
+            ErrorCode.INVALID_ARGUMENT,
+            "chunk type in the snapshot at index %s: %s (expected: Operation)"
+                .formatted(index, chunk.getOperation().getClass().getName()));
+      }
+      @Nullable Bytes[] chunks = byIndex.get(index);
+      if (chunks == null || chunks.length != count) {
+        chunks = new Bytes[count];
+        byIndex.put(index, chunks);
+      }
+      chunks[number] = operation.payload();
+      List<@Nullable Bytes> all = Arrays.asList(chunks);
+      if (all.contains(null)) {
+        return null;
+      }
+      byIndex.headMap(index, true).clear();
+      BinaryWriter members = new BinaryWriter();
+      RaftCodec.members(members, chunk.getGroupMembersView());
+      List<Bytes> complete = all.stream().map(Objects::requireNonNull).toList();
+      return new SnapshotMetadata(index, chunk.getTerm(), members.finish(), complete);
+    }
+
+    void remove(long index) {
+      byIndex.remove(index);
     }
   }
 }

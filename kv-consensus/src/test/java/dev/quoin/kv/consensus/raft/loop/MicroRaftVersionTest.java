@@ -22,8 +22,8 @@ class MicroRaftVersionTest {
     assertThat(built.getProperty("version"))
         .as(
             "MicroRaft's version. What this package does about its defects goes by how %s works"
-                + " inside: go through docs/replication-microraft.md with the sources of the other"
-                + " one before you change this test",
+                + " inside: go through docs/internals/replication-microraft.md with the sources of"
+                + " the other one before you change this test",
             KNOWN)
         .isEqualTo(KNOWN);
   }

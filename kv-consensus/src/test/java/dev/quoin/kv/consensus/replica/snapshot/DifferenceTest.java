@@ -104,7 +104,7 @@ class DifferenceTest {
     }
   }
 
-  /** The figures of docs/replication-replica.md. */
+  /** The figures of docs/internals/replication-replica.md. */
   @Test
   void whereAFifthIsDifferentLittleMoreThanThatIsMoved() {
     int entries = 5_000;

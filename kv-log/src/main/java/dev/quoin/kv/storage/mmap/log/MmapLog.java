@@ -4,8 +4,10 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.log.LogCursor;
 import dev.quoin.kv.spi.log.PhysicalLog;
+import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.CloseGate;
 import dev.quoin.kv.spi.runtime.DiskFullException;
 import dev.quoin.kv.spi.runtime.FailStopFiles;
@@ -25,8 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A position is an offset in one unbounded virtual file, of which each log file holds a range.
  * Positions are never reused, even if their records were lost in a crash. Each record stores its
  * position, which distinguishes it from stale data in a reused file, and the synced position at the
- * time of its append, which distinguishes a torn tail from corruption. {@code docs/log.md}
- * describes the format and its rationale.
+ * time of its append, which distinguishes a torn tail from corruption. {@code
+ * docs/internals/log.md} describes the format and its rationale.
  *
  * <p>Instances are thread-safe. Reads are lock-free, appends are serialized, and concurrent syncs
  * share one group commit. The log starts no threads; it preallocates the next file on the
@@ -305,6 +307,51 @@ public final class MmapLog implements PhysicalLog {
     } catch (IOException e) {
       throw Failures.translate(
           e, Outcome.IN_DOUBT, "cannot close the log at " + options.directory());
+    }
+  }
+
+  /** Syncs every file that has been appended to since the previous sync. */
+  private static final class LiveFilesSync implements GroupSync.Device {
+    private final LiveFiles live;
+    private final Failures failures;
+    private final Appender appender;
+    private final Watermark watermark;
+    private final StorageListener listener;
+    private final Clock clock;
+
+    LiveFilesSync(
+        LiveFiles live,
+        Failures failures,
+        Appender appender,
+        Watermark watermark,
+        MmapLogOptions options) {
+      this.live = live;
+      this.failures = failures;
+      this.appender = appender;
+      this.watermark = watermark;
+      this.listener = options.listener();
+      this.clock = options.platform().clock();
+    }
+
+    @Override
+    public long sync(int waiting) {
+      failures.check(Outcome.IN_DOUBT);
+      long from = watermark.position();
+      long reached = appender.end();
+      long began = clock.nanos();
+      try {
+        for (LogFile file : live.all()) {
+          // Use the file's limit, not its last record: its seal must be durable before later data.
+          if (file.header.limit() > from && file.header.base() < reached) {
+            file.file.sync();
+          }
+        }
+      } catch (IOException e) {
+        throw failures.latch(e, Outcome.IN_DOUBT, "cannot sync the log up to position " + reached);
+      }
+      watermark.advance(reached);
+      listener.synced(clock.nanos() - began, waiting);
+      return reached;
     }
   }
 }

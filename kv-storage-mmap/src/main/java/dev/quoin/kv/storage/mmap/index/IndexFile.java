@@ -8,6 +8,7 @@ import dev.quoin.kv.storage.mmap.segment.Manifest;
 import dev.quoin.kv.storage.mmap.segment.Segment;
 import dev.quoin.kv.storage.mmap.segment.SegmentSet;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,5 +189,69 @@ public final class IndexFile {
       leaves.add(new Leaf(prefix, in.getLongs(size), in.getLongs(size), keyLength));
     }
     return TreeMerge.build(leaves, keys);
+  }
+
+  /** Reads a file written by {@link BlockWriter}, verifying the checksum of each block. */
+  private static final class BlockReader {
+    private final StorageFile file;
+    private final ByteBuffer block =
+        ByteBuffer.allocate(BlockWriter.HEADER + BlockWriter.BLOCK).limit(0);
+    private long position;
+    private int number;
+
+    BlockReader(StorageFile file) {
+      this.file = file;
+    }
+
+    long getLong() throws IOException {
+      need(Long.BYTES);
+      return block.getLong();
+    }
+
+    long[] getLongs(int count) throws IOException {
+      long[] values = new long[count];
+      int done = 0;
+      while (done < count) {
+        need(Long.BYTES);
+        int part = Math.min(count - done, block.remaining() / Long.BYTES);
+        block.asLongBuffer().get(values, done, part);
+        block.position(block.position() + part * Long.BYTES);
+        done += part;
+      }
+      return values;
+    }
+
+    byte[] getBytes(int length) throws IOException {
+      byte[] bytes = new byte[length];
+      need(length);
+      block.get(bytes);
+      return bytes;
+    }
+
+    private void need(int length) throws IOException {
+      if (block.remaining() == 0 && length > 0) {
+        fill();
+      }
+      if (block.remaining() < length) {
+        throw new IOException("block " + (number - 1) + " of the index file ends unexpectedly");
+      }
+    }
+
+    private void fill() throws IOException {
+      block.clear().limit(BlockWriter.HEADER);
+      int read = file.read(block, position);
+      int length = read < BlockWriter.HEADER ? -1 : block.getInt(0);
+      if (length <= 0 || length > BlockWriter.BLOCK) {
+        throw new IOException("block " + number + " of the index file has an invalid length");
+      }
+      block.limit(BlockWriter.HEADER + length);
+      read = file.read(block, position + BlockWriter.HEADER);
+      if (read < length || block.getInt(4) != BlockWriter.checksum(number, block.array(), length)) {
+        throw new IOException("checksum mismatch in block " + number + " of the index file");
+      }
+      position += BlockWriter.HEADER + length;
+      number++;
+      block.position(BlockWriter.HEADER);
+    }
   }
 }

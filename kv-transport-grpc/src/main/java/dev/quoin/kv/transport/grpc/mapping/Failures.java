@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps failures to and from gRPC statuses. Any gRPC client understands the status code, and the
- * status details let Quoin's client restore the exact error. {@code docs/grpc.md} lists the
- * mapping.
+ * status details let Quoin's client restore the exact error. {@code docs/reference/grpc.md} lists
+ * the mapping.
  */
 public final class Failures {
   /** The {@code domain} of Quoin's {@code google.rpc.ErrorInfo}. */

@@ -5,6 +5,7 @@ import dev.quoin.kv.transport.grpc.GrpcOptions;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler.Sharable;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -118,5 +119,25 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
   /** Closes all connections immediately, discarding unsent data. */
   void closeConnections() {
     guards.values().forEach(ConnectionGuard::close);
+  }
+
+  /**
+   * Checks the first byte of a connection to a TLS port, and sends plaintext clients a refusal that
+   * they can read.
+   */
+  private static final class TlsDetector extends ChannelInboundHandlerAdapter {
+    private static final int HANDSHAKE_RECORD = 0x16;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      ByteBuf first = (ByteBuf) message;
+      if (first.getByte(first.readerIndex()) == HANDSHAKE_RECORD) {
+        context.fireChannelRead(message);
+        context.pipeline().remove(this);
+      } else {
+        first.release();
+        context.pipeline().replace(this, null, ConnectionRefusal.withoutTls());
+      }
+    }
   }
 }

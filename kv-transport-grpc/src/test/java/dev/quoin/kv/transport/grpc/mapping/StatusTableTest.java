@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The table of {@code docs/grpc.md}, the names of the {@code .proto}, and the code agree. */
+/**
+ * The table of {@code docs/reference/grpc.md}, the names of the {@code .proto}, and the code agree.
+ */
 final class StatusTableTest {
   @ParameterizedTest
   @EnumSource(ErrorCode.class)

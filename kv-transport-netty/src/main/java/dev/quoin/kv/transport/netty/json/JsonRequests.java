@@ -24,6 +24,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the JSON-lines requests {@code Set}, {@code Get}, {@code Remove}, {@code Scan}, {@code
@@ -206,5 +208,83 @@ final class JsonRequests {
     return JsonScan.of(
         fields.keyspace(defaultKeyspace),
         Scan.prefix(fields.bytesOrNone(PREFIX)).limit(fields.limit()));
+  }
+
+  /**
+   * A step that sends one request and writes one reply. A failure or a response of the wrong type
+   * is written as an error.
+   *
+   * @param request the request to send
+   * @param expected the expected response type
+   * @param reply writes the reply for a response of that type
+   * @param <R> the expected response type
+   */
+  private record JsonCall<R extends Response>(
+      Request request, Class<R> expected, BiConsumer<R, ByteBuf> reply) implements Step.Call {
+    @Override
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
+      if (expected.isInstance(response)) {
+        reply.accept(expected.cast(response), out);
+      } else if (response instanceof Response.Failed failed) {
+        JsonReplies.error(out, failed);
+      } else {
+        JsonReplies.error(out, JsonReplies.unexpected(response));
+      }
+      return null;
+    }
+  }
+
+  /**
+   * A paged scan. The next page is requested only while the client keeps up with the reply, so
+   * memory use is bounded for a keyspace of any size. Each page is read at a single point in time.
+   *
+   * @param keyspace the name of the keyspace
+   * @param scan the remainder of the scan
+   * @param begun whether part of the reply has been written
+   */
+  private record JsonScan(String keyspace, Scan scan, boolean begun) implements Step.Call {
+    /** The page size, which bounds the memory that a scan uses. */
+    private static final int PAGE_BYTES = 256 << 10;
+
+    static JsonScan of(String keyspace, Scan scan) {
+      return new JsonScan(keyspace, scan.pageBytes(PAGE_BYTES), false);
+    }
+
+    @Override
+    public Request request() {
+      return new Request.Scan(keyspace, scan, 1);
+    }
+
+    @Override
+    public @Nullable Step onResponse(Response response, ByteBuf out) {
+      if (response instanceof Response.Page page) {
+        return written(page, out);
+      }
+      if (begun) {
+        JsonReplies.endEntries(out, response);
+      } else if (response instanceof Response.Failed failed) {
+        JsonReplies.error(out, failed);
+      } else {
+        JsonReplies.error(out, JsonReplies.unexpected(response));
+      }
+      return null;
+    }
+
+    private @Nullable Step written(Response.Page page, ByteBuf out) {
+      if (!begun) {
+        JsonReplies.beginEntries(out);
+      }
+      List<Entry> entries = page.entries();
+      JsonReplies.entries(out, entries, begun);
+      Scan rest =
+          page.more() && !entries.isEmpty()
+              ? scan.after(entries.get(entries.size() - 1).key(), entries.size())
+              : null;
+      if (rest == null) {
+        JsonReplies.endEntries(out);
+        return null;
+      }
+      return new JsonScan(keyspace, rest, true);
+    }
   }
 }
