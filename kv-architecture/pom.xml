@@ -130,6 +130,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Runs the JUnit tests that the manual shows. -->
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>

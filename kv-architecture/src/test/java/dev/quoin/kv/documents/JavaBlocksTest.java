@@ -1,6 +1,8 @@
 package dev.quoin.kv.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
 
 import dev.quoin.kv.cli.Commands;
 import dev.quoin.kv.server.Node;
@@ -12,9 +14,12 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,15 +30,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * The Java of the documents compiles and runs as it stands there. {@code directory}, and whatever
- * {@code Path.of} names, are in a directory of their own, and a node in this process takes the
- * place of {@code localhost:7400}.
+ * Compiles and runs the Java blocks of the manual. A block with a package declaration is a source
+ * file: it is compiled with the earlier source files of its page, and its {@code main} method or
+ * its tests are run. Any other block is a snippet of statements and types.
+ *
+ * <p>The variable {@code directory} and the paths passed to {@code Path.of} point into a temporary
+ * directory, and a node in this process replaces {@code localhost:7400}.
  */
 final class JavaBlocksTest {
   private static final String NODE = "localhost:7400";
   private static final Pattern IMPORT = Pattern.compile("(?m)^import .*;$");
+
+  private static final Pattern SOURCE_FILE =
+      Pattern.compile("(?ms)\\Apackage ([\\w.]+);.*?^(?:(?:public|final) )*class (\\w+)");
+
+  /** Subclasses of the conformance kits declare no tests, so they are only compiled. */
+  private static final Pattern TEST = Pattern.compile("@(?:Test|SimulatedCluster)\\b");
 
   /** A type as it would stand in a file of its own: its last line is not indented. */
   private static final Pattern TYPE =
@@ -117,15 +134,60 @@ final class JavaBlocksTest {
   }
 
   private void run(Block block, String endpoint) throws Exception {
-    String code =
-        block.text().replace(NODE, endpoint).replace("Path.of(\"", "directory.resolveSibling(\"");
-    Path classes = compile(block, source(code, importsOf(block)));
-    try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+    Matcher file = SOURCE_FILE.matcher(block.text());
+    if (file.find()) {
+      runSourceFile(block, file.group(1) + "." + file.group(2), endpoint);
+      return;
+    }
+    String snippet = source(code(block, endpoint), importsOf(block));
+    try (URLClassLoader loader = compile(block, Map.of("Block", snippet))) {
       loader
           .loadClass("Block")
           .getMethod("run", Path.class)
           .invoke(null, directory.resolve("data"));
     }
+  }
+
+  private void runSourceFile(Block block, String className, String endpoint) throws Exception {
+    Map<String, String> sources = new HashMap<>();
+    for (Block earlier : blocksUpTo(block)) {
+      Matcher file = SOURCE_FILE.matcher(earlier.text());
+      if (file.find()) {
+        sources.put(file.group(2), code(earlier, endpoint));
+      }
+    }
+    try (URLClassLoader loader = compile(block, sources)) {
+      Class<?> type = loader.loadClass(className);
+      if (block.text().contains("static void main(")) {
+        type.getMethod("main", String[].class).invoke(null, (Object) new String[0]);
+      } else if (TEST.matcher(block.text()).find()) {
+        runTests(type);
+      }
+    }
+  }
+
+  private static void runTests(Class<?> type) {
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    LauncherFactory.create().execute(request().selectors(selectClass(type)).build(), listener);
+    TestExecutionSummary summary = listener.getSummary();
+    if (!summary.getFailures().isEmpty()) {
+      throw new AssertionError(type + " failed", summary.getFailures().get(0).getException());
+    }
+    assertThat(summary.getTestsSucceededCount()).as("tests of %s", type).isPositive();
+  }
+
+  private String code(Block block, String endpoint) {
+    return block
+        .text()
+        .replace(NODE, endpoint)
+        .replace("Path.of(\"", "Path.of(\"" + directory + "/");
+  }
+
+  /** Returns the blocks of the page, up to and including this one. */
+  private static List<Block> blocksUpTo(Block block) {
+    return blocks().stream()
+        .filter(one -> one.document().equals(block.document()) && one.line() <= block.line())
+        .toList();
   }
 
   @Test
@@ -136,8 +198,7 @@ final class JavaBlocksTest {
   /** Returns the imports that the document has shown so far. */
   private static String importsOf(Block block) {
     String imports =
-        blocks().stream()
-            .filter(one -> one.document().equals(block.document()) && one.line() <= block.line())
+        blocksUpTo(block).stream()
             .flatMap(one -> IMPORT.matcher(one.text()).results().map(MatchResult::group))
             .distinct()
             .collect(Collectors.joining("\n"));
@@ -164,23 +225,21 @@ final class JavaBlocksTest {
         .formatted(imports, types, statements);
   }
 
-  private Path compile(Block block, String source) throws Exception {
+  /** Compiles sources, given by the simple names of their classes, and returns their loader. */
+  private URLClassLoader compile(Block block, Map<String, String> sources) throws Exception {
     Path classes = Files.createDirectories(directory.resolve("classes"));
-    Path file = Files.writeString(classes.resolve("Block.java"), source);
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    String classPath = System.getProperty("java.class.path");
+    List<String> arguments =
+        new ArrayList<>(List.of("-proc:none", "-d", classes.toString(), "-cp", classPath));
+    for (Map.Entry<String, String> source : sources.entrySet()) {
+      Path file = classes.resolve(source.getKey() + ".java");
+      arguments.add(Files.writeString(file, source.getValue()).toString());
+    }
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
     int code =
         ToolProvider.getSystemJavaCompiler()
-            .run(
-                null,
-                said,
-                said,
-                "-proc:none",
-                "-d",
-                classes.toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                file.toString());
-    assertThat(code).as("%s:%n%s", block, said.toString(StandardCharsets.UTF_8)).isZero();
-    return classes;
+            .run(null, output, output, arguments.toArray(String[]::new));
+    assertThat(code).as("%s:%n%s", block, output.toString(StandardCharsets.UTF_8)).isZero();
+    return new URLClassLoader(new URL[] {classes.toUri().toURL()});
   }
 }
