@@ -13,7 +13,7 @@
   <artifactId>kv-tck</artifactId>
 
   <name>Quoin :: kv-tck</name>
-  <description>Conformance kits, one per contract of kv-spi, for anyone who writes a plug-in.</description>
+  <description>Conformance kits for implementations of the kv-spi interfaces.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.tck</quoin.module.name>

@@ -13,7 +13,7 @@
   <artifactId>kv-testkit</artifactId>
 
   <name>Quoin :: kv-testkit</name>
-  <description>A whole simulated or real cluster for tests.</description>
+  <description>Simulated and in-process clusters for tests.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.testkit</quoin.module.name>

@@ -1,4 +1,7 @@
-/** What proves an engine, a log, a transport or a store: kits to extend, faults, references. */
+/**
+ * Conformance kits for engines, logs, transports and stores, with fault injection and reference
+ * implementations.
+ */
 module dev.quoin.kv.tck {
   requires transitive dev.quoin.kv.spi;
   requires transitive org.junit.jupiter.api;

@@ -1,4 +1,4 @@
-/** Whole clusters for tests: real nodes in one process, or simulated on one thread. */
+/** Clusters for tests: real nodes in one process, or a deterministic simulation on one thread. */
 module dev.quoin.kv.testkit {
   requires transitive dev.quoin.kv.client;
   requires transitive dev.quoin.kv.server;

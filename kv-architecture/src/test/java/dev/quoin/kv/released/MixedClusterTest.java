@@ -39,8 +39,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Nodes of an earlier build and of this one are one cluster, for clients of both, while one node
- * after another is brought to this build.
+ * Tests rolling upgrades and rollbacks: nodes and clients of an earlier build and of this build
+ * work together in one cluster.
  */
 @Tag("campaign")
 @ParameterizedClass
@@ -188,7 +188,7 @@ final class MixedClusterTest {
         return found;
       }
       assertThat(Duration.ofNanos(System.nanoTime() - began))
-          .as("still %s", found)
+          .as("time spent waiting; last value: %s", found)
           .isLessThan(Duration.ofSeconds(90));
       Thread.sleep(100);
     }

@@ -7,15 +7,17 @@ import dev.quoin.kv.Kv;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.transport.netty.NettyTransport;
 
-/** Writes entries and reads those of somebody else. It is run on the jars of an earlier build. */
+/**
+ * A client that runs on the jars of an earlier build, writes entries and reads another client's.
+ */
 final class OldClient {
   private OldClient() {}
 
   /**
-   * Does its work and ends with exit code 0, or with a stack trace.
+   * Exits with 0 on success, or with a stack trace.
    *
-   * @param arguments the endpoints, the prefix of the keys to write, that of the keys to read, how
-   *     many there are of each
+   * @param arguments the endpoints, the prefix of the keys to write, the prefix of the keys to
+   *     read, and the number of keys
    */
   public static void main(String[] arguments) {
     try (Kv kv =
@@ -28,7 +30,8 @@ final class OldClient {
         keyspace.put(utf8(arguments[1] + i), utf8("" + i));
         String found = keyspace.get(utf8(arguments[2] + i)).orElseThrow().value().toUtf8();
         if (!found.equals("" + i)) {
-          throw new IllegalStateException(arguments[2] + i + " is " + found);
+          throw new IllegalStateException(
+              "key " + arguments[2] + i + " has the unexpected value " + found);
         }
       }
     }

@@ -5,7 +5,7 @@ import dev.quoin.kv.server.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Runs one node until its input ends. It is started on the jars of an earlier build. */
+/** Runs one node on the jars of an earlier build until its standard input is closed. */
 final class OldNode {
   private OldNode() {}
 
@@ -18,7 +18,7 @@ final class OldNode {
     try (Node node = Node.start(NodeConfig.read(Path.of(arguments[0]), Map.of()))) {
       System.out.println(node.name() + " is ready");
       while (System.in.read() >= 0) {
-        // Nothing is ever said: whoever started the node closes its input.
+        // The parent sends nothing; it closes stdin to stop the node.
       }
     }
     System.exit(0);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node of an earlier build does not know is refused, and never done by half. */
+/** Tests that a node of an earlier build rejects newer features without applying part of them. */
 final class OldNodeTest {
   private static final Release RELEASE = Release.FIRST;
 

@@ -26,7 +26,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.tukaani.xz.XZInputStream;
 
-/** One earlier build: the stores it wrote, what its {@code kv dump} said of them, and its jars. */
+/** An earlier build: its jars, the stores that it wrote, and their {@code kv dump} output. */
 public enum Release {
   /** Feature level 1. */
   FIRST("3dce908"),
@@ -55,9 +55,7 @@ public enum Release {
     }
   }
 
-  /**
-   * Unpacks the cluster of {@link #SECOND}, moves it to free ports, and returns its nodes' files.
-   */
+  /** Unpacks the cluster of {@link #SECOND}, assigns free ports, and returns the config files. */
   public List<Path> unpackCluster(Path into) throws IOException {
     unpack("", into);
     int port = FreePorts.next(24);
@@ -75,7 +73,7 @@ public enum Release {
     return configs;
   }
 
-  /** Returns what {@code kv dump -w json} wrote, by key. */
+  /** Parses the output of {@code kv dump -w json} into a map. */
   static Map<Bytes, Bytes> dump(Path file) throws IOException {
     Map<Bytes, Bytes> entries = new TreeMap<>();
     for (String line : Files.readAllLines(file)) {
@@ -110,9 +108,9 @@ public enum Release {
   }
 
   /**
-   * Starts a program of these tests on the jars of this build.
+   * Starts a main class of these tests on the jars of this release.
    *
-   * @param output where it writes what it says
+   * @param output the file that receives its stdout and stderr
    */
   Process run(Class<?> program, Path output, String... arguments) throws IOException {
     List<String> path = new ArrayList<>();
@@ -133,7 +131,7 @@ public enum Release {
         .start();
   }
 
-  /** Whether a part of the class path is of somebody else. */
+  /** Returns whether a class path entry is a third-party jar. */
   private static boolean isLibrary(String part) {
     return part.endsWith(".jar") && !Path.of(part).getFileName().toString().startsWith("kv-");
   }

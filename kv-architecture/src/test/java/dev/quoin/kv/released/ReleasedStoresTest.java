@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores that earlier builds wrote open whole, and take writes. */
+/** Tests that stores written by earlier builds open with all their data and accept writes. */
 final class ReleasedStoresTest {
   private static final Release RELEASE = Release.FIRST;
 
@@ -157,7 +157,7 @@ final class ReleasedStoresTest {
     return dump;
   }
 
-  /** Leaves one more entry than there were. */
+  /** Checks the contents, then adds one entry to both the store and {@code expected}. */
   private static void check(Kv kv, Map<Bytes, Bytes> expected) {
     assertThat(Release.contents(kv.keyspace("default"))).isEqualTo(expected);
     kv.keyspace("default").put(utf8("new"), utf8("1"));

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients, each with its own connections and session, that write new keys and read them back. It
- * runs on the jars of an earlier build too.
+ * A load of clients, each with its own connections and session, that write new keys and read them
+ * back. It also runs on the jars of an earlier build.
  */
 final class UpgradeLoad implements AutoCloseable {
   static final int CLIENTS = 50;
@@ -83,7 +83,7 @@ final class UpgradeLoad implements AutoCloseable {
         slowestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
         written.put(key, key);
         if (!keyspace.get(key).orElseThrow().value().equals(key)) {
-          throw new IllegalStateException(key + " has another value");
+          throw new IllegalStateException("key " + key + " does not have the value just written");
         }
         writes.incrementAndGet();
       } while (!stopped.await(

@@ -1,7 +1,7 @@
 /**
- * What users already have, tried with today's build: stores of each released format, and nodes and
- * clients of earlier builds beside today's. Each release has a folder under {@code released} in the
- * test resources, named by its commit.
+ * Backward compatibility tests. They run this build against stores in each released format, and
+ * together with nodes and clients of earlier builds. Each release has a folder under {@code
+ * released} in the test resources, named after its commit.
  */
 @NullMarked
 package dev.quoin.kv.released;

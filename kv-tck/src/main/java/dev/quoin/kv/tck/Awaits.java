@@ -4,38 +4,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Waits for a condition that background work brings about: up to 30 seconds, or {@code
- * -Dquoin.tck.timeout=…} of them.
+ * Polls for a condition that depends on background work. The timeout is 30 seconds, or the number
+ * of seconds in the system property {@code quoin.tck.patience}.
  */
 public final class Awaits {
-  /** A condition. */
+  /** A condition to wait for. */
   @FunctionalInterface
   public interface Condition {
-    /** Returns whether it holds now. */
+    /** Returns whether the condition holds now. */
     boolean holds() throws Exception;
   }
 
-  private static final int USUAL_SECONDS = 30;
+  private static final int DEFAULT_SECONDS = 30;
 
   private Awaits() {}
 
-  /** Returns for how many seconds a condition is waited for. */
+  /** Returns the timeout for a condition, in seconds. */
   public static int patienceSeconds() {
-    return Integer.getInteger("quoin.tck.patience", USUAL_SECONDS);
+    return Integer.getInteger("quoin.tck.patience", DEFAULT_SECONDS);
   }
 
-  /** Returns once the condition holds, and fails if it does not come to hold. */
+  /** Waits until the condition holds, and throws {@link AssertionError} on timeout. */
   public static void until(Condition condition) throws Exception {
     until("the condition", condition);
   }
 
-  /** Returns once the condition holds, and fails, naming it, if it does not come to hold. */
+  /**
+   * Waits until the condition holds; on timeout, throws an {@link AssertionError} that quotes
+   * {@code what}.
+   */
   public static void until(String what, Condition condition) throws Exception {
     int seconds = patienceSeconds();
     long began = System.nanoTime();
     while (!condition.holds()) {
       if (System.nanoTime() - began > TimeUnit.SECONDS.toNanos(seconds)) {
-        throw new AssertionError(what + " did not come to hold within " + seconds + " s");
+        throw new AssertionError("timed out after " + seconds + " s waiting for: " + what);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Batches: filled, written, reused. */
+/** Tests filling, writing and reusing write batches. */
 abstract class BatchTck extends StorageSuite {
   private WriteBatch batch;
   private Table other;
@@ -43,7 +43,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void nothingIsSeenBeforeTheBatchIsWritten() {
+  void changesAreInvisibleUntilTheBatchIsWritten() {
     put(1);
     batch.put(table, key(2), value(2));
     batch.delete(table, key(1));
@@ -72,7 +72,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void everyDurabilityIsTaken() {
+  void everyDurabilityIsAccepted() {
     for (Durability durability : Durability.values()) {
       batch.clear();
       batch.put(table, Bytes.utf8("k-" + durability), value(1));
@@ -95,10 +95,10 @@ abstract class BatchTck extends StorageSuite {
     batch.put(table, key(4), value(6));
     write();
     for (int opening = 0; opening < 2; opening++) {
-      assertThat(engine.get(table, key(1))).as("put, put").isEqualTo(value(2));
-      assertThat(engine.get(table, key(2))).as("put, delete").isNull();
-      assertThat(engine.get(table, key(3))).as("delete, put").isEqualTo(value(3));
-      assertThat(engine.get(table, key(4))).as("put, delete, put").isEqualTo(value(6));
+      assertThat(engine.get(table, key(1))).as("value after put, put").isEqualTo(value(2));
+      assertThat(engine.get(table, key(2))).as("value after put, delete").isNull();
+      assertThat(engine.get(table, key(3))).as("value after delete, put").isEqualTo(value(3));
+      assertThat(engine.get(table, key(4))).as("value after put, delete, put").isEqualTo(value(6));
       assertThat(Samples.keys(engine, table, ScanRange.all()))
           .containsExactly(key(1), key(3), key(4));
       reopen();
@@ -135,7 +135,7 @@ abstract class BatchTck extends StorageSuite {
     write();
     assertThat(engine.get(table, key(1))).isEqualTo(value(1));
     assertThat(engine.get(table, key(2))).isNull();
-    assertThat(batch.count()).as("unchanged").isEqualTo(2);
+    assertThat(batch.count()).as("count after the batch was written").isEqualTo(2);
   }
 
   @Test
@@ -148,7 +148,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aClearedBatchIsEmptyAndCanBeFilledAnew() {
+  void aClearedBatchIsEmptyAndReusable() {
     batch.put(table, key(1), value(1));
     batch.delete(table, key(3));
     batch.clear();
@@ -173,7 +173,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void countAndBytesFollowWhatWasAdded() {
+  void countAndBytesTrackTheAddedWrites() {
     assertThat(batch.count()).isZero();
     long before = batch.bytes();
     batch.put(table, key(1), noise(1, 1000), noise(2, 500));
@@ -181,13 +181,13 @@ abstract class BatchTck extends StorageSuite {
     assertThat(batch.bytes() - before).isBetween(1500L, 2500L);
     batch.delete(table, key(2));
     batch.put(table, key(1), value(1));
-    assertThat(batch.count()).as("each write counts").isEqualTo(3);
+    assertThat(batch.count()).as("count, including writes of the same key").isEqualTo(3);
     batch.clear();
     assertThat(batch.bytes()).isEqualTo(before);
   }
 
   @Test
-  void headBodyAndViewsAreTakenAsWhatTheyShow() {
+  void splitValuesAndArraySlicesAreStoredCorrectly() {
     batch.put(table, view(key(1)), view(noise(1, 30)), view(noise(2, 40)));
     batch.put(table, view(key(2)), Bytes.EMPTY, view(noise(2, 40)));
     batch.put(table, view(key(3)), view(noise(1, 30)), Bytes.EMPTY);
@@ -204,7 +204,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void whatIsRefusedLeavesTheBatchAsItWas() {
+  void aRejectedWriteLeavesTheBatchUnchanged() {
     Table foreign = open(scratch.resolve("foreign")).table("t");
     batch.put(table, key(1), value(1));
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> batch.put(table, Bytes.EMPTY, value(2)));
@@ -228,7 +228,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void severalBatchesAreFilledSideBySide() {
+  void openBatchesAreIndependent() {
     try (WriteBatch second = engine.newBatch()) {
       batch.put(table, key(1), value(1));
       second.put(table, key(2), value(2));
@@ -242,7 +242,7 @@ abstract class BatchTck extends StorageSuite {
   }
 
   @Test
-  void aLargeBatchIsWrittenWhole() {
+  void aLargeBatchIsWrittenCompletely() {
     for (int i = 0; i < 5000; i++) {
       batch.put(i % 2 == 0 ? table : other, key(i), value(i));
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checkpoints: whole engines of one moment, which go their own way from then on. */
+/** Tests checkpoints: complete point-in-time copies that are independent of the source engine. */
 abstract class CheckpointTck extends StorageSuite {
   CheckpointTck(EngineUnderTest subject) {
     super(subject);
@@ -34,7 +34,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointIsAnEngineWithEverythingWrittenBefore() {
+  void aCheckpointContainsAllEarlierWrites() {
     Table other = engine.table("other");
     engine.table("empty");
     Table dropped = engine.table("dropped");
@@ -65,7 +65,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointAndItsOriginGoTheirOwnWays() {
+  void aCheckpointIsIndependentOfItsSource() {
     putAll(0, 200, i -> noise(i, 500));
     engine.checkpoint(target());
     StorageEngine copy = open(target());
@@ -94,7 +94,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointOutlivesItsOrigin() throws IOException {
+  void aCheckpointSurvivesTheDeletionOfItsSource() throws IOException {
     putAll(0, 100);
     engine.checkpoint(target());
     List<Samples.Pair> before = Samples.pairs(engine, table);
@@ -111,7 +111,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointOfACheckpointIsTheSameAgain() {
+  void aCheckpointCanBeCheckpointed() {
     putAll(0, 100);
     engine.checkpoint(target());
     StorageEngine copy = open(target());
@@ -123,7 +123,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void severalCheckpointsEachKeepTheirMoment() {
+  void eachCheckpointKeepsItsOwnState() {
     for (int i = 0; i < 4; i++) {
       put(key(i), value(i));
       put(key(100), value(i));
@@ -137,7 +137,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void aCheckpointIsTakenAlsoWhileASnapshotIsOpen() {
+  void aCheckpointWorksWhileASnapshotIsOpen() {
     putAll(0, 50);
     try (Snapshot snapshot = engine.snapshot()) {
       putAll(50, 100);
@@ -149,7 +149,7 @@ abstract class CheckpointTck extends StorageSuite {
   }
 
   @Test
-  void whatExistsIsNeverACheckpointsTarget() throws IOException {
+  void anExistingTargetIsRefused() throws IOException {
     put(1);
     Path empty = Files.createDirectory(scratch.resolve("empty"));
     Path full = Files.createDirectory(scratch.resolve("full"));
@@ -172,9 +172,9 @@ abstract class CheckpointTck extends StorageSuite {
     assertThat(scratch.resolve("nowhere")).doesNotExist();
   }
 
-  /** Writers raise two counters together; every checkpoint holds a moment at which they agreed. */
+  /** A writer increments two counters in one batch, so they must be equal in every checkpoint. */
   @Test
-  void aCheckpointTakenWhileWritesGoOnIsOneMoment() {
+  void aCheckpointDuringWritesIsConsistent() {
     Table other = engine.table("other");
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger acknowledged = new AtomicInteger();
@@ -202,7 +202,7 @@ abstract class CheckpointTck extends StorageSuite {
       int after = acknowledged.get() + 1;
       StorageEngine copy = open(scratch.resolve("running-" + i));
       int moment = counter(copy, "t");
-      assertThat(moment).as("moment of checkpoint %s", i).isBetween(before, after);
+      assertThat(moment).as("counter in checkpoint %s", i).isBetween(before, after);
       assertThat(counter(copy, "other")).isEqualTo(moment);
       assertThat(copy.get(copy.table("t"), key(1 + moment % 1000))).isEqualTo(value(moment));
       copy.close();
@@ -220,7 +220,7 @@ abstract class CheckpointTck extends StorageSuite {
   void aLinkedCheckpointSharesItsFiles() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.LINKED_CHECKPOINT),
-        "the engine copies its data into a checkpoint, and says so");
+        "the engine does not declare LINKED_CHECKPOINT");
     putAll(0, 400, i -> noise(i, 10_000));
     engine.compact();
     engine.checkpoint(target());
@@ -232,6 +232,6 @@ abstract class CheckpointTck extends StorageSuite {
         }
       }
     }
-    assertThat(copied).as("bytes in files that are no links").isLessThan(400 * 10_000 / 2);
+    assertThat(copied).as("bytes in files that are not hard links").isLessThan(400 * 10_000 / 2);
   }
 }

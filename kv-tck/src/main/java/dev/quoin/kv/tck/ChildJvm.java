@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another Java process with the java, the class path and the flags of this one, but without
- * debuggers. Talked to in lines.
+ * A child JVM with the same executable, class path and flags as this one, except for debugger
+ * agents. Parent and child exchange lines of text over stdin and stdout.
  */
 final class ChildJvm implements AutoCloseable {
   /** The exit status of a process that was killed. */
@@ -43,8 +43,8 @@ final class ChildJvm implements AutoCloseable {
    * Starts a process that the test will kill. It runs without a coverage agent, which would slow
    * its start and could never write its data.
    *
-   * @param before a command and its arguments that execute the JVM; empty to start it directly
-   * @param errors the file for its standard error
+   * @param before a wrapper command, with arguments, that executes the JVM; empty for none
+   * @param errors the file that receives the standard error of the process
    */
   static ChildJvm startToKill(
       List<String> before, Class<?> main, List<String> arguments, Path errors) {
@@ -56,7 +56,7 @@ final class ChildJvm implements AutoCloseable {
         errors);
   }
 
-  /** Starts a process that ends by itself; the parameters are those of {@link #startToKill}. */
+  /** Starts a process that exits on its own. See {@link #startToKill} for the parameters. */
   static ChildJvm start(List<String> before, Class<?> main, List<String> arguments, Path errors) {
     return start(before, flags(), main, arguments, errors);
   }
@@ -83,15 +83,15 @@ final class ChildJvm implements AutoCloseable {
     try {
       Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
       ChildJvm child = new ChildJvm(process, errors);
-      child.killWhenTimeoutEnds();
+      child.killAfterTimeout();
       return child;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Keeps whoever waits for a line of a process that hangs from waiting for ever. */
-  private void killWhenTimeoutEnds() {
+  /** Kills the process after the timeout, so that a hung child cannot block the test forever. */
+  private void killAfterTimeout() {
     Thread watch =
         new Thread(
             () -> {
@@ -109,21 +109,20 @@ final class ChildJvm implements AutoCloseable {
     watch.start();
   }
 
-  /** Sends a line. */
   void send(String line) {
     try {
       in.write(line + "\n");
       in.flush();
     } catch (IOException e) {
-      throw new AssertionError("child does not listen; stderr: " + errors(), e);
+      throw new AssertionError("cannot write to the child process; stderr: " + errors(), e);
     }
   }
 
-  /** Waits for the next line, which must come. */
+  /** Waits for the next line, and fails if the process exits first. */
   String receive() {
     String line = receiveOrEnd();
     if (line == null) {
-      throw new AssertionError("child ended instead of answering; stderr: " + errors());
+      throw new AssertionError("the child process exited without responding; stderr: " + errors());
     }
     return line;
   }
@@ -138,29 +137,29 @@ final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Kills the process as {@code kill -9} does, if it is still there, and waits for its end. What it
-   * has said before can still be received.
+   * Kills the process as {@code kill -9} does and waits for it to exit. Lines that it has already
+   * written can still be received.
    */
   void kill() {
     process.toHandle().destroyForcibly();
     awaitEnd();
   }
 
-  /** Waits for the end of the process and returns its exit status. */
+  /** Waits for the process to exit and returns its exit status. */
   int awaitEnd() {
     try {
       int status = process.waitFor();
       if (hung) {
-        throw new AssertionError("child did not end in time; stderr: " + errors());
+        throw new AssertionError("the child process did not exit in time; stderr: " + errors());
       }
       return status;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while waiting for a child", e);
+      throw new AssertionError("interrupted while waiting for the child process", e);
     }
   }
 
-  /** Returns what the process said on stderr. */
+  /** Returns the standard error output of the process. */
   String errors() {
     try {
       return Files.readString(errors);

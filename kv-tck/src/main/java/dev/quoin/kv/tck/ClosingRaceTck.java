@@ -19,7 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** An engine that is closed while every one of its methods is being called. */
+/** Tests closing an engine while other threads call each of its methods. */
 abstract class ClosingRaceTck extends StorageSuite {
   private static final int ROUNDS = 2;
 
@@ -27,18 +27,17 @@ abstract class ClosingRaceTck extends StorageSuite {
     super(subject);
   }
 
-  /** Threads do everything there is to do while the engine is closed. */
   @Test
-  void closingInTheMiddleOfEverythingIsRefusedAndNothingWorse() {
+  void callsRacingWithCloseSucceedOrFailWithClosed() {
     for (int round = 0; round < Seeds.rounds(ROUNDS); round++) {
       int number = round;
       AtomicBoolean closed = new AtomicBoolean();
       SplittableRandom seed = new SplittableRandom(number);
-      CountDownLatch busy = new CountDownLatch(DEEDS.size());
+      CountDownLatch busy = new CountDownLatch(OPERATIONS.size());
       Workers workers = new Workers();
-      for (Deed deed : DEEDS) {
+      for (Operation operation : OPERATIONS) {
         SplittableRandom random = seed.split();
-        workers.start(() -> repeat(deed, number, random, busy, closed));
+        workers.start(() -> repeat(operation, number, random, busy, closed));
       }
       workers.await(busy);
       engine.close();
@@ -52,54 +51,60 @@ abstract class ClosingRaceTck extends StorageSuite {
   }
 
   private void repeat(
-      Deed deed, int round, SplittableRandom random, CountDownLatch busy, AtomicBoolean closed) {
-    StorageEngine mine = engine;
-    Table mineTable = table;
+      Operation operation,
+      int round,
+      SplittableRandom random,
+      CountDownLatch busy,
+      AtomicBoolean closed) {
+    StorageEngine current = engine;
+    Table currentTable = table;
     for (int turn = 0; ; turn++) {
       boolean mustRefuse = closed.get();
       try {
-        deed.act().on(this, mine, mineTable, random.nextInt(500), round * 1_000_000 + turn);
-        assertThat(mustRefuse).as("%s was not refused after close", deed).isFalse();
+        operation
+            .action()
+            .on(this, current, currentTable, random.nextInt(500), round * 1_000_000 + turn);
+        assertThat(mustRefuse).as("%s succeeded after the engine was closed", operation).isFalse();
       } catch (KvException e) {
         if (e.code() != ErrorCode.CLOSED) {
-          throw new AssertionError(deed + " failed other than by CLOSED: " + e, e);
+          throw new AssertionError(operation + " failed with a code other than CLOSED: " + e, e);
         }
         return;
       }
       if (turn == 0) {
         busy.countDown();
       }
-      Workers.giveWay();
+      Workers.pauseBriefly();
     }
   }
 
-  private interface Act {
+  private interface Action {
     void on(ClosingRaceTck suite, StorageEngine engine, Table table, int number, int turn);
   }
 
-  /** What a thread does again and again until it is refused. */
-  private record Deed(String name, Act act) {
+  /** A named call that one thread repeats until it fails with CLOSED. */
+  private record Operation(String name, Action action) {
     @Override
     public String toString() {
       return name;
     }
   }
 
-  private static final List<Deed> DEEDS =
+  private static final List<Operation> OPERATIONS =
       List.of(
-          new Deed("get", (suite, engine, table, n, turn) -> engine.get(table, key(n))),
-          new Deed(
+          new Operation("get", (suite, engine, table, n, turn) -> engine.get(table, key(n))),
+          new Operation(
               "put", (suite, engine, table, n, turn) -> put(engine, table, n, Durability.BUFFERED)),
-          new Deed(
+          new Operation(
               "put none",
               (suite, engine, table, n, turn) -> put(engine, table, n, Durability.NONE)),
-          new Deed(
+          new Operation(
               "put sync",
               (suite, engine, table, n, turn) -> put(engine, table, n, Durability.SYNC)),
-          new Deed(
+          new Operation(
               "delete",
               (suite, engine, table, n, turn) -> engine.delete(table, key(n), Durability.BUFFERED)),
-          new Deed(
+          new Operation(
               "batch",
               (suite, engine, table, n, turn) -> {
                 try (WriteBatch batch = engine.newBatch()) {
@@ -109,13 +114,13 @@ abstract class ClosingRaceTck extends StorageSuite {
                   engine.write(batch, Durability.BUFFERED);
                 }
               }),
-          new Deed("scan", (suite, engine, table, n, turn) -> Samples.pairs(engine, table)),
-          new Deed(
+          new Operation("scan", (suite, engine, table, n, turn) -> Samples.pairs(engine, table)),
+          new Operation(
               "reverse",
               (suite, engine, table, n, turn) ->
                   Samples.pairs(
                       engine, table, ScanRange.reverse(KeyRange.lessThan(key(n))).withoutValues())),
-          new Deed(
+          new Operation(
               "snapshot",
               (suite, engine, table, n, turn) -> {
                 try (Snapshot snapshot = engine.snapshot()) {
@@ -124,7 +129,7 @@ abstract class ClosingRaceTck extends StorageSuite {
                   assertThat(snapshot.get(table, key(n))).isEqualTo(before);
                 }
               }),
-          new Deed(
+          new Operation(
               "tables",
               (suite, engine, table, n, turn) -> {
                 Table own = engine.table("own-" + turn % 3);
@@ -132,11 +137,11 @@ abstract class ClosingRaceTck extends StorageSuite {
                 engine.dropTable(own);
                 assertThat(engine.tableNames()).contains("t");
               }),
-          new Deed("sync", (suite, engine, table, n, turn) -> engine.sync()),
-          new Deed("statistics", (suite, engine, table, n, turn) -> engine.statistics()),
-          new Deed("compact", (suite, engine, table, n, turn) -> engine.compact()),
-          new Deed("verify", (suite, engine, table, n, turn) -> engine.verify()),
-          new Deed(
+          new Operation("sync", (suite, engine, table, n, turn) -> engine.sync()),
+          new Operation("statistics", (suite, engine, table, n, turn) -> engine.statistics()),
+          new Operation("compact", (suite, engine, table, n, turn) -> engine.compact()),
+          new Operation("verify", (suite, engine, table, n, turn) -> engine.verify()),
+          new Operation(
               "checkpoint",
               (suite, engine, table, n, turn) ->
                   engine.checkpoint(suite.scratch.resolve("hammer-" + turn))));

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What threads see of each other's writes. */
+/** Tests the visibility and atomicity of writes across threads. */
 abstract class ConcurrencyTck extends StorageSuite {
   private static final int WRITERS = 3;
   private static final int KEYS = 24;
@@ -32,7 +32,7 @@ abstract class ConcurrencyTck extends StorageSuite {
     super(subject);
   }
 
-  /** Returns how often a thread writes. */
+  /** Returns the number of writes per thread. */
   private static int writes() {
     return 500 * Seeds.rounds(ROUNDS);
   }
@@ -51,9 +51,9 @@ abstract class ConcurrencyTck extends StorageSuite {
         : turn % 3 == 0 ? Durability.NONE : Durability.BUFFERED;
   }
 
-  /** Each key counts up, by its own writer; nobody sees it below what was acknowledged before. */
+  /** Each key is a counter with one writer. No read may return less than was acknowledged. */
   @Test
-  void whatWasAcknowledgedIsSeenByEverybodyAndNeverGoesBack() {
+  void readsSeeAcknowledgedWritesAndAreMonotonic() {
     int writes = writes();
     AtomicIntegerArray acknowledged = new AtomicIntegerArray(KEYS);
     AtomicInteger writing = new AtomicInteger(WRITERS);
@@ -73,9 +73,9 @@ abstract class ConcurrencyTck extends StorageSuite {
             }
           });
     }
-    workers.start(() -> watch(acknowledged, writing, seen -> readOne(engine, seen)));
-    workers.start(() -> watch(acknowledged, writing, this::readSnapshot));
-    workers.start(() -> watch(acknowledged, writing, seen -> readAll(engine, seen)));
+    workers.start(() -> assertMonotonic(acknowledged, writing, seen -> readOne(engine, seen)));
+    workers.start(() -> assertMonotonic(acknowledged, writing, this::readSnapshot));
+    workers.start(() -> assertMonotonic(acknowledged, writing, seen -> readAll(engine, seen)));
     workers.start(
         () -> {
           while (writing.get() > 0) {
@@ -89,11 +89,12 @@ abstract class ConcurrencyTck extends StorageSuite {
     }
   }
 
-  private interface Look {
+  private interface Reader {
     void at(int[] seen);
   }
 
-  private static void watch(AtomicIntegerArray acknowledged, AtomicInteger writing, Look look) {
+  private static void assertMonotonic(
+      AtomicIntegerArray acknowledged, AtomicInteger writing, Reader read) {
     int[] last = new int[KEYS];
     int[] floor = new int[KEYS];
     do {
@@ -101,7 +102,7 @@ abstract class ConcurrencyTck extends StorageSuite {
         floor[k] = Math.max(last[k], acknowledged.get(k));
       }
       int[] seen = floor.clone();
-      look.at(seen);
+      read.at(seen);
       for (int k = 0; k < KEYS; k++) {
         assertThat(seen[k]).as("key %s", k).isGreaterThanOrEqualTo(floor[k]);
       }
@@ -126,23 +127,29 @@ abstract class ConcurrencyTck extends StorageSuite {
       readOne(snapshot, seen);
       int[] scanned = new int[KEYS];
       readAll(snapshot, scanned);
-      assertThat(seen).as("gets and scan of one snapshot").isEqualTo(scanned);
+      assertThat(seen)
+          .as("values from get, compared with a scan of the same snapshot")
+          .isEqualTo(scanned);
     }
   }
 
   @Test
-  void aWriteIsSeenByTheThreadThatIsToldOfIt() {
+  void aCompletedWriteIsVisibleToOtherThreads() {
     int turns = writes();
-    AtomicInteger told = new AtomicInteger();
+    AtomicInteger written = new AtomicInteger();
     AtomicInteger checked = new AtomicInteger();
     Workers workers = new Workers();
     workers.start(
         () -> {
           for (int turn = 1; turn <= turns; turn++) {
-            awaitValue(told, turn, workers);
-            assertThat(engine.get(table, key(turn % 5))).as("put").isEqualTo(value(turn));
-            assertThat(engine.get(table, key(100 + turn))).as("fresh key").isEqualTo(value(turn));
-            assertThat(engine.get(table, key(100 + turn - 1))).as("deleted").isNull();
+            awaitValue(written, turn, workers);
+            assertThat(engine.get(table, key(turn % 5)))
+                .as("overwritten key")
+                .isEqualTo(value(turn));
+            assertThat(engine.get(table, key(100 + turn)))
+                .as("newly inserted key")
+                .isEqualTo(value(turn));
+            assertThat(engine.get(table, key(100 + turn - 1))).as("deleted key").isNull();
             if (turn % 20 == 0) {
               assertThat(Samples.keys(engine, table, KeyRange.atLeast(key(100))))
                   .containsExactly(key(100 + turn));
@@ -154,16 +161,16 @@ abstract class ConcurrencyTck extends StorageSuite {
       engine.put(table, key(turn % 5), value(turn), durability(turn));
       engine.put(table, key(100 + turn), value(turn), Durability.BUFFERED);
       engine.delete(table, key(100 + turn - 1), Durability.NONE);
-      told.set(turn);
+      written.set(turn);
       awaitValue(checked, turn, workers);
     }
     workers.join();
   }
 
-  /** Sees the value at once if the other thread has a processor, and lets it have one if not. */
+  /** Spins for low latency, and parks occasionally in case the other thread needs this CPU. */
   private static void awaitValue(AtomicInteger counter, int value, Workers workers) {
-    for (int look = 1; counter.get() < value && !workers.hasFailed(); look++) {
-      if (look % 1000 == 0) {
+    for (int read = 1; counter.get() < value && !workers.hasFailed(); read++) {
+      if (read % 1000 == 0) {
         LockSupport.parkNanos(1);
       } else {
         Thread.onSpinWait();
@@ -171,9 +178,9 @@ abstract class ConcurrencyTck extends StorageSuite {
     }
   }
 
-  /** Many threads write the same keys; each ends as the last write of one of them. */
+  /** Several threads write the same keys. Each key must end with some thread's last write. */
   @Test
-  void theLastWriteOfSomebodyWins() {
+  void concurrentWritesToAKeyEndWithALastWrite() {
     int writes = writes() / 4;
     Workers workers = new Workers();
     for (int w = 0; w < 4; w++) {
@@ -196,9 +203,9 @@ abstract class ConcurrencyTck extends StorageSuite {
     assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(ended);
   }
 
-  /** Every batch sets all keys of two tables to one number; nobody ever sees two numbers. */
+  /** Every batch sets all keys of two tables to one number, so no read may see two numbers. */
   @Test
-  void aBatchIsSeenWholeOrNotAtAll() {
+  void aBatchBecomesVisibleAtomically() {
     int writes = writes() / 2;
     Table other = engine.table("other");
     AtomicInteger numbers = new AtomicInteger();
@@ -264,15 +271,15 @@ abstract class ConcurrencyTck extends StorageSuite {
 
   private static void assertOneNumber(List<Samples.Pair> pairs) {
     assertThat(pairs.stream().map(Samples.Pair::value).distinct())
-        .as("numbers seen at one moment")
+        .as("distinct values in one consistent read")
         .hasSize(1);
   }
 
-  /** Half of the keys never change; the rest comes and goes, also by compaction. */
+  /** Half of the keys never change; the others are put and deleted during compactions. */
   @Test
-  void scansAreOrderedAndWholeWhileOthersWriteAndCompact() {
+  void scansAreOrderedAndCompleteDuringWritesAndCompaction() {
     int writes = writes();
-    together(
+    writeInBatch(
         batch -> {
           for (int k = 0; k < 600; k += 2) {
             batch.put(table, key(k), value(k));
@@ -302,7 +309,7 @@ abstract class ConcurrencyTck extends StorageSuite {
       workers.start(
           () -> {
             do {
-              assertOrderedAndWhole(new ScanRange(KeyRange.all(), reverse, false));
+              assertOrderedAndComplete(new ScanRange(KeyRange.all(), reverse, false));
             } while (writing.get() > 0);
           });
     }
@@ -318,7 +325,7 @@ abstract class ConcurrencyTck extends StorageSuite {
     assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(ended);
   }
 
-  private void assertOrderedAndWhole(ScanRange range) {
+  private void assertOrderedAndComplete(ScanRange range) {
     int stable = 0;
     Bytes before = null;
     try (Cursor cursor = engine.scan(table, range)) {
@@ -326,7 +333,7 @@ abstract class ConcurrencyTck extends StorageSuite {
         Bytes key = cursor.key();
         if (before != null) {
           assertThat(range.reverse() ? before.compareTo(key) : key.compareTo(before))
-              .as("%s after %s", key, before)
+              .as("order of key %s, which followed %s", key, before)
               .isPositive();
         }
         before = key;
@@ -334,6 +341,6 @@ abstract class ConcurrencyTck extends StorageSuite {
         stable += number(key) % 2 == 0 ? 1 : 0;
       }
     }
-    assertThat(stable).as("keys that never change").isEqualTo(300);
+    assertThat(stable).as("number of unmodified keys that the scan returned").isEqualTo(300);
   }
 }

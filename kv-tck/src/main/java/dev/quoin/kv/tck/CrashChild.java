@@ -17,38 +17,39 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The process that is killed. It writes as its {@link CrashOrder} says, and says on stdout what has
- * returned: {@code T thread turn} for a write, {@code MADE n}, {@code DROPPED n} and {@code COPIED
- * n} for tables and checkpoints, and {@value #END} where it is to be killed.
+ * The child process of {@link CrashTck}. It writes according to a {@link CrashPlan} and reports
+ * each completed call on stdout: {@code T thread turn} for a write, {@code MADE n} and {@code
+ * DROPPED n} for tables, {@code COPIED n} for checkpoints, and {@value #END} at the crash point.
  */
 final class CrashChild {
-  /** What the process says where it is to end; it goes no further and waits to be killed. */
+  /** The line printed at the crash point, where the process blocks until it is killed. */
   static final String END = "END";
 
   private static final int FAILED = 3;
 
-  private final CrashOrder order;
+  private final CrashPlan plan;
   private final EngineUnderTest subject;
   private final FileOutputStream acknowledgements = new FileOutputStream(FileDescriptor.out);
   private final AtomicInteger syncs = new AtomicInteger();
   private volatile boolean compacting;
-  private volatile boolean copying;
+  private volatile boolean checkpointing;
   private volatile boolean writing = true;
 
-  private CrashChild(CrashOrder order, EngineUnderTest subject) {
-    this.order = order;
+  private CrashChild(CrashPlan plan, EngineUnderTest subject) {
+    this.plan = plan;
     this.subject = subject;
   }
 
-  /** Takes what {@link CrashOrder#asArguments} gave. */
+  /** Runs the child with the arguments from {@link CrashPlan#asArguments}. */
   public static void main(String[] arguments) throws InterruptedException {
-    CrashOrder order = CrashOrder.fromArguments(arguments);
-    new CrashChild(order, EngineUnderTest.fromArguments(arguments, CrashOrder.ARGUMENTS)).run();
+    CrashPlan plan = CrashPlan.fromArguments(arguments);
+    new CrashChild(plan, EngineUnderTest.fromArguments(arguments, CrashPlan.ARGUMENTS)).run();
   }
 
   /**
-   * Asks to be killed, and never returns. A process that halts itself would still run the exit
-   * handlers of native libraries, which is not how a crash goes, and may wait for their threads.
+   * Asks the parent to kill this process, and never returns. {@code Runtime.halt} would still run
+   * the exit handlers of native libraries, which a real crash skips and which may wait for their
+   * threads.
    */
   private void halt() {
     acknowledge(END);
@@ -57,7 +58,7 @@ final class CrashChild {
     }
   }
 
-  /** Ends this process when the one that started it has ended. */
+  /** Halts this process when its parent exits. */
   private static void watchParent() {
     Thread watch =
         new Thread(
@@ -78,14 +79,14 @@ final class CrashChild {
   private void run() throws InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler(CrashChild::fail);
     watchParent();
-    if (order.point() == CrashPoint.OPENING) {
+    if (plan.point() == CrashPoint.OPENING) {
       haltSoon();
     }
-    StorageEngine engine = subject.open(order.directory(), platform(), listener());
+    StorageEngine engine = subject.open(plan.directory(), platform(), listener());
     Table a = engine.table(CrashOperation.TABLES.get(0));
     Table b = engine.table(CrashOperation.TABLES.get(1));
-    CountDownLatch ended = new CountDownLatch(CrashOrder.THREADS);
-    for (int thread = 0; thread < CrashOrder.THREADS; thread++) {
+    CountDownLatch ended = new CountDownLatch(CrashPlan.THREADS);
+    for (int thread = 0; thread < CrashPlan.THREADS; thread++) {
       int number = thread;
       new Thread(
               () -> {
@@ -94,12 +95,12 @@ final class CrashChild {
               })
           .start();
     }
-    Thread upkeep = new Thread(() -> maintain(engine));
-    upkeep.start();
+    Thread maintenance = new Thread(() -> maintain(engine));
+    maintenance.start();
     ended.await();
     writing = false;
-    if (order.point() == CrashPoint.CLOSING) {
-      upkeep.join();
+    if (plan.point() == CrashPoint.CLOSING) {
+      maintenance.join();
       haltSoon();
       engine.close();
     }
@@ -113,8 +114,8 @@ final class CrashChild {
 
   private Platform platform() {
     Platform system = Platform.system();
-    return order.point() == CrashPoint.FILE_OPERATION
-        ? system.withFiles(new HaltingFiles(system.files(), order.at(), this::halt))
+    return plan.point() == CrashPoint.FILE_OPERATION
+        ? system.withFiles(new HaltingFiles(system.files(), plan.at(), this::halt))
         : system;
   }
 
@@ -122,7 +123,7 @@ final class CrashChild {
     return new StorageListener() {
       @Override
       public void synced(long nanos, long writes) {
-        if (order.point() == CrashPoint.SYNCING && syncs.incrementAndGet() == order.at()) {
+        if (plan.point() == CrashPoint.SYNCING && syncs.incrementAndGet() == plan.at()) {
           halt();
         }
       }
@@ -130,7 +131,7 @@ final class CrashChild {
   }
 
   private void haltSoon() {
-    long due = System.nanoTime() + order.at() * 1000L;
+    long due = System.nanoTime() + plan.at() * 1000L;
     Thread timer =
         new Thread(
             () -> {
@@ -145,14 +146,12 @@ final class CrashChild {
 
   private void write(StorageEngine engine, Table a, Table b, int thread) {
     try (WriteBatch batch = engine.newBatch()) {
-      for (int turn = 1; turn <= order.turns(); turn++) {
-        if (thread == 0 && turn >= order.at()) {
-          haltIfWithin();
+      for (int turn = 1; turn <= plan.turns(); turn++) {
+        if (thread == 0 && turn >= plan.at()) {
+          haltIfInMaintenance();
         }
-        apply(engine, a, b, batch, order.operation(thread, turn));
-        if (thread == 0
-            && turn == order.at()
-            && order.point() == CrashPoint.BEFORE_ACKNOWLEDGEMENT) {
+        apply(engine, a, b, batch, plan.operation(thread, turn));
+        if (thread == 0 && turn == plan.at() && plan.point() == CrashPoint.BEFORE_ACKNOWLEDGEMENT) {
           halt();
         }
         acknowledge("T " + thread + " " + turn);
@@ -160,9 +159,9 @@ final class CrashChild {
     }
   }
 
-  private void haltIfWithin() {
-    if ((order.point() == CrashPoint.COMPACTING && compacting)
-        || (order.point() == CrashPoint.CHECKPOINTING && copying)) {
+  private void haltIfInMaintenance() {
+    if ((plan.point() == CrashPoint.COMPACTING && compacting)
+        || (plan.point() == CrashPoint.CHECKPOINTING && checkpointing)) {
       halt();
     }
   }
@@ -198,7 +197,7 @@ final class CrashChild {
     }
   }
 
-  /** Makes and drops tables, compacts and writes checkpoints, over and over. */
+  /** Creates and drops tables, compacts and writes checkpoints until the writers finish. */
   private void maintain(StorageEngine engine) {
     for (int n = 0; writing; n++) {
       Table extra = engine.table("extra-" + n);
@@ -211,19 +210,19 @@ final class CrashChild {
       compacting = true;
       engine.compact();
       compacting = false;
-      copying = true;
-      engine.checkpoint(order.checkpoint(n));
-      copying = false;
+      checkpointing = true;
+      engine.checkpoint(plan.checkpoint(n));
+      checkpointing = false;
       acknowledge("COPIED " + n);
     }
   }
 
-  /** Written to the pipe before anything else is done: it survives the process. */
+  /** Writes a line to the pipe unbuffered, so that the parent receives it even after a kill. */
   private synchronized void acknowledge(String line) {
     try {
       acknowledgements.write((line + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new IllegalStateException("nobody listens", e);
+      throw new IllegalStateException("cannot write to the parent process", e);
     }
   }
 }

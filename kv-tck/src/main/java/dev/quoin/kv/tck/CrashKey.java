@@ -3,7 +3,7 @@ package dev.quoin.kv.tck;
 import dev.quoin.kv.Bytes;
 import java.util.Comparator;
 
-/** A key of one table. */
+/** A key together with the name of its table. */
 record CrashKey(String table, Bytes key) implements Comparable<CrashKey> {
   private static final Comparator<CrashKey> ORDER =
       Comparator.comparing(CrashKey::table).thenComparing(CrashKey::key);

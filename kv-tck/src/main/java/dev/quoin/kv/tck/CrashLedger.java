@@ -14,36 +14,37 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a killed process has acknowledged, and what therefore may be found of it.
+ * Records the writes that a killed process acknowledged, and checks the recovered data against
+ * them.
  *
- * <p>A thread waits for each of its writes and has keys of its own, so a key must be as it was
- * after the last durable write of it that was acknowledged, or as after any later one: those done
- * with NONE, and the one under way. Durable is BUFFERED and SYNC, and anything before an
- * acknowledged call of {@code sync}. What is owed of NONE is only that batches are whole and values
- * are right; of two such writes the later may be found without the earlier.
+ * <p>Each thread writes synchronously to keys that no other thread uses. A key must therefore hold
+ * the result of its last acknowledged durable write, or of any later write: one with durability
+ * NONE, or the one in flight. A write is durable if it used BUFFERED or SYNC, or preceded an
+ * acknowledged {@code sync}. NONE guarantees only atomic batches and uncorrupted values; a later
+ * NONE write may survive without an earlier one.
  */
 final class CrashLedger {
-  private final int[] acknowledged = new int[CrashOrder.THREADS];
-  private int made = -1;
+  private final int[] acknowledged = new int[CrashPlan.THREADS];
+  private int created = -1;
   private int dropped = -1;
   private int copied = -1;
 
-  /** What was found after the crash before: all of it is durable now. */
+  /** The data recovered after the previous crash, all of which is durable by now. */
   private final Map<CrashKey, Bytes> base;
 
   CrashLedger(Map<CrashKey, Bytes> base) {
     this.base = base;
   }
 
-  /** Takes down a line of {@link CrashChild}. */
+  /** Records one line of output from {@link CrashChild}. */
   void acknowledge(String line) {
     String[] words = line.split(" ", -1);
     switch (words[0]) {
       case "T" -> acknowledged[Integer.parseInt(words[1])] = Integer.parseInt(words[2]);
-      case "MADE" -> made = Integer.parseInt(words[1]);
+      case "MADE" -> created = Integer.parseInt(words[1]);
       case "DROPPED" -> dropped = Integer.parseInt(words[1]);
       case "COPIED" -> copied = Integer.parseInt(words[1]);
-      default -> throw new AssertionError("line of the child: " + line);
+      default -> throw new AssertionError("unexpected output from the child process: " + line);
     }
   }
 
@@ -61,34 +62,38 @@ final class CrashLedger {
     return sum;
   }
 
-  /** Checks what is found, and returns it as the base for the next life. */
-  Map<CrashKey, Bytes> check(CrashOrder order, StorageEngine engine) {
+  /** Checks the recovered data and returns it as the base for the next run. */
+  Map<CrashKey, Bytes> check(CrashPlan plan, StorageEngine engine) {
     Map<CrashKey, Bytes> found = read(engine);
     Map<CrashKey, List<Optional<Bytes>>> allowed = new TreeMap<>();
     base.forEach((key, value) -> allowed.put(key, new ArrayList<>(List.of(Optional.of(value)))));
-    for (int thread = 0; thread < CrashOrder.THREADS; thread++) {
-      allow(order, thread, allowed);
+    for (int thread = 0; thread < CrashPlan.THREADS; thread++) {
+      allow(plan, thread, allowed);
     }
     allowed.forEach(
         (key, states) ->
             assertThat(states.contains(Optional.ofNullable(found.get(key))))
-                .as("%s was %s, which is none of %s", key, found.get(key), states)
+                .as(
+                    "%s holds %s, which is not among the allowed values %s",
+                    key, found.get(key), states)
                 .isTrue());
-    assertThat(allowed.keySet()).as("keys ever written").containsAll(found.keySet());
-    assertBatchesWhole(found);
+    assertThat(allowed.keySet())
+        .as("written keys, which must include every recovered key")
+        .containsAll(found.keySet());
+    assertBatchesAtomic(found);
     assertTables(engine);
     return found;
   }
 
-  /** Adds what the turns of one thread allow, the one under way included. */
-  private void allow(CrashOrder order, int thread, Map<CrashKey, List<Optional<Bytes>>> allowed) {
+  /** Adds the values that one thread's writes allow, including the write in flight. */
+  private void allow(CrashPlan plan, int thread, Map<CrashKey, List<Optional<Bytes>>> allowed) {
     int last = acknowledged[thread];
     int synced = last;
-    while (synced > 0 && order.operation(thread, synced).kind() != CrashOperation.Kind.SYNC) {
+    while (synced > 0 && plan.operation(thread, synced).kind() != CrashOperation.Kind.SYNC) {
       synced--;
     }
-    for (int turn = 1; turn <= Math.min(last + 1, order.turns()); turn++) {
-      CrashOperation operation = order.operation(thread, turn);
+    for (int turn = 1; turn <= Math.min(last + 1, plan.turns()); turn++) {
+      CrashOperation operation = plan.operation(thread, turn);
       boolean isDurable =
           turn <= synced || (turn <= last && operation.durability() != Durability.NONE);
       operation
@@ -111,42 +116,42 @@ final class CrashLedger {
     for (String name : CrashOperation.TABLES) {
       Table table = engine.table(name);
       for (Samples.Pair pair : Samples.pairs(engine, table)) {
-        assertThat(engine.get(table, pair.key())).as("get and scan").isEqualTo(pair.value());
+        assertThat(engine.get(table, pair.key()))
+            .as("value from get, compared with the scan")
+            .isEqualTo(pair.value());
         found.put(new CrashKey(name, pair.key()), pair.value());
       }
     }
     return found;
   }
 
-  private static void assertBatchesWhole(Map<CrashKey, Bytes> found) {
+  private static void assertBatchesAtomic(Map<CrashKey, Bytes> found) {
     found.forEach(
         (key, value) -> {
           if (key.key().startsWith(Bytes.utf8("pair-"))) {
             String other = key.table().equals("a") ? "b" : "a";
             assertThat(found.get(new CrashKey(other, key.key())))
-                .as("%s in table %s, as in the same batch", key, other)
+                .as("%s in table %s, which the same batch wrote", key, other)
                 .isEqualTo(value);
           }
         });
   }
 
-  /**
-   * A checkpoint holds whole batches of values that were written; of which moment is not checked.
-   */
+  /** Checks that a checkpoint is intact and has no partial batch; its age is not checked. */
   static void checkCopy(StorageEngine copy) {
-    assertBatchesWhole(read(copy));
+    assertBatchesAtomic(read(copy));
     copy.verify();
   }
 
   private void assertTables(StorageEngine engine) {
     if (dropped >= 0) {
-      assertThat(engine.tableNames()).as("dropped").doesNotContain("extra-" + dropped);
+      assertThat(engine.tableNames()).as("tables after a drop").doesNotContain("extra-" + dropped);
     }
-    if (made >= 0) {
-      String last = "extra-" + made;
-      assertThat(engine.tableNames()).as("made").contains(last);
+    if (created >= 0) {
+      String last = "extra-" + created;
+      assertThat(engine.tableNames()).as("tables after a create").contains(last);
       @Nullable Bytes value = engine.get(engine.table(last), Bytes.utf8("n"));
-      assertThat(value).as("the entry of table %s", last).isEqualTo(Bytes.utf8("" + made));
+      assertThat(value).as("the entry in table %s", last).isEqualTo(Bytes.utf8("" + created));
     }
   }
 }

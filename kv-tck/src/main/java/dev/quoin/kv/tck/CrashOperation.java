@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.zip.CRC32;
 
 /**
- * What one thread does in one turn. It follows from the seed, the thread and the turn alone, so
- * that the process that survives knows what the one that was killed was about to do.
+ * One operation of a writer thread. It is derived from the seed, the thread and the turn alone, so
+ * the parent can compute what the killed process was about to do.
  *
- * @param kind what is done
- * @param slot which of the thread's keys it is done to
- * @param durability what is promised when it returns
- * @param value what is put
+ * @param kind the type of operation
+ * @param slot selects one of the thread's keys
+ * @param durability the durability of the write
+ * @param value the value to put
  */
 record CrashOperation(Kind kind, int thread, int slot, Durability durability, Bytes value) {
   /** The two tables of a crash test. */
@@ -27,19 +27,19 @@ record CrashOperation(Kind kind, int thread, int slot, Durability durability, By
   private static final int SLOTS = 12;
 
   enum Kind {
-    /** Puts a key of the first table. */
+    /** Puts a key into the first table. */
     PUT,
-    /** Removes a key of the first table. */
+    /** Deletes a key from the first table. */
     DELETE,
-    /** Puts the same key in both tables, and one of the first, as one batch. */
+    /** Puts one key into both tables and another into the first, in one batch. */
     BATCH,
-    /** Removes the same key from both tables, as one batch. */
+    /** Deletes one key from both tables, in one batch. */
     BATCH_DELETE,
-    /** Syncs. */
+    /** Calls {@code sync}. */
     SYNC
   }
 
-  /** Which durabilities the writes of one life of the process ask for. */
+  /** The durabilities that the writes of one run use. */
   enum Mix {
     BUFFERED_ONLY,
     SYNC_ONLY,
@@ -73,7 +73,7 @@ record CrashOperation(Kind kind, int thread, int slot, Durability durability, By
     };
   }
 
-  /** Returns a value that says what it is and carries a checksum, for whoever finds a wrong one. */
+  /** Returns a random value that includes its turn and a checksum, to help diagnose failures. */
   private static Bytes value(SplittableRandom random, int turn, int noise) {
     byte[] bytes = new byte[noise + 16];
     random.nextBytes(bytes);
@@ -92,7 +92,7 @@ record CrashOperation(Kind kind, int thread, int slot, Durability durability, By
     return Bytes.utf8("pair-%s-%s".formatted(thread, slot));
   }
 
-  /** Returns what the keys are after this, by table and key; empty if they are not there. */
+  /** Returns the new value of each key that this operation changes; empty for a deleted key. */
   Map<CrashKey, Optional<Bytes>> effects() {
     Map<CrashKey, Optional<Bytes>> effects = new TreeMap<>();
     switch (kind) {

@@ -1,14 +1,14 @@
 package dev.quoin.kv.tck;
 
-/** Where a process ends that is not given the time to end well. */
+/** The point at which a {@link CrashChild} is killed. */
 enum CrashPoint {
-  /** Anywhere: killed from outside, as by {@code kill -9}. */
+  /** After a random number of writes, without the child's cooperation. */
   ANYWHERE,
   /** After a write has returned and before it is acknowledged. */
   BEFORE_ACKNOWLEDGEMENT,
-  /** On the thread that has just synced, before anybody learns of it. */
+  /** Right after a sync, in the listener callback on the syncing thread. */
   SYNCING,
-  /** While a compaction is under way. */
+  /** During a compaction. */
   COMPACTING,
   /** While a checkpoint is being written. */
   CHECKPOINTING,
@@ -16,6 +16,6 @@ enum CrashPoint {
   CLOSING,
   /** While the engine opens. */
   OPENING,
-  /** At one operation on a file, before it, in the middle of it or after it. */
+  /** Before, during or after one file operation. */
   FILE_OPERATION
 }

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Crashes: other processes open the engine, write, say what was acknowledged, and are killed at
- * random moments and at named points; what they leave behind is opened and checked. An engine
- * proves itself as with {@link StorageEngineTck}. {@code -Dquoin.crash.rounds=300} makes a campaign
- * of it, {@code -Dquoin.tck.seed=…} repeats what is random but not the scheduling of the threads.
+ * The crash recovery kit for storage engines. Child processes write to the engine, report the
+ * acknowledged writes, and are killed at random moments and at specific crash points. The kit then
+ * opens the directory and checks the recovered data. Subclass it like {@link StorageEngineTck}.
  *
- * <p>The end of a process does not empty the page cache: that SYNC survives the loss of power is
- * not shown here.
+ * <p>{@code -Dquoin.crash.rounds=300} runs more rounds. {@code -Dquoin.tck.seed=…} repeats the
+ * random choices, but not the thread scheduling. Killing a process leaves the page cache intact, so
+ * this kit does not test power loss; {@link PowerLossTck} does.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 public abstract class CrashTck {
@@ -33,13 +33,13 @@ public abstract class CrashTck {
 
   @TempDir Path scratch;
 
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected CrashTck() {}
 
-  /** Returns the factory of the engine, as {@link StorageEngineTck#factory}. */
+  /** Returns the factory of the engine under test; see {@link StorageEngineTck#factory}. */
   protected abstract StorageEngineFactory factory();
 
-  /** Returns the settings with which engines are opened. */
+  /** Returns the settings with which engines are opened. Empty by default. */
   protected Map<String, String> settings() {
     return Map.of();
   }
@@ -49,29 +49,29 @@ public abstract class CrashTck {
   }
 
   @Test
-  void whatWasAcknowledgedSurvivesOneCrashAfterTheOther() {
+  void acknowledgedWritesSurviveRepeatedCrashes() {
     SplittableRandom random = new SplittableRandom(Seeds.next("crash"));
     Path home = scratch.resolve("engine");
     Map<CrashKey, Bytes> base = new TreeMap<>();
     for (int round = 0; round < rounds(POINTS.size()); round++) {
       CrashPoint point = POINTS.get(round % POINTS.size());
-      CrashOrder order = CrashOrder.random(home, point, random);
+      CrashPlan plan = CrashPlan.random(home, point, random);
       try {
-        base = crashAndCheck(order, base, round);
+        base = crashAndCheck(plan, base, round);
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("round " + round + ", " + order + ": " + e, e);
+        throw new AssertionError("round " + round + ", " + plan + ": " + e, e);
       }
     }
   }
 
   @Test
-  void anEngineKilledWhileItIsMadeIsMadeOrWhole() {
-    SplittableRandom random = new SplittableRandom(Seeds.next("crash at first"));
+  void anEngineRecoversFromACrashDuringCreation() {
+    SplittableRandom random = new SplittableRandom(Seeds.next("crash during creation"));
     for (int round = 0; round < rounds(FIRST_OPENINGS); round++) {
       CrashPoint point = round % 2 == 0 ? CrashPoint.FILE_OPERATION : CrashPoint.OPENING;
       int at = round % 2 == 0 ? 1 + random.nextInt(25) : random.nextInt(30_000);
-      CrashOrder order =
-          new CrashOrder(
+      CrashPlan plan =
+          new CrashPlan(
               scratch.resolve("first-" + round),
               random.nextLong(),
               CrashOperation.Mix.ALL,
@@ -79,9 +79,9 @@ public abstract class CrashTck {
               at,
               20);
       try {
-        crashAndCheck(order, new TreeMap<>(), 0);
+        crashAndCheck(plan, new TreeMap<>(), 0);
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("round " + round + ", " + order + ": " + e, e);
+        throw new AssertionError("round " + round + ", " + plan + ": " + e, e);
       }
     }
   }
@@ -90,21 +90,20 @@ public abstract class CrashTck {
     return Seeds.rounds("quoin.crash.rounds", usual);
   }
 
-  /** Returns what was found; {@code round} counts the crashes of this directory. */
-  private Map<CrashKey, Bytes> crashAndCheck(
-      CrashOrder order, Map<CrashKey, Bytes> base, int round) {
+  /** Returns the recovered data. {@code round} counts the earlier crashes in this directory. */
+  private Map<CrashKey, Bytes> crashAndCheck(CrashPlan plan, Map<CrashKey, Bytes> base, int round) {
     CrashLedger ledger = new CrashLedger(base);
-    live(order, ledger, order.directory().resolveSibling("errors-" + order.seed()));
+    runUntilKilled(plan, ledger, plan.directory().resolveSibling("errors-" + plan.seed()));
     EngineEvents events = new EngineEvents();
     Map<CrashKey, Bytes> found;
-    try (StorageEngine engine = subject().open(order.directory(), events)) {
+    try (StorageEngine engine = subject().open(plan.directory(), events)) {
       engine.verify();
-      found = ledger.check(order, engine);
-      goOn(engine, round);
+      found = ledger.check(plan, engine);
+      assertStillWorks(engine, round);
     }
-    assertThat(events.troubles()).isEmpty();
+    assertThat(events.failures()).isEmpty();
     if (ledger.copied() >= 0) {
-      Path copy = order.checkpoint(ledger.copied());
+      Path copy = plan.checkpoint(ledger.copied());
       try (StorageEngine engine = subject().open(copy, events)) {
         CrashLedger.checkCopy(engine);
       }
@@ -112,30 +111,32 @@ public abstract class CrashTck {
     return found;
   }
 
-  /** Lets a process live until it is killed, and takes down what it acknowledged. */
-  private void live(CrashOrder order, CrashLedger ledger, Path errors) {
+  /** Runs a child process until it is killed, and records the writes that it acknowledged. */
+  private void runUntilKilled(CrashPlan plan, CrashLedger ledger, Path errors) {
     try (ChildJvm child =
-        ChildJvm.startToKill(List.of(), CrashChild.class, order.asArguments(subject()), errors)) {
+        ChildJvm.startToKill(List.of(), CrashChild.class, plan.asArguments(subject()), errors)) {
       String line = child.receiveOrEnd();
       while (line != null) {
         if (line.equals(CrashChild.END)) {
           child.kill();
         } else {
           ledger.acknowledge(line);
-          if (order.point() == CrashPoint.ANYWHERE && ledger.writes() == order.at()) {
+          if (plan.point() == CrashPoint.ANYWHERE && ledger.writes() == plan.at()) {
             child.kill();
           }
         }
         line = child.receiveOrEnd();
       }
       assertThat(child.awaitEnd())
-          .as("end of the child after %s writes; stderr: %s", ledger.writes(), child.errors())
+          .as(
+              "exit status of the child process after %s writes; stderr: %s",
+              ledger.writes(), child.errors())
           .isEqualTo(ChildJvm.KILLED);
     }
   }
 
-  /** The engine still works: it writes, makes durable, drops, and compacts. */
-  private static void goOn(StorageEngine engine, int round) {
+  /** Checks that the recovered engine can still write, sync, drop tables and compact. */
+  private static void assertStillWorks(StorageEngine engine, int round) {
     Table after = engine.table("after");
     Bytes key = Bytes.utf8("round-" + round);
     engine.put(after, key, key, Durability.SYNC);

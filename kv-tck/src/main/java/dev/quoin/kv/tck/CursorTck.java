@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Cursors: bounds, directions, and the one point in time they read from. */
+/** Tests cursors: bounds, direction and point-in-time consistency. */
 abstract class CursorTck extends StorageSuite {
   CursorTck(EngineUnderTest subject) {
     super(subject);
@@ -40,7 +40,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void everyPairOfBoundsHoldsInBothDirections() {
+  void allBoundsAreRespectedInBothDirections() {
     List<Bytes> keys = new ArrayList<>();
     for (int i = 10; i < 60; i += 10) {
       keys.add(bytes(i));
@@ -62,18 +62,18 @@ abstract class CursorTck extends StorageSuite {
         KeyRange range = new KeyRange(from, to);
         List<Bytes> expected = new ArrayList<>(keys.stream().filter(range::contains).toList());
         assertThat(Samples.keys(engine, table, ScanRange.forward(range)))
-            .as("forward %s", range)
+            .as("forward scan of %s", range)
             .containsExactlyElementsOf(expected);
         Collections.reverse(expected);
         assertThat(Samples.keys(engine, table, ScanRange.reverse(range)))
-            .as("reverse %s", range)
+            .as("reverse scan of %s", range)
             .containsExactlyElementsOf(expected);
       }
     }
   }
 
   @Test
-  void theFirstBoundIsInAndTheLastIsOut() {
+  void theLowerBoundIsInclusiveAndTheUpperExclusive() {
     putAll(0, 10);
     KeyRange range = KeyRange.of(key(3), key(6));
     assertThat(Samples.keys(engine, table, range)).containsExactly(key(3), key(4), key(5));
@@ -82,7 +82,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void reverseBeginsBelowABoundThatIsNoKey() {
+  void aReverseScanStartsBelowAnAbsentUpperBound() {
     put(key(2), value(2));
     put(key(4), value(4));
     assertThat(Samples.keys(engine, table, ScanRange.reverse(KeyRange.lessThan(key(3)))))
@@ -110,7 +110,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void aRangeOfOneKeyIsThatKey() {
+  void aSingleKeyRangeReturnsOnlyThatKey() {
     putAll(0, 5);
     put(key(3).concat(bytes(0)), value(33));
     assertThat(Samples.keys(engine, table, KeyRange.single(key(3)))).containsExactly(key(3));
@@ -155,14 +155,14 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void boundsMayBeViews() {
+  void boundsMayBeArraySlices() {
     putAll(0, 10);
     assertThat(Samples.keys(engine, table, KeyRange.of(view(key(3)), view(key(5)))))
         .containsExactly(key(3), key(4));
   }
 
   @Test
-  void withoutValuesTheKeysAreTheSameAndTheValuesEmpty() {
+  void aKeysOnlyScanReturnsEmptyValues() {
     putAll(0, 300);
     for (boolean reverse : new boolean[] {false, true}) {
       ScanRange range = new ScanRange(KeyRange.of(key(10), key(290)), reverse, false);
@@ -174,10 +174,10 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void longScansShowEveryEntryOnceInOrder() {
+  void longScansReturnEveryEntryOnceInOrder() {
     List<Integer> numbers = new ArrayList<>(IntStream.range(0, 3000).boxed().toList());
     Collections.shuffle(numbers, new Random(1));
-    together(batch -> numbers.forEach(number -> batch.put(table, key(number), value(number))));
+    writeInBatch(batch -> numbers.forEach(number -> batch.put(table, key(number), value(number))));
     List<Samples.Pair> expected =
         new ArrayList<>(
             IntStream.range(0, 3000).mapToObj(i -> new Samples.Pair(key(i), value(i))).toList());
@@ -203,7 +203,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void beforeTheFirstEntryThereIsNoneToAskFor() {
+  void keyAndValueThrowBeforeTheFirstEntry() {
     put(1);
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       assertThatThrownBy(cursor::key).isInstanceOf(IllegalStateException.class);
@@ -214,7 +214,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void afterTheLastEntryThereIsNoneToAskForAndNextStaysFalse() {
+  void keyAndValueThrowAndNextStaysFalseAfterTheLastEntry() {
     put(1);
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       assertThat(cursor.next()).isTrue();
@@ -228,7 +228,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void keyAndValueCanBeAskedForAgain() {
+  void keyAndValueCanBeReadRepeatedly() {
     putAll(0, 3);
     try (Cursor cursor = engine.scan(table, ScanRange.all())) {
       assertThat(cursor.next()).isTrue();
@@ -248,18 +248,18 @@ abstract class CursorTck extends StorageSuite {
     cursor.close();
     cursor.close();
     assertRefused(ErrorCode.CLOSED, cursor::next);
-    assertThat(engine.get(table, key(1))).as("the engine goes on").isEqualTo(value(1));
+    assertThat(engine.get(table, key(1))).as("get after closing the cursor").isEqualTo(value(1));
   }
 
   @Test
-  void aCursorIsClosedByAnotherThread() {
+  void aCursorMayBeClosedByAnotherThread() {
     putAll(0, 2000);
     for (int round = 0; round < 20; round++) {
       Cursor cursor = engine.scan(table, ScanRange.all());
       assertThat(cursor.next()).isTrue();
       Workers workers = new Workers();
       workers.start(cursor::close);
-      boolean ended = showsAllUnlessClosed(cursor);
+      boolean ended = readsAllUnlessClosed(cursor);
       workers.join();
       if (ended) {
         assertRefusedOrDone(ErrorCode.CLOSED, () -> assertThat(cursor.next()).isFalse());
@@ -269,8 +269,8 @@ abstract class CursorTck extends StorageSuite {
     }
   }
 
-  /** Walks from the second key on; returns false if the cursor was closed meanwhile. */
-  private static boolean showsAllUnlessClosed(Cursor cursor) {
+  /** Reads from the second key to the end. Returns false if the cursor was closed meanwhile. */
+  private static boolean readsAllUnlessClosed(Cursor cursor) {
     int shown = 1;
     try {
       while (cursor.next()) {
@@ -293,7 +293,7 @@ abstract class CursorTck extends StorageSuite {
       try (Cursor cursor = engine.scan(table, range);
           Cursor begun = engine.scan(table, range)) {
         assertThat(begun.next()).isTrue();
-        together(
+        writeInBatch(
             batch -> {
               for (int i = 100; i < 1100; i += 3) {
                 batch.put(table, key(i), value(-i));
@@ -305,14 +305,14 @@ abstract class CursorTck extends StorageSuite {
         engine.compact();
         assertThat(Samples.rest(cursor)).as("reverse: %s", reverse).isEqualTo(expected);
         assertThat(Samples.rest(begun))
-            .as("begun, reverse: %s", reverse)
+            .as("cursor advanced before the writes, reverse: %s", reverse)
             .isEqualTo(expected.subList(1, expected.size()));
       }
     }
   }
 
   @Test
-  void aCursorSeesTheWritesBeforeIt() {
+  void aCursorSeesEarlierWrites() {
     for (int i = 0; i < 100; i++) {
       put(i);
       assertThat(Samples.keys(engine, table, KeyRange.single(key(i)))).containsExactly(key(i));
@@ -331,7 +331,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void aCursorOfADroppedTableShowsAllOrIsRefused() {
+  void aCursorOfADroppedTableCompletesOrFailsWithNotFound() {
     putAll(0, 2000);
     List<Samples.Pair> expected = Samples.pairs(engine, table);
     Table dropped = table;
@@ -358,7 +358,7 @@ abstract class CursorTck extends StorageSuite {
   }
 
   @Test
-  void manyCursorsAreOpenAtOnce() {
+  void manyCursorsMayBeOpenAtOnce() {
     putAll(0, 200);
     List<Cursor> cursors = new ArrayList<>();
     for (int i = 0; i < 150; i++) {

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The directory of an engine: held by one, marked, and never taken for something else. */
+/** Tests the engine's directory: locking, the marker file, and rejection of foreign directories. */
 abstract class DirectoryTck extends StorageSuite {
-  private static final int NEVER_A_FORMAT = 999_999_999;
+  private static final int FUTURE_FORMAT = 999_999_999;
 
   private final FileStore files = Platform.system().files();
 
@@ -33,7 +33,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void aDirectoryIsOpenOnceInAProcess() throws IOException {
+  void aDirectoryCannotBeOpenedTwiceInOneProcess() throws IOException {
     put(1);
     assertRefused(ErrorCode.IN_USE, () -> open(home()));
     assertRefused(ErrorCode.IN_USE, () -> open(scratch.resolve(".").resolve("engine")));
@@ -45,7 +45,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void aDirectoryIsOpenInOneProcess() {
+  void aDirectoryCannotBeOpenedByTwoProcesses() {
     put(1);
     List<String> arguments = new ArrayList<>(List.of(home().toString()));
     arguments.addAll(subject.asArguments());
@@ -53,11 +53,15 @@ abstract class DirectoryTck extends StorageSuite {
         ChildJvm.startToKill(
             List.of(), OpeningChild.class, arguments, scratch.resolve("child-errors"))) {
       child.send("open");
-      assertThat(child.receive()).as("while we hold it").isEqualTo(ErrorCode.IN_USE.name());
+      assertThat(child.receive())
+          .as("result of opening the directory while another process has it open")
+          .isEqualTo(ErrorCode.IN_USE.name());
       put(2);
       engine.close();
       child.send("open");
-      assertThat(child.receive()).as("after we let go").isEqualTo(OpeningChild.OPENED);
+      assertThat(child.receive())
+          .as("result of opening the directory after the other process closed it")
+          .isEqualTo(OpeningChild.OPENED);
       assertRefused(ErrorCode.IN_USE, () -> open(home()));
       child.kill();
     }
@@ -66,7 +70,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void theDirectoryAndThoseItStandsInAreMade() {
+  void missingParentDirectoriesAreCreated() {
     Path deep = scratch.resolve("a").resolve("b").resolve("c");
     open(deep).table("t");
     assertThat(deep).isDirectory();
@@ -79,14 +83,14 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void aFileIsNoDirectory() throws IOException {
+  void aRegularFileIsRefused() throws IOException {
     Path file = Files.writeString(scratch.resolve("file"), "mine");
     assertRefused(List.of(ErrorCode.IO_ERROR, ErrorCode.INVALID_ARGUMENT), () -> open(file));
     assertThat(file).hasContent("mine");
   }
 
   @Test
-  void theDirectoryOfAnotherEngineIsRefusedByName() throws IOException {
+  void anotherEnginesDirectoryFailsWithWrongEngine() throws IOException {
     put(1);
     engine.close();
     byte[] mark = Files.readAllBytes(mark());
@@ -96,17 +100,17 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void aNewerFormatIsRefusedByName() throws IOException {
+  void aNewerFormatFailsWithFormatTooNew() throws IOException {
     put(1);
     engine.close();
     byte[] mark = Files.readAllBytes(mark());
-    EngineDirectory.mark(files, home(), subject.factory().name(), NEVER_A_FORMAT);
+    EngineDirectory.mark(files, home(), subject.factory().name(), FUTURE_FORMAT);
     assertRefused(ErrorCode.FORMAT_TOO_NEW, () -> open(home()));
     assertIntactWith(mark);
   }
 
   @Test
-  void aMarkThatIsNotWholeIsDamage() throws IOException {
+  void aCorruptMarkerFileFailsWithDamaged() throws IOException {
     put(1);
     engine.close();
     byte[] mark = Files.readAllBytes(mark());
@@ -132,7 +136,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void aDirectoryWithFilesOfOthersIsRefusedAndLeftAlone() throws IOException {
+  void aDirectoryWithForeignFilesIsRefusedAndUnchanged() throws IOException {
     Path strange = Files.createDirectory(scratch.resolve("strange"));
     Files.writeString(strange.resolve("letter.txt"), "mine");
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> open(strange));
@@ -141,7 +145,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void anEngineThatLostItsMarkIsRefusedAndLeftAlone() throws IOException {
+  void aDirectoryWithoutItsMarkerFileIsRefusedAndUnchanged() throws IOException {
     put(1);
     engine.close();
     byte[] mark = Files.readAllBytes(mark());
@@ -151,7 +155,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void anEngineWhoseMakingWasCutOffIsMadeAnew() throws IOException {
+  void aPartiallyCreatedEngineIsRecreated() throws IOException {
     put(1);
     engine.close();
     Files.delete(mark());
@@ -166,7 +170,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void aRefusedOpeningLetsGoOfTheDirectory() throws IOException {
+  void aFailedOpenReleasesTheDirectoryLock() throws IOException {
     engine.close();
     byte[] mark = Files.readAllBytes(mark());
     Files.write(mark(), new byte[3]);
@@ -197,7 +201,7 @@ abstract class DirectoryTck extends StorageSuite {
   }
 
   @Test
-  void enginesInDifferentDirectoriesHaveNothingInCommon() {
+  void enginesInDifferentDirectoriesAreIndependent() {
     StorageEngine other = open(scratch.resolve("other"));
     put(1);
     assertThat(other.tableNames()).isEmpty();
@@ -210,7 +214,9 @@ abstract class DirectoryTck extends StorageSuite {
   @Test
   void openingAndClosingManyTimesLeavesNoFileOpen() {
     var system = ManagementFactory.getOperatingSystemMXBean();
-    assumeTrue(system instanceof UnixOperatingSystemMXBean, "open files cannot be counted here");
+    assumeTrue(
+        system instanceof UnixOperatingSystemMXBean,
+        "this platform cannot count open file descriptors");
     var counter = (UnixOperatingSystemMXBean) system;
     reopen();
     long before = counter.getOpenFileDescriptorCount();
@@ -219,7 +225,9 @@ abstract class DirectoryTck extends StorageSuite {
       Samples.pairs(engine, table);
       reopen();
     }
-    assertThat(counter.getOpenFileDescriptorCount() - before).as("files left open").isLessThan(10);
+    assertThat(counter.getOpenFileDescriptorCount() - before)
+        .as("leaked file descriptors")
+        .isLessThan(10);
     assertThat(Samples.pairs(engine, table)).hasSize(25);
   }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What is there again after a clean close. What survives a crash is for {@link CrashTck}. */
+/** Tests syncing and durability across a clean close. {@link CrashTck} covers crashes. */
 abstract class DurabilityTck extends StorageSuite {
   private static final int GROUP = 64;
 
@@ -52,7 +52,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void noneIsThereOrNotAfterACleanCloseButNeverInPart() {
+  void batchesWithDurabilityNoneStayAtomicAcrossAClose() {
     Table other = engine.table("other");
     for (int i = 0; i < 50; i++) {
       try (WriteBatch batch = engine.newBatch()) {
@@ -72,7 +72,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void noneBecomesDurableBySync() {
+  void syncPersistsWritesWithDurabilityNone() {
     for (int i = 0; i < 100; i++) {
       engine.put(table, key(i), value(i), Durability.NONE);
     }
@@ -102,7 +102,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void syncWithNothingToSyncIsFine() {
+  void syncWithoutPendingWritesSucceeds() {
     engine.sync();
     engine.sync();
     put(1);
@@ -112,7 +112,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void everyReopenFindsTheSame() {
+  void reopeningPreservesTheContents() {
     for (int round = 0; round < 6; round++) {
       for (int i = 0; i < 100; i++) {
         put(key(i * 7 % 100 + round * 10), noise(round, 200));
@@ -120,9 +120,13 @@ abstract class DurabilityTck extends StorageSuite {
       delete(key(round));
       List<Samples.Pair> before = Samples.pairs(engine, table);
       reopen();
-      assertThat(Samples.pairs(engine, table)).as("round %s", round).isEqualTo(before);
+      assertThat(Samples.pairs(engine, table))
+          .as("entries after reopen, round %s", round)
+          .isEqualTo(before);
       reopen();
-      assertThat(Samples.pairs(engine, table)).as("again, round %s", round).isEqualTo(before);
+      assertThat(Samples.pairs(engine, table))
+          .as("entries after a second reopen, round %s", round)
+          .isEqualTo(before);
     }
   }
 
@@ -137,7 +141,7 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void aMillionBytesInManyWritesAreThereAgain() {
+  void manySmallWritesSurviveAReopen() {
     for (int i = 0; i < 1000; i++) {
       put(key(i), noise(i, 1000));
     }
@@ -154,70 +158,73 @@ abstract class DurabilityTck extends StorageSuite {
   }
 
   @Test
-  void syncedWritesOfManyThreadsAreAllThere() {
+  void syncedWritesOfManyThreadsSurviveAReopen() {
     syncFromManyThreads(4);
     reopen();
     assertThat(Samples.keys(engine, table, ScanRange.all())).hasSize(GROUP * 4);
   }
 
   @Test
-  void writersThatWaitForTheDeviceTogetherShareASync() {
+  void concurrentWritersShareASync() {
     put(1);
     long before = events.syncs();
     engine.sync();
-    assumeTrue(events.syncs() > before, "the engine does not tell of its syncs");
+    assumeTrue(events.syncs() > before, "the engine does not report syncs to its listener");
     before = events.syncs();
     syncFromManyThreads(8);
-    // How many share one depends on how fast the device is; an engine where none do has them all.
+    // The size of a group commit depends on the device, so only require some grouping.
     assertThat(events.syncs() - before)
-        .as("syncs for %s durable writes of %s threads", GROUP * 8, GROUP)
+        .as("syncs for %s SYNC writes from %s threads", GROUP * 8, GROUP)
         .isLessThan(GROUP * 8 * 9 / 10);
   }
 
   @Test
-  void aSyncThatFailedIsToldOnceAndNoWriteFollowsIt() {
+  void aFailedSyncIsReportedOnceAndFailsLaterWrites() {
     FaultyFiles files = new FaultyFiles(Platform.system().files());
-    EngineEvents told = new EngineEvents();
+    EngineEvents reported = new EngineEvents();
     Path directory = scratch.resolve("failing");
-    StorageEngine failing = subject.open(directory, Platform.system().withFiles(files), told);
-    Table inIt = failing.table("t");
-    failing.put(inIt, key(1), value(1), Durability.SYNC);
+    StorageEngine failing = subject.open(directory, Platform.system().withFiles(files), reported);
+    Table failingTable = failing.table("t");
+    failing.put(failingTable, key(1), value(1), Durability.SYNC);
     long syncs = files.count(FileOperation.SYNC);
     files.fail(FileOperation.SYNC);
-    KvException first = failureOf(() -> failing.put(inIt, key(2), value(2), Durability.SYNC));
+    KvException first =
+        failureOf(() -> failing.put(failingTable, key(2), value(2), Durability.SYNC));
     files.heal();
     if (first == null) {
       failing.close();
-      assertThat(files.count(FileOperation.SYNC)).as("syncs that failed unheard").isEqualTo(syncs);
-      abort("the engine does its own file I/O, which cannot be made to fail here");
+      assertThat(files.count(FileOperation.SYNC))
+          .as("sync count (the engine must not ignore a failed sync)")
+          .isEqualTo(syncs);
+      abort("the engine bypasses the platform's file I/O, so no failure can be injected");
       return;
     }
     assertThat(first.code()).isEqualTo(ErrorCode.IO_ERROR);
     for (Durability durability : List.of(Durability.BUFFERED, Durability.SYNC)) {
-      assertThat(failureOf(() -> failing.put(inIt, key(3), value(3), durability)))
+      assertThat(failureOf(() -> failing.put(failingTable, key(3), value(3), durability)))
           .as("%s", durability)
           .isNotNull();
     }
-    assertThat(told.troubles().stream().filter(trouble -> trouble.startsWith("device")))
+    assertThat(reported.failures().stream().filter(trouble -> trouble.startsWith("device")))
         .containsExactly("device failed: " + directory);
     closeQuietly(failing);
     try (StorageEngine again = subject.open(directory, events)) {
       Table table = again.table("t");
       assertThat(again.get(table, key(1))).isEqualTo(value(1));
-      // The engine's own work may have met the failure before the write, which is then refused.
+      // Background work may hit the failure first, in which case the write is rejected.
       assertThat(again.get(table, key(2)) != null && first.outcome() == Outcome.NOT_APPLIED)
-          .as("a refused write happened: %s", first)
+          .as("a write reported as NOT_APPLIED was applied: %s", first)
           .isFalse();
       again.put(table, key(3), value(3), Durability.SYNC);
     }
   }
 
-  /** Closing makes durable what was written, which an engine may well refuse to claim here. */
+  /** Closes a failed engine, whose final sync may fail with IN_DOUBT. */
   private static void closeQuietly(StorageEngine failing) {
     try {
       failing.close();
     } catch (KvException e) {
-      assertThat(e.outcome()).as("closing: %s", e).isEqualTo(Outcome.IN_DOUBT);
+      assertThat(e.outcome()).as("outcome of close: %s", e).isEqualTo(Outcome.IN_DOUBT);
     }
   }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts syncs and keeps what an engine says went wrong. */
+/** A listener that counts syncs and records the failures that an engine reports. */
 final class EngineEvents implements StorageListener {
-  private final List<String> troubles = new CopyOnWriteArrayList<>();
+  private final List<String> failures = new CopyOnWriteArrayList<>();
   private final AtomicLong syncs = new AtomicLong();
 
   @Override
@@ -19,24 +19,24 @@ final class EngineEvents implements StorageListener {
 
   @Override
   public void damaged(String place) {
-    troubles.add("damaged: " + place);
+    failures.add("damaged: " + place);
   }
 
   @Override
   public void backgroundFailed(Throwable error) {
-    troubles.add("background failed: " + error);
+    failures.add("background failed: " + error);
   }
 
   @Override
   public void deviceFailed(Path directory, KvException failure) {
-    troubles.add("device failed: " + directory);
+    failures.add("device failed: " + directory);
   }
 
   long syncs() {
     return syncs.get();
   }
 
-  List<String> troubles() {
-    return troubles;
+  List<String> failures() {
+    return failures;
   }
 }

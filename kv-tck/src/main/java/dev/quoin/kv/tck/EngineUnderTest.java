@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The kind of engine that is proved.
+ * The engine type that a kit tests.
  *
- * @param factory opens it
- * @param settings how it is opened
- * @param badSettings settings that it must refuse, each on top of {@code settings}
+ * @param factory opens the engine
+ * @param settings the settings to open it with
+ * @param badSettings settings that the engine must reject, each applied on top of {@code settings}
  */
 record EngineUnderTest(
     StorageEngineFactory factory,
@@ -30,7 +30,7 @@ record EngineUnderTest(
     return factory.open(directory, platform, listener, settings);
   }
 
-  /** Returns what another process needs to open engines of this kind. */
+  /** Returns the command-line arguments that let a child process open this type of engine. */
   List<String> asArguments() {
     List<String> arguments = new ArrayList<>();
     arguments.add(factory.getClass().getName());
@@ -38,7 +38,7 @@ record EngineUnderTest(
     return arguments;
   }
 
-  /** Reads what {@link #asArguments} returned, from {@code first} on. */
+  /** Parses the result of {@link #asArguments}, starting at index {@code first}. */
   static EngineUnderTest fromArguments(String[] arguments, int first) {
     Map<String, String> settings = new HashMap<>();
     for (int i = first + 1; i < arguments.length; i++) {
@@ -50,9 +50,9 @@ record EngineUnderTest(
       return new EngineUnderTest((StorageEngineFactory) factory, settings, List.of());
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException(
-          "factory: "
+          "cannot instantiate "
               + arguments[first]
-              + " (expected: public, with a constructor of no arguments)",
+              + "; make it public, with a public no-argument constructor",
           e);
     }
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Ports for nodes whose addresses must be known before they listen.
+ * Allocates ports for nodes whose addresses must be known before they listen.
  *
  * <p>The ports lie below the ephemeral range. An ephemeral port could be assigned to another socket
  * before the node listens on it or while the node is down, even to a client of that node, which
@@ -22,7 +22,10 @@ import java.util.stream.IntStream;
 public final class FreePorts {
   private static final int FIRST = 10_000;
 
-  /** The ports above these are for {@code kv dev --port 0}, which takes no locks. */
+  /**
+   * The size of the range. Higher ports are left to {@code kv dev --port 0}, which reserves no
+   * blocks.
+   */
   private static final int COUNT = 10_000;
 
   private static final int BLOCK_SIZE = 100;
@@ -44,7 +47,7 @@ public final class FreePorts {
         return first;
       }
     }
-    throw new AssertionError("no " + count + " free ports in a row");
+    throw new AssertionError("cannot find " + count + " consecutive free ports");
   }
 
   private static boolean isFree(int port) {

@@ -22,13 +22,13 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The process that has a small disk of its own and fills it; see {@link FullDiskTck}. */
+/** The child process of {@link FullDiskTck}, which fills a small private file system. */
 final class FullDiskChild {
-  /** What happens on the disk. */
-  enum Story {
-    /** The engine's own writes fill it. */
+  /** How the disk becomes full. */
+  enum Scenario {
+    /** The engine's own writes fill the disk. */
     FILLED_BY_WRITES,
-    /** Somebody fills it while the engine is closed. */
+    /** Another file fills the disk while the engine is closed. */
     OPENED_WHEN_FULL
   }
 
@@ -36,7 +36,7 @@ final class FullDiskChild {
 
   static final long DISK_BYTES = 96 << 20;
 
-  /** What somebody else keeps on the disk, and removes later. */
+  /** The size of an unrelated file on the disk, which is deleted later to free space. */
   private static final long FILLER_BYTES = 40 << 20;
 
   private static final List<Durability> DURABILITIES = List.of(Durability.values());
@@ -46,7 +46,7 @@ final class FullDiskChild {
   private final Path disk;
   private final EngineUnderTest subject;
   private final EngineEvents events = new EngineEvents();
-  private final TreeSet<Integer> there = new TreeSet<>();
+  private final TreeSet<Integer> stored = new TreeSet<>();
   private StorageEngine engine;
   private Table table;
   private int next;
@@ -58,11 +58,11 @@ final class FullDiskChild {
     this.table = engine.table("t");
   }
 
-  /** Takes the story, the disk, and then what {@link EngineUnderTest#asArguments} gave. */
+  /** Takes the scenario, the mount point, and the result of {@link EngineUnderTest#asArguments}. */
   public static void main(String[] arguments) throws IOException {
     Path disk = Path.of(arguments[1]);
     EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 2);
-    switch (Story.valueOf(arguments[0])) {
+    switch (Scenario.valueOf(arguments[0])) {
       case FILLED_BY_WRITES -> {
         fill(disk, FILLER_BYTES);
         new FullDiskChild(disk, subject).fillByWrites();
@@ -76,16 +76,16 @@ final class FullDiskChild {
     Table other = engine.table("other");
     engine.put(other, key(1), key(1), Durability.BUFFERED);
     writeUntilRefused();
-    assertThat(there).as("writes before the disk was full").hasSizeGreaterThan(100);
-    assertAllIsThere();
+    assertThat(stored).as("writes before the disk was full").hasSizeGreaterThan(100);
+    assertNothingIsLost();
     removeSome();
     engine.dropTable(other);
     engine.sync();
-    assertAllIsThere();
+    assertNothingIsLost();
     removeFiller();
-    assertWritesGoOn();
+    assertWritesResume();
     reopen();
-    assertAllIsThere();
+    assertNothingIsLost();
     engine.close();
   }
 
@@ -97,14 +97,14 @@ final class FullDiskChild {
     fill(disk, Long.MAX_VALUE);
     open();
     for (int opening = 0; opening < 3; opening++) {
-      assertAllIsThere();
+      assertNothingIsLost();
       removeSome();
       reopen();
     }
     writeUntilRefused();
-    assertAllIsThere();
+    assertNothingIsLost();
     removeFiller();
-    assertWritesGoOn();
+    assertWritesResume();
     engine.close();
   }
 
@@ -120,7 +120,7 @@ final class FullDiskChild {
 
   private void put(Durability durability) {
     engine.put(table, key(next), noise(next, VALUE_BYTES), durability);
-    there.add(next++);
+    stored.add(next++);
   }
 
   private void writeUntilRefused() {
@@ -135,9 +135,9 @@ final class FullDiskChild {
     }
   }
 
-  /** Removes one key in ten, each in one of the ways there are. */
+  /** Deletes every tenth key, using all durabilities, with and without a batch. */
   private void removeSome() {
-    for (int number : there.stream().filter(each -> each % 10 == 0).toList()) {
+    for (int number : stored.stream().filter(each -> each % 10 == 0).toList()) {
       Durability durability = DURABILITIES.get(number / 10 % DURABILITIES.size());
       if (number % 20 == 0) {
         engine.delete(table, key(number), durability);
@@ -147,32 +147,34 @@ final class FullDiskChild {
           engine.write(batch, durability);
         }
       }
-      there.remove(number);
+      stored.remove(number);
     }
     engine.sync();
   }
 
-  private void assertAllIsThere() {
-    assertThat(events.troubles()).as("told of a full disk").noneMatch(FullDiskChild::isFailure);
+  private void assertNothingIsLost() {
+    assertThat(events.failures())
+        .as("failures reported to the listener while the disk was full")
+        .noneMatch(FullDiskChild::isFailure);
     assertThat(Samples.keys(engine, table, ScanRange.all()))
-        .containsSubsequence(there.stream().map(Samples::key).toList());
+        .containsSubsequence(stored.stream().map(Samples::key).toList());
     try (Snapshot snapshot = engine.snapshot()) {
       for (int number = 0; number < next; number++) {
         Bytes found = engine.get(table, key(number));
         assertThat(snapshot.get(table, key(number))).as("key %s", number).isEqualTo(found);
-        if (there.contains(number)) {
+        if (stored.contains(number)) {
           assertThat(found).as("key %s", number).isEqualTo(noise(number, VALUE_BYTES));
         }
       }
     }
   }
 
-  /** Background work may well have found no room. */
-  private static boolean isFailure(String trouble) {
-    return !trouble.startsWith("background");
+  /** Returns false for failures of background work, which may legitimately run out of space. */
+  private static boolean isFailure(String failure) {
+    return !failure.startsWith("background");
   }
 
-  private void assertWritesGoOn() {
+  private void assertWritesResume() {
     long end = System.nanoTime() + SOON_NANOS;
     for (boolean refused = true; refused; ) {
       try {
@@ -180,21 +182,23 @@ final class FullDiskChild {
         refused = false;
       } catch (KvException e) {
         assertThat(e.code()).as("%s", e).isEqualTo(ErrorCode.NO_SPACE);
-        assertThat(System.nanoTime()).as("refused 5 s after there is room: %s", e).isLessThan(end);
+        assertThat(System.nanoTime())
+            .as("writes still fail 5 s after space was freed: %s", e)
+            .isLessThan(end);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }
     for (int i = 0; i < 200; i++) {
       put(Durability.BUFFERED);
     }
-    assertAllIsThere();
+    assertNothingIsLost();
   }
 
   private void removeFiller() throws IOException {
     Files.delete(disk.resolve("filler"));
   }
 
-  /** Writes a file of this length, or as long as there is room for. */
+  /** Writes a file of this length, or until the disk is full. */
   private static void fill(Path disk, long bytes) {
     byte[] block = new byte[4096];
     try (OutputStream filler = Files.newOutputStream(disk.resolve("filler"))) {

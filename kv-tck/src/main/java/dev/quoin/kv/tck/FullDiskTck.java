@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A disk that is full, and then is not: what {@link dev.quoin.kv.spi.storage.StorageEngine} says of
- * it, on a real file system, as an engine's native code knows no other. An engine proves itself as
- * with {@link StorageEngineTck}.
+ * The full-disk kit for storage engines. It tests the behavior that {@link
+ * dev.quoin.kv.spi.storage.StorageEngine} specifies while the disk is full and after space is
+ * freed. It uses a real file system, because native code bypasses the platform's. Subclass it like
+ * {@link StorageEngineTck}.
  *
- * <p>Another process mounts a small file system in memory that only it sees. Skipped where the user
- * may not do so: Linux with {@code unshare} and user namespaces is needed.
+ * <p>A child process mounts a small private tmpfs. This requires Linux with {@code unshare} and
+ * user namespaces; elsewhere the tests are skipped.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 public abstract class FullDiskTck {
@@ -30,33 +31,33 @@ public abstract class FullDiskTck {
 
   @TempDir Path scratch;
 
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected FullDiskTck() {}
 
-  /** Returns the factory of the engine, as {@link StorageEngineTck#factory}. */
+  /** Returns the factory of the engine under test; see {@link StorageEngineTck#factory}. */
   protected abstract StorageEngineFactory factory();
 
-  /** Returns the settings with which engines are opened. */
+  /** Returns the settings with which engines are opened. Empty by default. */
   protected Map<String, String> settings() {
     return Map.of();
   }
 
   @Test
-  void writesAreRefusedWhileItIsFullAndGoOnByThemselves() throws Exception {
-    run(FullDiskChild.Story.FILLED_BY_WRITES);
+  void writesFailOnAFullDiskAndResumeWhenSpaceIsFreed() throws Exception {
+    run(FullDiskChild.Scenario.FILLED_BY_WRITES);
   }
 
   @Test
-  void whatIsThereOpensAndClosesOnAFullDisk() throws Exception {
-    run(FullDiskChild.Story.OPENED_WHEN_FULL);
+  void anExistingEngineOpensAndClosesOnAFullDisk() throws Exception {
+    run(FullDiskChild.Scenario.OPENED_WHEN_FULL);
   }
 
-  private void run(FullDiskChild.Story story) throws IOException, InterruptedException {
+  private void run(FullDiskChild.Scenario scenario) throws IOException, InterruptedException {
     Path disk = Files.createDirectory(scratch.resolve("disk"));
     List<String> mounting =
         List.of("unshare", "--map-root-user", "--mount", "sh", "-c", MOUNT, disk.toString());
-    assumeTrue(succeeds(mounting), "this user may not mount a file system that only he sees");
-    List<String> arguments = new ArrayList<>(List.of(story.name(), disk.toString()));
+    assumeTrue(succeeds(mounting), "the current user cannot mount a private file system");
+    List<String> arguments = new ArrayList<>(List.of(scenario.name(), disk.toString()));
     arguments.addAll(new EngineUnderTest(factory(), settings(), List.of()).asArguments());
     Path errors = scratch.resolve("errors");
     try (ChildJvm child = ChildJvm.start(mounting, FullDiskChild.class, arguments, errors)) {
@@ -80,7 +81,7 @@ public abstract class FullDiskTck {
               .waitFor()
           == 0;
     } catch (IOException e) {
-      return false; // there is no such command
+      return false; // unshare is not installed
     }
   }
 }

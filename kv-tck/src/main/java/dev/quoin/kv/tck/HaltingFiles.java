@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A file system on which the process ends at one of the operations that change something. */
+/** A file system that halts the process at the n-th modifying operation. */
 final class HaltingFiles extends ForwardingFiles {
   private final int haltAt;
   private final Runnable halt;
@@ -25,7 +25,7 @@ final class HaltingFiles extends ForwardingFiles {
     void run() throws IOException;
   }
 
-  /** Even operations halt before they are done, odd ones after. */
+  /** Halts before the change if {@code haltAt} is even, and after it otherwise. */
   private void change(Change change) throws IOException {
     boolean isLast = operations.incrementAndGet() == haltAt;
     if (isLast && haltAt % 2 == 0) {
@@ -80,7 +80,7 @@ final class HaltingFiles extends ForwardingFiles {
       super(file);
     }
 
-    /** The last write of all is done in part, if it is one that would be halted before. */
+    /** If {@code haltAt} is even, writes only a prefix before halting, to simulate a torn write. */
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
       boolean isLast = operations.incrementAndGet() == haltAt;

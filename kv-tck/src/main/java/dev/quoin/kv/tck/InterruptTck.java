@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Interrupts: they damage nothing, hurt nobody, and are not forgotten. */
+/** Tests that interrupts neither fail calls nor affect other threads, and stay set. */
 abstract class InterruptTck extends StorageSuite {
   private static final List<Durability> DURABILITIES = List.of(Durability.values());
 
@@ -29,7 +29,7 @@ abstract class InterruptTck extends StorageSuite {
     Thread.interrupted();
   }
 
-  /** Does something on a thread whose interrupt status is set, which must be set afterwards. */
+  /** Makes a call with the interrupt status set, and asserts that it is still set afterwards. */
   private static void interrupted(String what, Runnable call) {
     Thread.currentThread().interrupt();
     call.run();
@@ -72,7 +72,7 @@ abstract class InterruptTck extends StorageSuite {
   }
 
   @Test
-  void anInterruptedThreadDoesEverythingElse() {
+  void anInterruptedThreadRunsMaintenanceOperations() {
     putAll(0, 100);
     interrupted("table", () -> engine.put(engine.table("u"), key(1), value(1), Durability.SYNC));
     interrupted("compact", engine::compact);
@@ -91,7 +91,7 @@ abstract class InterruptTck extends StorageSuite {
   }
 
   @Test
-  void theEngineGoesOnForOthers() {
+  void anInterruptDoesNotAffectOtherThreads() {
     interrupted("put", () -> put(1));
     interrupted("scan", () -> Samples.pairs(engine, table));
     Workers workers = new Workers();
@@ -105,9 +105,9 @@ abstract class InterruptTck extends StorageSuite {
     workers.join();
   }
 
-  /** Writers and readers are interrupted over and over; all do what they are there for. */
+  /** Writers and readers are interrupted repeatedly, and all their calls must succeed. */
   @Test
-  void interruptsInTheMiddleOfAnythingDamageNothing() {
+  void interruptsDuringCallsLoseNoData() {
     int each = 60;
     CountDownLatch begun = new CountDownLatch(4);
     AtomicInteger ended = new AtomicInteger();
@@ -140,7 +140,7 @@ abstract class InterruptTck extends StorageSuite {
     workers.await(begun);
     while (ended.get() < 4 && !workers.hasFailed()) {
       targets.forEach(Thread::interrupt);
-      Workers.giveWay();
+      Workers.pauseBriefly();
     }
     workers.join();
     engine.sync();

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The end of an engine: what is refused then, in order and in the middle of everything. */
+/** Tests closing an engine, and the calls that must fail afterwards. */
 abstract class LifecycleTck extends StorageSuite {
   LifecycleTck(EngineUnderTest subject) {
     super(subject);
@@ -60,7 +60,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void whatNeverChangesIsToldOrRefusedAfterClose() {
+  void constantPropertiesAreUnchangedOrRefusedAfterClose() {
     var limits = engine.limits();
     var capabilities = engine.capabilities();
     engine.close();
@@ -72,7 +72,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void closingTwiceIsFine() {
+  void closeIsIdempotent() {
     put(1);
     engine.close();
     engine.close();
@@ -115,7 +115,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void whatACursorShowedBeforeCloseIsStillThatOrRefused() {
+  void aCursorsCurrentEntryIsUnchangedOrRefusedAfterClose() {
     putAll(0, 3);
     Cursor cursor = engine.scan(table, ScanRange.all());
     assertThat(cursor.next()).isTrue();
@@ -132,7 +132,7 @@ abstract class LifecycleTck extends StorageSuite {
   }
 
   @Test
-  void snapshotsThatWereNeverClosedDoNotKeepAnEngineFromClosing() {
+  void leakedSnapshotsCursorsAndBatchesDoNotBlockClose() {
     for (int round = 0; round < 5; round++) {
       putAll(0, 100);
       List<AutoCloseable> forgotten = new ArrayList<>();

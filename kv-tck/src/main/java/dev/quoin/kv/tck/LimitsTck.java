@@ -18,10 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The declared limits: what is exactly as large works, one byte more is refused and does nothing.
+ * Tests the declared limits: the maximum size works, and one byte more is rejected without effect.
  */
 abstract class LimitsTck extends StorageSuite {
-  /** Limits above this are taken on trust: reaching them would take too much memory. */
+  /** Limits above this size are not tested, because that would take too much memory. */
   private static final int TESTED_BYTES = 64 << 20;
 
   private EngineLimits limits;
@@ -36,7 +36,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theLimitsAreAtLeastWhatEveryEngineTakes() {
+  void theLimitsMeetTheGuaranteedMinimums() {
     assertThat(limits.keyBytes()).isGreaterThanOrEqualTo(EngineLimits.GUARANTEED_KEY_BYTES);
     assertThat(limits.valueBytes()).isGreaterThanOrEqualTo(EngineLimits.GUARANTEED_VALUE_BYTES);
     assertThat(limits.batchBytes())
@@ -67,7 +67,7 @@ abstract class LimitsTck extends StorageSuite {
     try (WriteBatch batch = engine.newBatch()) {
       batch.put(table, key(2), value(2));
       assertRefused(ErrorCode.TOO_LARGE, () -> batch.put(table, longer, value(1)));
-      assertThat(batch.count()).as("the batch is as it was").isEqualTo(1);
+      assertThat(batch.count()).as("batch count after a rejected put").isEqualTo(1);
       engine.write(batch, Durability.BUFFERED);
     }
     Refusals.assertRefusedOrDone(
@@ -77,7 +77,7 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   private Bytes longestKey() {
-    assumeTrue(limits.keyBytes() <= TESTED_BYTES, "the limit of keys is out of reach");
+    assumeTrue(limits.keyBytes() <= TESTED_BYTES, "the key size limit is too large to test");
     return noise(1, limits.keyBytes());
   }
 
@@ -94,7 +94,7 @@ abstract class LimitsTck extends StorageSuite {
 
   @Test
   void theLargestValueWorksAndALargerOneIsRefused() {
-    assumeTrue(limits.valueBytes() < TESTED_BYTES, "the limit of values is out of reach");
+    assumeTrue(limits.valueBytes() < TESTED_BYTES, "the value size limit is too large to test");
     Bytes larger = noise(1, limits.valueBytes() + 1);
     Bytes largest = larger.slice(0, limits.valueBytes());
     put(1);
@@ -126,7 +126,9 @@ abstract class LimitsTck extends StorageSuite {
     assertThat(engine.get(table, key(3))).isEqualTo(noise(3, (64 << 10) - key(3).length()));
   }
 
-  /** Writes a batch of just this many bytes, of entries of {@code each} bytes and a longer one. */
+  /**
+   * Writes a batch of exactly {@code bytes}: entries of {@code each} bytes, and one longer entry.
+   */
   private void writeBatchOf(long bytes, int each) {
     try (WriteBatch batch = engine.newBatch()) {
       fill(batch, table, bytes, each);
@@ -144,8 +146,8 @@ abstract class LimitsTck extends StorageSuite {
   }
 
   @Test
-  void theLargestBatchWorksAndALargerOneIsRefusedWhole() {
-    assumeTrue(limits.batchBytes() < TESTED_BYTES, "the limit of batches is out of reach");
+  void theLargestBatchWorksAndALargerOneIsRefusedEntirely() {
+    assumeTrue(limits.batchBytes() < TESTED_BYTES, "the batch size limit is too large to test");
     writeBatchOf(limits.batchBytes(), 1 << 20);
     int written = Samples.keys(engine, table, ScanRange.all().withoutValues()).size();
     Table other = engine.table("other");
@@ -165,6 +167,6 @@ abstract class LimitsTck extends StorageSuite {
       batch.put(other, key(1), value(1));
       engine.write(batch, Durability.BUFFERED);
     }
-    assertThat(engine.get(other, key(1))).as("the engine goes on").isEqualTo(value(1));
+    assertThat(engine.get(other, key(1))).as("write after a rejected batch").isEqualTo(value(1));
   }
 }

@@ -23,42 +23,42 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Power that goes, disks that fill up, devices that fail, bits that turn. */
+/** Tests a log under power loss, full disks, device failures and bit flips. */
 abstract class LogCrashTck extends LogSuite {
-  private static final Path PLACE = Path.of("/disk/log");
+  private static final Path DIRECTORY = Path.of("/disk/log");
 
   LogCrashTck(Opener opener) {
     super(opener);
   }
 
   private PhysicalLog openOn(CrashableFiles disk) {
-    return opener.open(PLACE, Platform.system().withFiles(disk), FILE_BYTES);
+    return opener.open(DIRECTORY, Platform.system().withFiles(disk), FILE_BYTES);
   }
 
-  /** What a user of a log knows at the moment of a crash. */
-  private static final class Known {
-    final List<Placed> appended = new ArrayList<>();
+  /** The state that the log is expected to recover after a crash. */
+  private static final class ExpectedState {
+    final List<StoredRecord> appended = new ArrayList<>();
     long synced;
     long droppedBefore;
     int number;
 
-    /** Checks a log that came back, and takes over what is there now. */
+    /** Checks a recovered log, and makes its contents the new expected state. */
     void check(PhysicalLog log, String world) {
-      List<Placed> found = all(log, 0);
-      // The first position may be beyond this only where all records were lost, none being synced.
+      List<StoredRecord> found = all(log, 0);
+      // The log may start later than this only if nothing was synced and all records were lost.
       long first = Math.min(log.firstPosition(), Math.max(droppedBefore, firstOf(appended, log)));
-      List<Placed> expected =
-          appended.stream().filter(placed -> placed.position() >= first).toList();
-      // An append that was cut off may be there as a whole.
+      List<StoredRecord> expected =
+          appended.stream().filter(stored -> stored.position() >= first).toList();
+      // The append that the crash interrupted may have survived, but only as a whole.
       int common = Math.min(found.size(), expected.size());
       assertThat(found.subList(0, common)).as(world).isEqualTo(expected.subList(0, common));
       assertThat(found.size()).as(world).isLessThanOrEqualTo(expected.size() + 1);
       if (found.size() > expected.size()) {
         assertThat(found.get(common).record()).as(world).isEqualTo(record(number));
       }
-      for (Placed placed : expected) {
-        if (placed.position() < synced) {
-          assertThat(found).as("%s: synced up to %s", world, synced).contains(placed);
+      for (StoredRecord stored : expected) {
+        if (stored.position() < synced) {
+          assertThat(found).as("%s: synced up to %s", world, synced).contains(stored);
         }
       }
       appended.clear();
@@ -67,54 +67,55 @@ abstract class LogCrashTck extends LogSuite {
       synced = log.syncedPosition();
     }
 
-    private static long firstOf(List<Placed> records, PhysicalLog log) {
+    private static long firstOf(List<StoredRecord> records, PhysicalLog log) {
       return records.isEmpty() ? log.endPosition() : records.get(0).position();
     }
   }
 
-  /** Does as a user does until the power goes. */
-  private static void use(PhysicalLog log, Known known, Random random, int steps) {
+  /** Appends, syncs and drops at random until the power fails. */
+  private static void writeUntilCrash(
+      PhysicalLog log, ExpectedState state, Random random, int steps) {
     for (int step = 0; step < steps; step++) {
       int dice = random.nextInt(100);
       if (dice < 80) {
-        Bytes record = record(known.number);
-        known.appended.add(new Placed(append(log, record), record));
-        known.number++;
+        Bytes record = record(state.number);
+        state.appended.add(new StoredRecord(append(log, record), record));
+        state.number++;
       } else if (dice < 96) {
         long end = log.endPosition();
         log.sync();
-        known.synced = end;
-      } else if (!known.appended.isEmpty()) {
-        long position = known.appended.get(random.nextInt(known.appended.size())).position();
-        known.droppedBefore = Math.max(known.droppedBefore, position);
+        state.synced = end;
+      } else if (!state.appended.isEmpty()) {
+        long position = state.appended.get(random.nextInt(state.appended.size())).position();
+        state.droppedBefore = Math.max(state.droppedBefore, position);
         log.dropBefore(position);
       }
     }
   }
 
-  private void crashAgainAndAgain(boolean power, long seed, int lives) {
+  private void crashRepeatedly(boolean power, long seed, int runs) {
     Random random = new Random(seed);
     CrashableFiles disk = new CrashableFiles();
-    Known known = new Known();
-    for (int life = 0; life < lives; life++) {
-      disk.losePowerAt(1 + random.nextInt(life % 4 == 3 ? 30 : 400));
+    ExpectedState state = new ExpectedState();
+    for (int run = 0; run < runs; run++) {
+      disk.losePowerAt(1 + random.nextInt(run % 4 == 3 ? 30 : 400));
       @Nullable PhysicalLog current = null;
       try {
         current = openOn(disk);
-        known.check(current, "seed " + seed + ", life " + life);
-        use(current, known, random, 10_000);
+        state.check(current, "seed " + seed + ", run " + run);
+        writeUntilCrash(current, state, random, 10_000);
       } catch (KvException e) {
-        assertThat(e.code()).as("seed %s, life %s", seed, life).isEqualTo(ErrorCode.IO_ERROR);
+        assertThat(e.code()).as("seed %s, run %s", seed, run).isEqualTo(ErrorCode.IO_ERROR);
       }
-      assertThat(disk.isLost()).as("seed %s, life %s: lost power", seed, life).isTrue();
-      // Now and then the process alone, so that the next life syncs what it has not written.
+      assertThat(disk.isLost()).as("seed %s, run %s: the power failed", seed, run).isTrue();
+      // Sometimes only kill the process, so that the next run must sync inherited writes.
       boolean all = power && random.nextInt(4) > 0;
       CrashableFiles next = all ? disk.afterPowerLoss(random.nextLong()) : disk.afterKill();
       closeQuietly(current);
       disk = next;
     }
     try (PhysicalLog last = openOn(disk)) {
-      known.check(last, "seed " + seed + ", at the end");
+      state.check(last, "seed " + seed + ", at the end");
     }
   }
 
@@ -129,28 +130,28 @@ abstract class LogCrashTck extends LogSuite {
   void whatWasSyncedSurvivesPowerLossAtAnyMoment() {
     long seed = seed("whatWasSyncedSurvivesPowerLossAtAnyMoment");
     for (int round = 0; round < Seeds.rounds(40); round++) {
-      crashAgainAndAgain(true, seed + round, 8);
+      crashRepeatedly(true, seed + round, 8);
     }
   }
 
   @Test
-  void whatWasAppendedSurvivesAKillAtAnyMoment() {
-    long seed = seed("whatWasAppendedSurvivesAKillAtAnyMoment");
+  void appendedRecordsSurviveAKillAtAnyMoment() {
+    long seed = seed("appendedRecordsSurviveAKillAtAnyMoment");
     for (int round = 0; round < Seeds.rounds(10); round++) {
-      crashAgainAndAgain(false, seed + round, 8);
+      crashRepeatedly(false, seed + round, 8);
     }
   }
 
   @Test
   void everyAppendSurvivesAKill() {
     CrashableFiles disk = new CrashableFiles();
-    List<Placed> records = new ArrayList<>();
-    for (int life = 0; life < 5; life++) {
+    List<StoredRecord> records = new ArrayList<>();
+    for (int run = 0; run < 5; run++) {
       PhysicalLog current = openOn(disk);
       assertThat(all(current, 0)).isEqualTo(records);
       for (int i = 0; i < 60; i++) {
-        Bytes record = record(life * 100 + i);
-        records.add(new Placed(append(current, record), record));
+        Bytes record = record(run * 100 + i);
+        records.add(new StoredRecord(append(current, record), record));
       }
       disk = disk.afterKill();
       closeQuietly(current);
@@ -169,14 +170,14 @@ abstract class LogCrashTck extends LogSuite {
       append(current, record(i));
     }
     current.sync();
-    List<Placed> synced = all(current, 0);
+    List<StoredRecord> synced = all(current, 0);
     for (int i = 90; i < 130; i++) {
       append(current, record(i));
     }
-    List<Placed> everything = all(current, 0);
+    List<StoredRecord> everything = all(current, 0);
     for (int world = 0; world < Seeds.rounds(100); world++) {
       try (PhysicalLog found = openOn(disk.afterPowerLoss(seed + world))) {
-        List<Placed> there = all(found, 0);
+        List<StoredRecord> there = all(found, 0);
         assertThat(there.size()).as("seed %s", seed + world).isGreaterThanOrEqualTo(synced.size());
         assertThat(there)
             .as("seed %s", seed + world)
@@ -188,21 +189,21 @@ abstract class LogCrashTck extends LogSuite {
 
   @Test
   void damageBelowTheWatermarkIsToldByFileAndNeverCut() throws Exception {
-    List<Placed> records = appendAll(0, 60);
+    List<StoredRecord> records = appendAll(0, 60);
     log.sync();
     records.addAll(appendAll(60, 70));
     log.close();
-    assertDamageIsTold(records.get(20).record());
+    assertDamageIsReported(records.get(20).record());
   }
 
   @Test
   void aCleanCloseLeavesNothingThatMayBeCut() throws Exception {
-    List<Placed> records = appendAll(0, 10);
+    List<StoredRecord> records = appendAll(0, 10);
     log.close();
-    assertDamageIsTold(records.get(9).record());
+    assertDamageIsReported(records.get(9).record());
   }
 
-  private void assertDamageIsTold(Bytes record) throws Exception {
+  private void assertDamageIsReported(Bytes record) throws Exception {
     Path file = damage(record);
     Throwable thrown = catchThrowable(this::open);
     assertThat(thrown).isInstanceOf(KvException.class);
@@ -213,16 +214,16 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void damageUnderAnOpenLogIsToldByReads() throws Exception {
-    List<Placed> records = appendAll(0, 60);
-    Placed hurt = records.get(20);
-    damage(hurt.record());
-    assertRefused(ErrorCode.DAMAGED, () -> log.read(hurt.position()));
-    assertRefused(ErrorCode.DAMAGED, () -> all(log, hurt.position()));
+  void readsReportDamageWhileTheLogIsOpen() throws Exception {
+    List<StoredRecord> records = appendAll(0, 60);
+    StoredRecord damaged = records.get(20);
+    damage(damaged.record());
+    assertRefused(ErrorCode.DAMAGED, () -> log.read(damaged.position()));
+    assertRefused(ErrorCode.DAMAGED, () -> all(log, damaged.position()));
     assertReadable(log, records.subList(21, 60));
   }
 
-  /** Turns one bit in the middle of a record, wherever it is, and returns its file. */
+  /** Flips one bit in the middle of a record, and returns the file that contains it. */
   private Path damage(Bytes record) throws Exception {
     String wanted = new String(record.toByteArray(), java.nio.charset.StandardCharsets.ISO_8859_1);
     for (Path file : files.list(home())) {
@@ -231,9 +232,9 @@ abstract class LogCrashTck extends LogSuite {
       int at = content.indexOf(wanted);
       if (at >= 0) {
         int middle = at + wanted.length() / 2;
-        byte[] turned = {(byte) (content.charAt(middle) ^ 0x10)};
+        byte[] flipped = {(byte) (content.charAt(middle) ^ 0x10)};
         try (StorageFile opened = files.open(file, OpenMode.WRITE)) {
-          opened.write(ByteBuffer.wrap(turned), middle);
+          opened.write(ByteBuffer.wrap(flipped), middle);
         }
         return file;
       }
@@ -243,7 +244,7 @@ abstract class LogCrashTck extends LogSuite {
 
   @Test
   void afterAFailedSyncNothingIsAppendedOrSynced() {
-    List<Placed> records = appendAll(0, 30);
+    List<StoredRecord> records = appendAll(0, 30);
     log.sync();
     long synced = log.syncedPosition();
     records.addAll(appendAll(30, 40));
@@ -266,7 +267,7 @@ abstract class LogCrashTck extends LogSuite {
 
   @Test
   void afterAFailedAppendNothingIsAppendedOrSynced() {
-    List<Placed> records = appendAll(0, 30);
+    List<StoredRecord> records = appendAll(0, 30);
     files.fail(FileOperation.WRITE);
     KvException failure = (KvException) catchThrowable(() -> append(log, record(30)));
     assertThat(failure).isNotNull();
@@ -276,20 +277,20 @@ abstract class LogCrashTck extends LogSuite {
     assertThat(catchThrowable(() -> log.sync())).isInstanceOf(KvException.class);
     assertReadable(log, records);
     reopen();
-    assertThat(all(log, 0)).startsWith(records.toArray(Placed[]::new));
+    assertThat(all(log, 0)).startsWith(records.toArray(StoredRecord[]::new));
     append(log, record(100));
     log.sync();
   }
 
   @Test
-  void aFullDiskIsToldAndHarmsNothing() {
-    List<Placed> records = appendAll(0, 30);
+  void aFullDiskFailsAppendsAndLosesNoRecords() {
+    List<StoredRecord> records = appendAll(0, 30);
     log.sync();
     files.limitSpace(FILE_BYTES / 2);
     KvException failure = null;
     for (int i = 30; failure == null && i < 1000; i++) {
       try {
-        records.add(new Placed(append(log, record(i)), record(i)));
+        records.add(new StoredRecord(append(log, record(i)), record(i)));
       } catch (KvException e) {
         failure = e;
       }
@@ -301,21 +302,21 @@ abstract class LogCrashTck extends LogSuite {
     assertReadable(log, records);
     log.sync();
     reopen();
-    assertThat(all(log, 0)).as("opened on a full disk").isEqualTo(records);
+    assertThat(all(log, 0)).as("records after reopening on a full disk").isEqualTo(records);
     log.dropBefore(records.get(records.size() - 1).position());
     records = all(log, 0);
     files.heal();
-    records.add(new Placed(append(log, record(100)), record(100)));
+    records.add(new StoredRecord(append(log, record(100)), record(100)));
     log.sync();
     assertThat(all(log, 0)).isEqualTo(records);
   }
 
   @Test
-  void whatTheLogSaysToHaveRoomForIsTakenOnAFullDisk() {
+  void roomBytesCanBeAppendedOnAFullDisk() {
     appendAll(0, 30);
     files.limitSpace(0);
     long room = log.roomBytes();
-    assumeTrue(room < Long.MAX_VALUE, "the log does not tell how much room it has");
+    assumeTrue(room < Long.MAX_VALUE, "the log does not reserve disk space");
     int number = 30;
     while (room > FILE_BYTES / 4) {
       append(log, record(number++));

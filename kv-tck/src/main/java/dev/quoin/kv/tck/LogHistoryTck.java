@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Reopening and dropping, and both in any order with everything else. */
+/** Tests reopening and dropping records, alone and in random sequences with other calls. */
 abstract class LogHistoryTck extends LogSuite {
   LogHistoryTck(Opener opener) {
     super(opener);
@@ -19,7 +19,7 @@ abstract class LogHistoryTck extends LogSuite {
 
   @Test
   void allIsThereAfterAReopening() {
-    List<Placed> records = appendAll(0, 150);
+    List<StoredRecord> records = appendAll(0, 150);
     for (int i = 0; i < 4; i++) {
       reopen();
       assertThat(all(log, 0)).isEqualTo(records);
@@ -33,9 +33,9 @@ abstract class LogHistoryTck extends LogSuite {
   void positionsGrowAcrossReopenings() {
     long last = 0;
     for (int i = 0; i < 20; i++) {
-      for (Placed placed : appendAll(i * 100, i * 100 + 60)) {
-        assertThat(placed.position()).isGreaterThan(last);
-        last = placed.position();
+      for (StoredRecord stored : appendAll(i * 100, i * 100 + 60)) {
+        assertThat(stored.position()).isGreaterThan(last);
+        last = stored.position();
       }
       log.dropBefore(log.endPosition());
       reopen();
@@ -58,10 +58,10 @@ abstract class LogHistoryTck extends LogSuite {
 
   @Test
   void droppingNeverTouchesWhatIsAtOrAfterThePosition() {
-    List<Placed> records = appendAll(0, 400);
+    List<StoredRecord> records = appendAll(0, 400);
     for (int i = 0; i < records.size(); i += 13) {
       log.dropBefore(records.get(i).position());
-      List<Placed> rest = records.subList(i, records.size());
+      List<StoredRecord> rest = records.subList(i, records.size());
       assertThat(all(log, records.get(i).position())).isEqualTo(rest);
       assertThat(log.firstPosition()).isLessThanOrEqualTo(records.get(i).position());
       assertThat(all(log, 0).get(0).position()).isEqualTo(log.firstPosition());
@@ -69,18 +69,18 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void whatWasDroppedIsNotFoundAlsoAfterAReopening() {
-    List<Placed> records = appendAll(0, 400);
+  void droppedRecordsStayDroppedAfterAReopen() {
+    List<StoredRecord> records = appendAll(0, 400);
     log.dropBefore(records.get(300).position());
     long first = log.firstPosition();
     assertThat(first).isGreaterThan(records.get(0).position());
     for (int turn = 0; turn < 2; turn++) {
       assertThat(log.firstPosition()).isEqualTo(first);
-      for (Placed placed : records) {
-        if (placed.position() < first) {
-          assertRefused(ErrorCode.NOT_FOUND, () -> log.read(placed.position()));
+      for (StoredRecord stored : records) {
+        if (stored.position() < first) {
+          assertRefused(ErrorCode.NOT_FOUND, () -> log.read(stored.position()));
         } else {
-          assertThat(log.read(placed.position())).isEqualTo(placed.record());
+          assertThat(log.read(stored.position())).isEqualTo(stored.record());
         }
       }
       reopen();
@@ -98,13 +98,13 @@ abstract class LogHistoryTck extends LogSuite {
 
   @Test
   void aRecycledFileShowsNothingOfItsFormerLife() {
-    List<Placed> former = appendAll(0, 400);
+    List<StoredRecord> former = appendAll(0, 400);
     log.dropBefore(log.endPosition());
-    List<Placed> later = appendAll(1000, 1150);
+    List<StoredRecord> later = appendAll(1000, 1150);
     long first = log.firstPosition();
-    for (Placed placed : former) {
-      if (placed.position() < first) {
-        assertRefused(ErrorCode.NOT_FOUND, () -> log.read(placed.position()));
+    for (StoredRecord stored : former) {
+      if (stored.position() < first) {
+        assertRefused(ErrorCode.NOT_FOUND, () -> log.read(stored.position()));
       }
     }
     reopen();
@@ -114,7 +114,7 @@ abstract class LogHistoryTck extends LogSuite {
   @Test
   void droppingNothingChangesNothing() {
     log.dropBefore(log.endPosition());
-    List<Placed> records = appendAll(0, 50);
+    List<StoredRecord> records = appendAll(0, 50);
     log.dropBefore(0);
     log.dropBefore(-5);
     log.dropBefore(log.firstPosition());
@@ -122,7 +122,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void aCursorWhoseRecordsWereDroppedSaysSo() {
+  void aCursorOnDroppedRecordsFailsWithNotFound() {
     appendAll(0, 400);
     try (LogCursor cursor = log.cursor(0);
         LogCursor ahead = log.cursor(log.endPosition())) {
@@ -138,17 +138,17 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void anyHistoryMatchesAList() {
-    long seed = seed("anyHistoryMatchesAList");
+  void randomOperationsMatchAListModel() {
+    long seed = seed("randomOperationsMatchAListModel");
     Random random = new Random(seed);
-    List<Placed> model = new ArrayList<>();
+    List<StoredRecord> model = new ArrayList<>();
     long dropped = 0;
     int number = 0;
     for (int step = 0; step < Seeds.rounds(3000); step++) {
       int dice = random.nextInt(100);
       if (dice < 70) {
         Bytes record = record(number++);
-        model.add(new Placed(append(log, record), record));
+        model.add(new StoredRecord(append(log, record), record));
       } else if (dice < 78) {
         log.sync();
         assertThat(log.syncedPosition()).isEqualTo(log.endPosition());
@@ -158,14 +158,14 @@ abstract class LogHistoryTck extends LogSuite {
       } else if (dice < 82) {
         reopen();
       } else if (!model.isEmpty()) {
-        Placed placed = model.get(random.nextInt(model.size()));
-        assertThat(log.read(placed.position())).as("seed %s", seed).isEqualTo(placed.record());
+        StoredRecord stored = model.get(random.nextInt(model.size()));
+        assertThat(log.read(stored.position())).as("seed %s", seed).isEqualTo(stored.record());
       }
       long first = log.firstPosition();
       assertThat(model.isEmpty() || first <= Math.max(dropped, model.get(0).position()))
           .as("seed %s: first position %s, dropped before %s", seed, first, dropped)
           .isTrue();
-      model.removeIf(placed -> placed.position() < first);
+      model.removeIf(stored -> stored.position() < first);
     }
     assertThat(all(log, 0)).as("seed %s", seed).isEqualTo(model);
   }

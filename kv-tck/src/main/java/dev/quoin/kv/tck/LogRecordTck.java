@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Appending, reading and walking, one thread, nothing goes wrong. */
+/** Tests appends, reads and cursors on one thread, without injected faults. */
 abstract class LogRecordTck extends LogSuite {
   LogRecordTck(Opener opener) {
     super(opener);
@@ -26,7 +26,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void positionsArePositiveAndGrow() {
+  void positionsArePositiveAndIncrease() {
     long last = 0;
     for (int i = 0; i < 200; i++) {
       long position = append(log, record(i));
@@ -66,7 +66,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void anEmptyRecordIsARecord() {
+  void aRecordMayBeEmpty() {
     long position = append(log, Bytes.EMPTY);
     long next = append(log, record(1));
     assertThat(next).isGreaterThan(position);
@@ -77,7 +77,7 @@ abstract class LogRecordTck extends LogSuite {
   @Test
   void aRecordMayBeLongerThanAFile() {
     Bytes longer = Bytes.copyOf(new byte[5 * FILE_BYTES]);
-    List<Placed> around = appendAll(0, 3);
+    List<StoredRecord> around = appendAll(0, 3);
     long position = append(log, longer);
     around.addAll(appendAll(3, 6));
     assertThat(log.read(position)).isEqualTo(longer);
@@ -87,7 +87,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void theLongestRecordIsTakenAndALongerOneRefused() {
+  void theLongestRecordIsAcceptedAndALongerOneRefused() {
     assertThat(log.maxRecordBytes()).isGreaterThanOrEqualTo(16 << 20);
     byte[] longest = new byte[log.maxRecordBytes()];
     longest[longest.length - 1] = 7;
@@ -103,8 +103,8 @@ abstract class LogRecordTck extends LogSuite {
 
   @Test
   void positionsAtWhichNoRecordBeginsAreRefused() {
-    List<Placed> records = appendAll(0, 100);
-    List<Long> positions = records.stream().map(Placed::position).toList();
+    List<StoredRecord> records = appendAll(0, 100);
+    List<Long> positions = records.stream().map(StoredRecord::position).toList();
     for (long at = log.firstPosition() - 50; at < log.firstPosition() + 2000; at++) {
       long position = at;
       if (!positions.contains(position) && position >= log.firstPosition()) {
@@ -118,11 +118,11 @@ abstract class LogRecordTck extends LogSuite {
 
   @Test
   void aCursorGoesThroughAllInOrderFromWhereItIsTold() {
-    List<Placed> records = appendAll(0, 120);
+    List<StoredRecord> records = appendAll(0, 120);
     assertThat(all(log, Long.MIN_VALUE)).isEqualTo(records);
     assertThat(all(log, log.firstPosition())).isEqualTo(records);
     for (int i = 0; i < records.size(); i += 7) {
-      List<Placed> rest = records.subList(i, records.size());
+      List<StoredRecord> rest = records.subList(i, records.size());
       assertThat(all(log, records.get(i).position())).isEqualTo(rest);
       assertThat(all(log, records.get(i).position() + 1)).isEqualTo(rest.subList(1, rest.size()));
     }
@@ -130,7 +130,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aCursorSeesWhatIsAppendedLater() {
+  void aCursorSeesLaterAppends() {
     try (LogCursor cursor = log.cursor(0);
         LogCursor late = log.cursor(log.endPosition() + 3 * FILE_BYTES)) {
       for (int i = 0; i < 300; i++) {
@@ -141,12 +141,12 @@ abstract class LogRecordTck extends LogSuite {
         assertThat(cursor.record()).isEqualTo(record(i));
       }
       assertThat(late.next()).isTrue();
-      assertThat(all(log, 0)).contains(new Placed(late.position(), late.record()));
+      assertThat(all(log, 0)).contains(new StoredRecord(late.position(), late.record()));
     }
   }
 
   @Test
-  void syncCoversWhatWasAppended() {
+  void syncCoversAllEarlierAppends() {
     appendAll(0, 100);
     log.sync();
     assertThat(log.syncedPosition()).isEqualTo(log.endPosition());
@@ -168,7 +168,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void diskBytesAreThoseOfTheFiles() throws Exception {
+  void diskBytesEqualsTheTotalFileSize() throws Exception {
     appendAll(0, 200);
     log.sync();
     Awaits.until(
@@ -221,10 +221,10 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void anInterruptDisturbsNothingAndIsKept() {
+  void anInterruptFailsNoCallAndStaysSet() {
     Thread.currentThread().interrupt();
     try {
-      List<Placed> records = appendAll(0, 100);
+      List<StoredRecord> records = appendAll(0, 100);
       log.sync();
       assertReadable(log, records);
       log.dropBefore(records.get(50).position());

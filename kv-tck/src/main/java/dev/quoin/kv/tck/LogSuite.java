@@ -19,17 +19,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the suites of {@link LogTck} have in common: a fresh log of small files for each test. */
+/** The base class of the suites of {@link LogTck}. Each test gets a new log with small files. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class LogSuite {
-  /** How a log is opened. */
+  /** Opens the log under test. */
   @FunctionalInterface
   interface Opener {
     PhysicalLog open(Path directory, Platform platform, int fileBytes);
   }
 
-  /** A record and where it is. */
-  record Placed(long position, Bytes record) {}
+  /** A record and its position in the log. */
+  record StoredRecord(long position, Bytes record) {}
 
   static final int FILE_BYTES = 16 << 10;
 
@@ -71,7 +71,7 @@ abstract class LogSuite {
     log = open();
   }
 
-  /** Returns the record of this number: some 20 to 600 bytes, different from every other. */
+  /** Returns a record of 20 to 600 bytes that is unique to this number. */
   static Bytes record(long number) {
     byte[] bytes = new byte[20 + (int) Math.floorMod(number * 7919, 580L)];
     Arrays.fill(bytes, (byte) ('a' + Math.floorMod(number, 26L)));
@@ -84,33 +84,33 @@ abstract class LogSuite {
     return log.append(ByteBuffer.wrap(record.toByteArray()));
   }
 
-  /** Appends the records of the numbers from {@code from} to {@code to} (exclusive). */
-  final List<Placed> appendAll(int from, int to) {
-    List<Placed> placed = new ArrayList<>();
+  /** Appends the records numbered {@code from} (inclusive) to {@code to} (exclusive). */
+  final List<StoredRecord> appendAll(int from, int to) {
+    List<StoredRecord> stored = new ArrayList<>();
     for (int number = from; number < to; number++) {
-      placed.add(new Placed(append(log, record(number)), record(number)));
+      stored.add(new StoredRecord(append(log, record(number)), record(number)));
     }
-    return placed;
+    return stored;
   }
 
-  /** Returns all records from {@code from} on, by a cursor. */
-  static List<Placed> all(PhysicalLog log, long from) {
-    List<Placed> found = new ArrayList<>();
+  /** Reads all records from position {@code from} with a cursor. */
+  static List<StoredRecord> all(PhysicalLog log, long from) {
+    List<StoredRecord> found = new ArrayList<>();
     try (LogCursor cursor = log.cursor(from)) {
       while (cursor.next()) {
-        found.add(new Placed(cursor.position(), cursor.record()));
+        found.add(new StoredRecord(cursor.position(), cursor.record()));
       }
     }
     return found;
   }
 
-  static void assertReadable(PhysicalLog log, List<Placed> records) {
-    for (Placed placed : records) {
-      assertThat(log.read(placed.position())).isEqualTo(placed.record());
+  static void assertReadable(PhysicalLog log, List<StoredRecord> records) {
+    for (StoredRecord stored : records) {
+      assertThat(log.read(stored.position())).isEqualTo(stored.record());
     }
   }
 
-  /** Returns the seed of a random test, which it prints. */
+  /** Chooses the seed of a randomized test and prints it. */
   static long seed(String test) {
     Long given = Long.getLong("quoin.tck.seed");
     long seed = given != null ? given : System.nanoTime();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The contract of {@link PhysicalLog} as tests. A log proves itself by
+ * The conformance kit for {@link PhysicalLog}. To test an implementation, subclass it:
  *
  * <pre>{@code
  * class MyLogTest extends LogTck {
@@ -16,18 +16,18 @@ import org.junit.jupiter.api.Nested;
  * }
  * }</pre>
  *
- * <p>The log reaches its files through the platform only: some suites hand it a disk that loses
- * power, fills up or fails. Random tests print their seed; {@code -Dquoin.tck.seed=…} repeats one,
- * {@code -Dquoin.tck.rounds=…} makes them run longer.
+ * <p>The log must do all file I/O through the platform, because some suites supply a disk that
+ * loses power, fills up or fails. Randomized tests print their seed; {@code -Dquoin.tck.seed=…}
+ * repeats a run, and {@code -Dquoin.tck.rounds=…} sets the number of rounds.
  */
 public abstract class LogTck {
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected LogTck() {}
 
   /**
-   * Opens the log in a directory, which is made if need be.
+   * Opens the log in a directory, creating the directory if necessary.
    *
-   * @param fileBytes about how long a file is to be, so that small tests see many of them
+   * @param fileBytes the approximate size of a log file; it is small so that tests span many files
    */
   protected abstract PhysicalLog open(Path directory, Platform platform, int fileBytes);
 

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Many threads at once. */
+/** Tests concurrent use of a log. */
 abstract class LogThreadTck extends LogSuite {
   private static final int APPENDERS = 4;
   private static final int EACH = 1500;
@@ -26,7 +26,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void appendsOfManyThreadsAreAllThereInTheOrderOfTheirPositions() {
+  void concurrentAppendsAreStoredInPositionOrder() {
     ConcurrentSkipListMap<Long, Bytes> appended = new ConcurrentSkipListMap<>();
     Workers workers = new Workers();
     for (int t = 0; t < APPENDERS; t++) {
@@ -43,8 +43,8 @@ abstract class LogThreadTck extends LogSuite {
           });
     }
     workers.join();
-    List<Placed> expected =
-        appended.entrySet().stream().map(e -> new Placed(e.getKey(), e.getValue())).toList();
+    List<StoredRecord> expected =
+        appended.entrySet().stream().map(e -> new StoredRecord(e.getKey(), e.getValue())).toList();
     assertThat(expected).hasSize(APPENDERS * EACH);
     assertThat(all(log, 0)).isEqualTo(expected);
     reopen();
@@ -52,7 +52,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void readersSyncersAndADropperNeverSeeAWrongRecord() {
+  void readsAreCorrectDuringConcurrentSyncsAndDrops() {
     ConcurrentSkipListMap<Long, Bytes> appended = new ConcurrentSkipListMap<>();
     AtomicInteger running = new AtomicInteger(2);
     Workers workers = new Workers();
@@ -100,7 +100,7 @@ abstract class LogThreadTck extends LogSuite {
     assertReadable(
         log,
         appended.tailMap(log.firstPosition()).entrySet().stream()
-            .map(e -> new Placed(e.getKey(), e.getValue()))
+            .map(e -> new StoredRecord(e.getKey(), e.getValue()))
             .toList());
   }
 
@@ -166,7 +166,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void syncWaitsForAllThatWasAppendedBeforeIt() throws Exception {
+  void syncWaitsUntilEarlierAppendsAreDurable() throws Exception {
     AtomicBoolean holding = new AtomicBoolean(true);
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
@@ -206,9 +206,9 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void closingUnderCallsOfAllKindsRefusesThemAndNothingElse() {
+  void callsRacingWithCloseSucceedOrFailWithClosed() {
     for (int round = 0; round < Seeds.rounds(10); round++) {
-      List<Placed> records = appendAll(0, 50);
+      List<StoredRecord> records = appendAll(0, 50);
       long position = records.get(records.size() - 1).position();
       LogCursor cursor = log.cursor(0);
       List<Workers.Work> calls =
@@ -243,7 +243,7 @@ abstract class LogThreadTck extends LogSuite {
           });
       workers.join();
       log = open();
-      log.dropBefore(log.endPosition()); // each file costs a map until the next collection
+      log.dropBefore(log.endPosition()); // each file stays mapped until the next GC
     }
   }
 }

@@ -30,7 +30,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What an engine does and says beside reads and writes. */
+/** Tests settings, compaction, verification and statistics. */
 abstract class MaintenanceTck extends StorageSuite {
   MaintenanceTck(EngineUnderTest subject) {
     super(subject);
@@ -41,7 +41,7 @@ abstract class MaintenanceTck extends StorageSuite {
     assertThat(subject.factory().name()).matches("[a-z0-9]+");
     assertThat(engine.name()).isEqualTo(subject.factory().name());
     assertThat(EngineDirectory.engineAt(Platform.system().files(), home()))
-        .as("the mark of the directory")
+        .as("engine name in the directory's marker file")
         .isEqualTo(engine.name());
   }
 
@@ -53,7 +53,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void aSettingThatMakesNoSenseIsRefused() {
+  void anInvalidSettingValueIsRefused() {
     for (Map<String, String> bad : subject.badSettings()) {
       Map<String, String> settings = new HashMap<>(subject.settings());
       settings.putAll(bad);
@@ -90,7 +90,7 @@ abstract class MaintenanceTck extends StorageSuite {
     assertThat(engine.get(other, key(1))).isEqualTo(value(1));
     assertThat(engine.get(table, key(3))).isNull();
     engine.compact();
-    assertThat(Samples.pairs(engine, table)).as("again").isEqualTo(before);
+    assertThat(Samples.pairs(engine, table)).as("after a second compaction").isEqualTo(before);
     reopen();
     assertThat(Samples.pairs(engine, table)).as("after reopen").isEqualTo(before);
     put(key(3), value(3));
@@ -100,7 +100,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void compactionOfNothingIsFine() {
+  void compactingAnEmptyEngineSucceeds() {
     engine.compact();
     engine.dropTable(table);
     engine.compact();
@@ -114,7 +114,7 @@ abstract class MaintenanceTck extends StorageSuite {
   }
 
   @Test
-  void compactionGivesSpaceBack() throws IOException {
+  void compactionReclaimsSpace() throws IOException {
     putAll(0, 200, i -> noise(i, 20_000));
     engine.compact();
     long once = diskBytes();
@@ -168,7 +168,7 @@ abstract class MaintenanceTck extends StorageSuite {
     assertThat(full.entries()).as("entries").isBetween(500L, 2000L);
     assertThat(full.liveBytes()).as("live bytes").isBetween(500_000L, 4_000_000L);
     assertThat(full.diskBytes()).as("bytes on disk").isGreaterThan(900_000L);
-    together(
+    writeInBatch(
         batch -> {
           for (int i = 0; i < 1000; i++) {
             batch.delete(table, key(i));
@@ -190,12 +190,12 @@ abstract class MaintenanceTck extends StorageSuite {
     assertThat(engine.capabilities()).isEqualTo(capabilities);
   }
 
-  /** Flips bits in the largest file of a closed engine: the answer is the data, or DAMAGED. */
+  /** Flips bits in the largest file. Each read must return correct data or fail with DAMAGED. */
   @Test
-  void withChecksumsDamageIsToldAndNeverReadAsData() throws IOException {
+  void withChecksumsDamageIsReportedAndNeverReturnedAsData() throws IOException {
     assumeTrue(
         engine.capabilities().contains(Capability.CHECKSUMS),
-        "the engine keeps no checksums, and says so");
+        "the engine does not declare CHECKSUMS");
     putAll(0, 300, i -> noise(i, 200));
     engine.compact();
     engine.close();
@@ -203,17 +203,17 @@ abstract class MaintenanceTck extends StorageSuite {
     byte[] whole = Files.readAllBytes(file);
     long seed = Seeds.next("damage");
     SplittableRandom random = new SplittableRandom(seed);
-    int told = 0;
+    int detected = 0;
     for (int i = 0; i < 25; i++) {
       int position = random.nextInt(whole.length);
       int bit = 1 << random.nextInt(8);
       byte[] damaged = whole.clone();
       damaged[position] ^= (byte) bit;
       Files.write(file, damaged);
-      told += isToldOrHarmless("%s, byte %s, bit %s".formatted(file, position, bit)) ? 1 : 0;
+      detected += isDamageDetected("%s, byte %s, bit %s".formatted(file, position, bit)) ? 1 : 0;
       Files.write(file, whole);
     }
-    assertThat(told).as("flips in %s that were noticed", file).isGreaterThan(5);
+    assertThat(detected).as("detected bit flips in %s", file).isGreaterThan(5);
     engine = subject.open(home(), StorageListener.NONE);
     engine.verify();
     engine.close();
@@ -222,28 +222,28 @@ abstract class MaintenanceTck extends StorageSuite {
   private Path largestFile() throws IOException {
     try (Stream<Path> files = Files.list(home())) {
       return files
-          .filter(file -> !holdsNothing(file))
+          .filter(file -> !isReserveFile(file))
           .max(Comparator.comparingLong(file -> file.toFile().length()))
           .orElseThrow();
     }
   }
 
-  /** A file that only keeps room on the disk. */
-  private static boolean holdsNothing(Path file) {
+  /** Returns whether the file only reserves disk space. */
+  private static boolean isReserveFile(Path file) {
     return file.toString().toLowerCase(Locale.ROOT).endsWith("reserve");
   }
 
-  private boolean isToldOrHarmless(String where) {
-    boolean told = false;
+  private boolean isDamageDetected(String where) {
+    boolean detected = false;
     try (StorageEngine opened = subject.open(home(), StorageListener.NONE)) {
-      Table opentable = opened.table("t");
+      Table openedTable = opened.table("t");
       for (int i = 0; i < 300; i++) {
         try {
-          Bytes value = opened.get(opentable, key(i));
+          Bytes value = opened.get(openedTable, key(i));
           assertThat(value).as("value %s, damaged at %s", i, where).isEqualTo(noise(i, 200));
         } catch (KvException e) {
           assertThat(e.code()).as("%s: %s", where, e).isEqualTo(ErrorCode.DAMAGED);
-          told = true;
+          detected = true;
         }
       }
       try {
@@ -252,7 +252,7 @@ abstract class MaintenanceTck extends StorageSuite {
         assertThat(e.code()).as("%s: %s", where, e).isEqualTo(ErrorCode.DAMAGED);
         return true;
       }
-      assertThat(told).as("verify found nothing, reads did: %s", where).isFalse();
+      assertThat(detected).as("a read detected damage that verify missed: %s", where).isFalse();
       return false;
     } catch (KvException e) {
       assertThat(e.code()).as("%s: %s", where, e).isEqualTo(ErrorCode.DAMAGED);

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What an engine should hold, as sorted maps. */
+/** The expected contents of an engine, as sorted maps. */
 final class ModelContents {
   private final NavigableMap<String, NavigableMap<Bytes, Bytes>> tables = new TreeMap<>();
 
@@ -54,7 +54,7 @@ final class ModelContents {
     table(name).remove(key);
   }
 
-  /** Visits everything and keeps what is in the range: slow, and surely right. */
+  /** Scans by filtering every entry, which is slow but obviously correct. */
   List<Samples.Pair> scan(String name, ScanRange range) {
     NavigableMap<Bytes, Bytes> entries = table(name);
     List<Samples.Pair> pairs = new ArrayList<>();

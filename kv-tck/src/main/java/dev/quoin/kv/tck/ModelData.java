@@ -5,7 +5,7 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.storage.EngineLimits;
 import java.util.SplittableRandom;
 
-/** Random keys from a small space with all the awkward bytes, and random values. */
+/** Generates random values, and random keys from a small key space of edge-case bytes. */
 final class ModelData {
   private static final int[] ALPHABET = {0x00, 0x01, 'a', 'b', 0x7F, 0x80, 0xFE, 0xFF};
 

@@ -22,16 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** One engine and its model, which are told the same and must answer the same. */
+/** Applies the same random operations to an engine and a model, and compares the results. */
 final class ModelRun implements AutoCloseable {
   private static final int TRACE = 25;
   private static final List<String> NAMES = List.of("a", "b", "c", "default");
 
-  /** A snapshot with the model as it was then; tables dropped since are not in it any more. */
-  private record Moment(Snapshot snapshot, ModelContents contents) {}
+  /** An open snapshot and the model at that time, without the tables dropped since. */
+  private record OpenSnapshot(Snapshot snapshot, ModelContents contents) {}
 
-  /** An open cursor with what it has still to show. */
-  private record Walk(String table, Cursor cursor, Deque<Samples.Pair> rest) {}
+  /** An open cursor and the entries that it has yet to return. */
+  private record OpenCursor(String table, Cursor cursor, Deque<Samples.Pair> rest) {}
 
   private final EngineUnderTest subject;
   private final EngineEvents events;
@@ -40,8 +40,8 @@ final class ModelRun implements AutoCloseable {
   private final SplittableRandom random;
   private final ModelContents model = new ModelContents();
   private final Map<String, Table> handles = new HashMap<>();
-  private final Deque<Moment> moments = new ArrayDeque<>();
-  private final Deque<Walk> walks = new ArrayDeque<>();
+  private final Deque<OpenSnapshot> snapshots = new ArrayDeque<>();
+  private final Deque<OpenCursor> cursors = new ArrayDeque<>();
   private final Deque<String> trace = new ArrayDeque<>();
   private StorageEngine engine;
   private WriteBatch batch;
@@ -83,11 +83,11 @@ final class ModelRun implements AutoCloseable {
     } else if (dice < 800) {
       scan(engine, model);
     } else if (dice < 860) {
-      readMoment();
+      readSnapshot();
     } else if (dice < 940) {
-      walk();
+      advanceCursor();
     } else if (dice < 965) {
-      takeMoment();
+      takeSnapshot();
     } else if (dice < 975) {
       drop();
     } else if (dice < 983) {
@@ -197,44 +197,47 @@ final class ModelRun implements AutoCloseable {
     return new ScanRange(new KeyRange(from, to), random.nextBoolean(), random.nextInt(5) == 0);
   }
 
-  private void takeMoment() {
+  private void takeSnapshot() {
     note("snapshot");
-    moments.addLast(new Moment(engine.snapshot(), model.copy()));
-    if (moments.size() > 3) {
-      moments.removeFirst().snapshot().close();
+    snapshots.addLast(new OpenSnapshot(engine.snapshot(), model.copy()));
+    if (snapshots.size() > 3) {
+      snapshots.removeFirst().snapshot().close();
     }
   }
 
-  private void readMoment() {
-    Moment moment = moments.peekFirst();
-    if (moment != null) {
-      get(moment.snapshot(), moment.contents());
-      scan(moment.snapshot(), moment.contents());
+  private void readSnapshot() {
+    OpenSnapshot view = snapshots.peekFirst();
+    if (view != null) {
+      get(view.snapshot(), view.contents());
+      scan(view.snapshot(), view.contents());
     }
   }
 
-  private void walk() {
-    if (walks.size() < 3) {
+  private void advanceCursor() {
+    if (cursors.size() < 3) {
       String name = model.anyName(random);
       if (name != null) {
         ScanRange range = anyRange();
         note("cursor %s %s".formatted(name, range));
         Cursor cursor = engine.scan(handle(name), range);
-        walks.addLast(new Walk(name, cursor, new ArrayDeque<>(model.scan(name, range))));
+        cursors.addLast(new OpenCursor(name, cursor, new ArrayDeque<>(model.scan(name, range))));
       }
       return;
     }
-    Walk walk = walks.removeFirst();
+    OpenCursor scanning = cursors.removeFirst();
     for (int i = random.nextInt(20); i >= 0; i--) {
-      Samples.Pair expected = walk.rest().pollFirst();
-      assertThat(walk.cursor().next()).as("next of %s", walk.table()).isEqualTo(expected != null);
+      Samples.Pair expected = scanning.rest().pollFirst();
+      assertThat(scanning.cursor().next())
+          .as("next() of a cursor on table %s", scanning.table())
+          .isEqualTo(expected != null);
       if (expected == null) {
-        walk.cursor().close();
+        scanning.cursor().close();
         return;
       }
-      assertThat(new Samples.Pair(walk.cursor().key(), walk.cursor().value())).isEqualTo(expected);
+      assertThat(new Samples.Pair(scanning.cursor().key(), scanning.cursor().value()))
+          .isEqualTo(expected);
     }
-    walks.addLast(walk);
+    cursors.addLast(scanning);
   }
 
   private void drop() {
@@ -247,15 +250,15 @@ final class ModelRun implements AutoCloseable {
     engine.dropTable(dropped);
     handles.remove(name);
     model.drop(name);
-    moments.forEach(moment -> moment.contents().drop(name));
-    walks.removeIf(walk -> closedIfOf(walk, name));
+    snapshots.forEach(view -> view.contents().drop(name));
+    cursors.removeIf(scanning -> closeIfOnTable(scanning, name));
     Refusals.assertRefused(ErrorCode.NOT_FOUND, () -> engine.get(dropped, data.key()));
   }
 
-  private static boolean closedIfOf(Walk walk, String name) {
-    boolean gone = walk.table().equals(name);
+  private static boolean closeIfOnTable(OpenCursor scanning, String name) {
+    boolean gone = scanning.table().equals(name);
     if (gone) {
-      walk.cursor().close();
+      scanning.cursor().close();
     }
     return gone;
   }
@@ -263,7 +266,7 @@ final class ModelRun implements AutoCloseable {
   private void reopen() {
     note("reopen");
     engine.sync();
-    letGo();
+    closeResources();
     engine.close();
     engine = subject.open(home, events);
     batch = engine.newBatch();
@@ -283,22 +286,22 @@ final class ModelRun implements AutoCloseable {
     assertThat(engine.tableNames()).containsExactlyElementsOf(expected.names());
     for (String name : expected.names()) {
       assertThat(Samples.pairs(engine, engine.table(name)))
-          .as("all of table %s", name)
+          .as("entries of table %s", name)
           .isEqualTo(expected.scan(name, ScanRange.all()));
     }
   }
 
-  private void letGo() {
-    walks.forEach(walk -> walk.cursor().close());
-    walks.clear();
-    moments.forEach(moment -> moment.snapshot().close());
-    moments.clear();
+  private void closeResources() {
+    cursors.forEach(scanning -> scanning.cursor().close());
+    cursors.clear();
+    snapshots.forEach(view -> view.snapshot().close());
+    snapshots.clear();
     batch.close();
   }
 
   @Override
   public void close() {
-    letGo();
+    closeResources();
     engine.close();
   }
 }

@@ -3,7 +3,7 @@ package dev.quoin.kv.tck;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Random calls, each compared with sorted maps that are told the same. */
+/** Compares an engine with a model of sorted maps under random operations. */
 abstract class ModelTck extends StorageSuite {
   private static final int ROUNDS = 3;
   private static final int STEPS = 2500;
@@ -13,7 +13,7 @@ abstract class ModelTck extends StorageSuite {
   }
 
   @Test
-  void anEngineAnswersAsSortedMapsDo() {
+  void randomOperationsMatchASortedMapModel() {
     long seed = Seeds.next("model");
     int rounds = Seeds.rounds(ROUNDS);
     for (int round = 0; round < rounds; round++) {
@@ -26,7 +26,7 @@ abstract class ModelTck extends StorageSuite {
         run.steps(STEPS);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "differs from the model; repeat with -Dquoin.tck.seed="
+            "the engine differs from the model; repeat with -Dquoin.tck.seed="
                 + (seed + round)
                 + " -Dquoin.tck.rounds=1: "
                 + e,

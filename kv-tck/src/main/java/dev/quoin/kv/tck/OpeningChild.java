@@ -9,13 +9,13 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** A process that tries to open an engine whenever it is told to, and says how that went. */
+/** A child process that tries to open an engine for each line of input, and prints the result. */
 final class OpeningChild {
   static final String OPENED = "OPENED";
 
   private OpeningChild() {}
 
-  /** Takes the directory and then what {@link EngineUnderTest#asArguments} gave. */
+  /** Takes the directory and the result of {@link EngineUnderTest#asArguments}. */
   public static void main(String[] arguments) throws IOException {
     Path directory = Path.of(arguments[0]);
     EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 1);

@@ -14,9 +14,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * The process that is killed when power is lost. It opens the store, says how many writes of each
- * thread it found, and goes on from there. Each write is the next number of its thread, in both
- * tables, and says how far the other threads were when it began.
+ * The child process of {@link PowerLossTck}. It opens the engine, reports how many writes of each
+ * thread survived, and continues writing from there. Each write stores the thread's next sequence
+ * number in both tables; its value records the progress of all threads when it began.
  */
 final class PowerLossChild {
   static final int THREADS = 3;
@@ -31,10 +31,10 @@ final class PowerLossChild {
     this.engine = engine;
   }
 
-  /** Takes the directory, a seed, and then what {@link EngineUnderTest#asArguments} gave. */
+  /** Takes the directory, a seed, and the result of {@link EngineUnderTest#asArguments}. */
   public static void main(String[] arguments) {
     try {
-      say("OPENING");
+      report("OPENING");
       EngineUnderTest subject = EngineUnderTest.fromArguments(arguments, 2);
       StorageEngine engine = subject.open(Path.of(arguments[0]), StorageListener.NONE);
       new PowerLossChild(engine).run(Long.parseLong(arguments[1]));
@@ -43,7 +43,7 @@ final class PowerLossChild {
     }
   }
 
-  /** Checks that the store holds all that came before anything it holds; returns how much it is. */
+  /** Checks that no write survived without its predecessors; returns the count per thread. */
   static int[] count(StorageEngine engine) {
     int[] found = new int[THREADS];
     int[] needed = new int[THREADS];
@@ -55,7 +55,8 @@ final class PowerLossChild {
         int thread = Integer.parseInt(key[0]);
         if (Integer.parseInt(key[1]) != here[thread]++) {
           throw new AssertionError(
-              "table %s has %s (expected: %s)".formatted(name, pair.key(), here[thread] - 1));
+              "table %s has a gap: found key %s, but expected number %s"
+                  .formatted(name, pair.key(), here[thread] - 1));
         }
         String[] before = pair.value().toUtf8().split(" ", -1);
         for (int other = 0; other < THREADS; other++) {
@@ -65,13 +66,13 @@ final class PowerLossChild {
       if (name.equals(TABLES.get(0))) {
         found = here;
       } else if (!Arrays.equals(found, here)) {
-        throw new AssertionError("tables differ: half a batch is there");
+        throw new AssertionError("the tables differ: a batch was applied partially");
       }
     }
     for (int thread = 0; thread < THREADS; thread++) {
       if (found[thread] < needed[thread]) {
         throw new AssertionError(
-            "%s writes of thread %s (expected: %s, as later ones are there)"
+            "found %s writes of thread %s, but later writes show that %s had completed"
                 .formatted(found[thread], thread, needed[thread]));
       }
     }
@@ -80,9 +81,9 @@ final class PowerLossChild {
 
   private void run(long seed) {
     int[] found = count(engine);
-    // Some lives sync seldom, so that there is much to lose.
+    // Some runs sync rarely, so that many writes are at risk.
     int syncEvery = seed % 2 == 0 ? 4 : 300;
-    say("FOUND " + found[0] + " " + found[1] + " " + found[2]);
+    report("FOUND " + found[0] + " " + found[1] + " " + found[2]);
     for (int thread = 0; thread < THREADS; thread++) {
       done.set(thread, found[thread]);
       int number = thread;
@@ -113,12 +114,12 @@ final class PowerLossChild {
         boolean synced = random.nextInt(syncEvery) == 0;
         engine.write(batch, synced ? Durability.SYNC : Durability.BUFFERED);
         done.set(thread, next + 1);
-        say((synced ? "SYNCED " : "WROTE ") + thread + " " + (next + 1));
+        report((synced ? "SYNCED " : "WROTE ") + thread + " " + (next + 1));
       }
     }
   }
 
-  private static synchronized void say(String line) {
+  private static synchronized void report(String line) {
     System.out.println(line);
     System.out.flush();
   }

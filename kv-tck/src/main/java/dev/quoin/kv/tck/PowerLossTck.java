@@ -19,42 +19,42 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Loss of power, for engines whose files native code writes: a process writes with SYNC and
- * BUFFERED and is killed, {@link UnsyncedWrites} takes what was not synced, or parts of it, and the
- * next process opens what is left. It has to find everything that was acknowledged with SYNC, and
- * no write without all those that came before it. {@code -Dquoin.power.rounds=300} makes a campaign
- * of it.
+ * The power-loss kit for storage engines that write their files from native code. A child process
+ * writes with SYNC and BUFFERED and is killed, {@link UnsyncedWrites} rolls back some or all of the
+ * unsynced data, and the next process opens the directory. It must find every acknowledged SYNC
+ * write, and no write without all writes that preceded it. {@code -Dquoin.power.rounds=300} runs
+ * more rounds.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 public abstract class PowerLossTck {
-  private static final int FEW = 4;
+  private static final int ROUNDS = 4;
 
   @TempDir Path scratch;
 
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected PowerLossTck() {}
 
-  /** Returns the factory of the engine, as {@link StorageEngineTck#factory}. */
+  /** Returns the factory of the engine under test; see {@link StorageEngineTck#factory}. */
   protected abstract StorageEngineFactory factory();
 
-  /** Returns the settings with which engines are opened. */
+  /** Returns the settings with which engines are opened. Empty by default. */
   protected Map<String, String> settings() {
     return Map.of();
   }
 
   @Test
-  void whatWasSyncedSurvivesAndNothingIsThereWithoutWhatCameBefore() throws IOException {
-    assumeTrue(UnsyncedWrites.isPossible(), "needs Linux and a C compiler");
+  void powerLossLeavesAPrefixWithAllSyncedWrites() throws IOException {
+    assumeTrue(UnsyncedWrites.isPossible(), "this test needs Linux and a C compiler");
     SplittableRandom random = new SplittableRandom(Seeds.next("power loss"));
     EngineUnderTest subject = new EngineUnderTest(factory(), settings(), List.of());
     Path home = Files.createDirectory(scratch.resolve("engine"));
     UnsyncedWrites writes =
         UnsyncedWrites.of(home, Files.createDirectory(scratch.resolve("workshop")));
     int[] synced = new int[PowerLossChild.THREADS];
-    int rounds = Seeds.rounds("quoin.power.rounds", FEW);
+    int rounds = Seeds.rounds("quoin.power.rounds", ROUNDS);
     for (int round = 0; round < rounds; round++) {
       try {
-        live(subject, home, writes, synced, random);
+        runUntilKilled(subject, home, writes, synced, random);
         writes.losePower(random);
       } catch (AssertionError | IOException e) {
         throw new AssertionError("round " + round + ": " + e, e);
@@ -65,11 +65,11 @@ public abstract class PowerLossTck {
       engine.verify();
       checkSynced(PowerLossChild.count(engine), synced);
     }
-    assertThat(events.troubles()).isEmpty();
+    assertThat(events.failures()).isEmpty();
   }
 
-  /** Lets a process live for a while, checks what it found, and takes down what it synced. */
-  private void live(
+  /** Runs and kills a child process, checking what it recovered and recording what it synced. */
+  private void runUntilKilled(
       EngineUnderTest subject,
       Path home,
       UnsyncedWrites writes,
@@ -77,11 +77,11 @@ public abstract class PowerLossTck {
       SplittableRandom random) {
     List<String> arguments = new ArrayList<>(List.of("" + home, "" + random.nextLong()));
     arguments.addAll(subject.asArguments());
-    int enough = random.nextInt(random.nextBoolean() ? 50 : 1500);
+    int killAfterLines = random.nextInt(random.nextBoolean() ? 50 : 1500);
     try (ChildJvm child =
         ChildJvm.startToKill(
             writes.command(), PowerLossChild.class, arguments, scratch.resolve("errors"))) {
-      int heard = 0;
+      int lines = 0;
       for (String line = child.receiveOrEnd(); line != null; line = child.receiveOrEnd()) {
         String[] words = line.split(" ", -1);
         switch (words[0]) {
@@ -93,14 +93,14 @@ public abstract class PowerLossTck {
             checkSynced(found, synced);
           }
           case "SYNCED" -> synced[Integer.parseInt(words[1])] = Integer.parseInt(words[2]);
-          default -> {} // It is opening, or promised nothing.
+          default -> {} // OPENING and WROTE guarantee nothing.
         }
-        if (heard++ == enough) {
+        if (lines++ == killAfterLines) {
           child.kill();
         }
       }
       assertThat(child.awaitEnd())
-          .as("end of the child; stderr: %s", child.errors())
+          .as("exit status of the child process; stderr: %s", child.errors())
           .isEqualTo(ChildJvm.KILLED);
     }
   }
@@ -108,7 +108,7 @@ public abstract class PowerLossTck {
   private static void checkSynced(int[] found, int[] synced) {
     for (int thread = 0; thread < found.length; thread++) {
       assertThat(found[thread])
-          .as("writes of thread %s, of which %s were synced", thread, synced[thread])
+          .as("recovered writes of thread %s, which had synced %s", thread, synced[thread])
           .isGreaterThanOrEqualTo(synced[thread]);
     }
   }

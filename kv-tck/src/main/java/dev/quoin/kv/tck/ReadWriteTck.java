@@ -21,14 +21,14 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Single values: written, read, replaced and removed. */
+/** Tests reading, writing, replacing and deleting single values. */
 abstract class ReadWriteTck extends StorageSuite {
   ReadWriteTck(EngineUnderTest subject) {
     super(subject);
   }
 
   @Test
-  void whatWasPutIsRead() {
+  void getReturnsTheValueThatWasPut() {
     for (Durability durability : Durability.values()) {
       Bytes key = Bytes.utf8("k-" + durability);
       engine.put(table, key, value(1), durability);
@@ -40,8 +40,12 @@ abstract class ReadWriteTck extends StorageSuite {
   void aKeyThatWasNeverPutHasNoValue() {
     put(1);
     assertThat(engine.get(table, key(2))).isNull();
-    assertThat(engine.get(table, key(1).slice(0, 4))).as("prefix of a key").isNull();
-    assertThat(engine.get(table, key(1).concat(bytes(0)))).as("extension of a key").isNull();
+    assertThat(engine.get(table, key(1).slice(0, 4)))
+        .as("get of a prefix of a stored key")
+        .isNull();
+    assertThat(engine.get(table, key(1).concat(bytes(0))))
+        .as("get of a stored key plus a zero byte")
+        .isNull();
   }
 
   @Test
@@ -54,7 +58,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void anEmptyValueIsAValue() {
+  void aValueMayBeEmpty() {
     put(key(1), Bytes.EMPTY);
     assertThat(engine.get(table, key(1))).isEqualTo(Bytes.EMPTY);
     assertThat(Samples.pairs(engine, table)).containsExactly(new Samples.Pair(key(1), Bytes.EMPTY));
@@ -82,11 +86,11 @@ abstract class ReadWriteTck extends StorageSuite {
     assertThat(Samples.keys(engine, table, ScanRange.all())).containsExactly(key(0), key(2));
     reopen();
     assertThat(engine.get(table, key(1))).as("after reopen").isNull();
-    assertThat(engine.get(table, key(0))).as("neighbour").isEqualTo(value(0));
+    assertThat(engine.get(table, key(0))).as("key next to the deleted one").isEqualTo(value(0));
   }
 
   @Test
-  void deletingWhatIsNotThereDoesNothing() {
+  void deletingAnAbsentKeyDoesNothing() {
     put(1);
     delete(key(2));
     delete(key(2));
@@ -104,19 +108,21 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void headAndBodyAreOneValue() {
+  void headAndBodyAreConcatenated() {
     Bytes whole = noise(7, 300);
     for (int cut : new int[] {0, 1, 17, 299, 300}) {
       Bytes key = key(cut);
       engine.put(table, key, whole.slice(0, cut), whole.slice(cut, 300), Durability.BUFFERED);
-      assertThat(engine.get(table, key)).as("cut at %s", cut).isEqualTo(whole);
+      assertThat(engine.get(table, key))
+          .as("value split into head and body at %s", cut)
+          .isEqualTo(whole);
     }
     engine.put(table, key(1000), Bytes.EMPTY, Bytes.EMPTY, Durability.BUFFERED);
     assertThat(engine.get(table, key(1000))).isEqualTo(Bytes.EMPTY);
   }
 
   @Test
-  void viewsOfLargerArraysAreTakenAsWhatTheyShow() {
+  void arraySlicesAreStoredCorrectly() {
     Bytes key = view(key(1));
     engine.put(table, key, view(noise(1, 20)), view(noise(2, 50)), Durability.BUFFERED);
     Bytes expected = noise(1, 20).concat(noise(2, 50));
@@ -129,7 +135,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void valuesThatWereReadStayAsTheyWere() {
+  void returnedValuesAreNeverModified() {
     List<Bytes> read = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       put(key(i), noise(i, 100));
@@ -153,7 +159,7 @@ abstract class ReadWriteTck extends StorageSuite {
   }
 
   @Test
-  void keysThatACursorShowedStayAsTheyWere() {
+  void returnedKeysAreNeverModified() {
     putAll(0, 500);
     List<Bytes> keys = Samples.keys(engine, table, ScanRange.all());
     engine.close();
@@ -202,12 +208,14 @@ abstract class ReadWriteTck extends StorageSuite {
       put(key(size), noise(size, size));
     }
     for (int size : sizes) {
-      assertThat(engine.get(table, key(size))).as("%s bytes", size).isEqualTo(noise(size, size));
+      assertThat(engine.get(table, key(size)))
+          .as("value of %s bytes", size)
+          .isEqualTo(noise(size, size));
     }
     reopen();
     for (int size : sizes) {
       assertThat(engine.get(table, key(size)))
-          .as("%s bytes after reopen", size)
+          .as("value of %s bytes after reopen", size)
           .isEqualTo(noise(size, size));
     }
   }

@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** Keys, values and whole scans, as the suites use them. */
+/** Generates test keys and values, and collects scans into lists. */
 final class Samples {
-  /** An entry as a cursor showed it. */
+  /** An entry that a cursor returned. */
   record Pair(Bytes key, Bytes value) {}
 
   private Samples() {}
 
-  /** Returns a key whose order is that of {@code number}. */
+  /** Returns a key that sorts in the order of {@code number}. */
   static Bytes key(int number) {
     return Bytes.utf8(String.format(Locale.ROOT, "key-%08d", number));
   }
 
-  /** Returns the value that belongs to a number. */
+  /** Returns a value that is unique to {@code number}. */
   static Bytes value(int number) {
     return Bytes.utf8("value-of-" + number);
   }
@@ -39,7 +39,7 @@ final class Samples {
     return UnsafeBytes.wrap(array);
   }
 
-  /** Returns {@code size} bytes that do not compress and are the same for the same seed. */
+  /** Returns {@code size} incompressible bytes, which depend only on the seed. */
   static Bytes noise(long seed, int size) {
     byte[] array = new byte[size];
     new SplittableRandom(seed).nextBytes(array);
@@ -64,7 +64,7 @@ final class Samples {
     return pairs(reader, table, ScanRange.all());
   }
 
-  /** Returns what a cursor still has to show. */
+  /** Returns the remaining entries of a cursor. */
   static List<Pair> rest(Cursor cursor) {
     List<Pair> pairs = new ArrayList<>();
     while (cursor.next()) {

@@ -2,11 +2,14 @@ package dev.quoin.kv.tck;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Seeds and rounds of random tests. Seeds are printed so that a run can be repeated. */
+/** Provides seeds and round counts for randomized tests. */
 public final class Seeds {
   private Seeds() {}
 
-  /** Returns {@code -Dquoin.tck.seed} if it is given, else a new seed. */
+  /**
+   * Returns the system property {@code quoin.tck.seed} if it is set, and a random seed otherwise.
+   * Prints the seed with the label {@code what}, so that the run can be repeated.
+   */
   public static long next(String what) {
     long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("[tck] " + what + ": repeat with -Dquoin.tck.seed=" + seed);
@@ -14,14 +17,15 @@ public final class Seeds {
   }
 
   /**
-   * Returns how many rounds a random test runs: {@code -Dquoin.tck.rounds} if it is given, else
-   * {@code usual} times {@code -Dquoin.tck.scale} (default 1), rounded down but at least one.
+   * Returns the number of rounds for a randomized test: {@code -Dquoin.tck.rounds} if it is set,
+   * otherwise {@code usual} times {@code -Dquoin.tck.scale} (default 1), rounded down but at least
+   * one.
    */
   public static int rounds(int usual) {
     return rounds("quoin.tck.rounds", usual);
   }
 
-  /** Like {@link #rounds(int)}, for a test whose rounds have a system property of their own. */
+  /** Like {@link #rounds(int)}, but reads {@code property} instead of {@code quoin.tck.rounds}. */
   public static int rounds(String property, int usual) {
     String scale = System.getProperty("quoin.tck.scale", "1");
     if (!scale.matches("\\d*\\.?\\d+")) {

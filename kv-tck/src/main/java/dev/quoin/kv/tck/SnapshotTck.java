@@ -18,14 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots: all tables at one moment, whatever happens later. */
+/** Tests snapshots: point-in-time views of all tables that later writes do not affect. */
 abstract class SnapshotTck extends StorageSuite {
   SnapshotTck(EngineUnderTest subject) {
     super(subject);
   }
 
   @Test
-  void aSnapshotSeesWhatWasWrittenBeforeIt() {
+  void aSnapshotSeesEarlierWrites() {
     putAll(0, 10);
     engine.put(table, key(10), value(10), Durability.NONE);
     engine.put(table, key(11), value(11), Durability.SYNC);
@@ -66,14 +66,14 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aSnapshotIsNotMovedByManyOverwritesAndCompaction() {
+  void aSnapshotIsUnaffectedByOverwritesAndCompaction() {
     putAll(0, 500);
     List<Samples.Pair> before = Samples.pairs(engine, table);
     try (Snapshot snapshot = engine.snapshot()) {
       for (int round = 1; round <= 4; round++) {
         int shift = 1000 * round;
         putAll(0, 500, i -> value(i + shift));
-        together(
+        writeInBatch(
             batch -> {
               for (int i = 0; i < 500; i += 2) {
                 batch.delete(table, key(i));
@@ -92,7 +92,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aSnapshotIsOneMomentOfAllTables() {
+  void aSnapshotIsConsistentAcrossTables() {
     Table other = engine.table("other");
     try (WriteBatch batch = engine.newBatch()) {
       List<Snapshot> snapshots = new ArrayList<>();
@@ -113,13 +113,13 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void theCursorsOfASnapshotSeeItsMoment() {
+  void theCursorsOfASnapshotDoNotSeeLaterWrites() {
     putAll(0, 1000);
     try (Snapshot snapshot = engine.snapshot()) {
       List<Samples.Pair> before = Samples.pairs(snapshot, table);
       try (Cursor early = snapshot.scan(table, ScanRange.all())) {
         assertThat(early.next()).isTrue();
-        together(
+        writeInBatch(
             batch -> {
               for (int i = 0; i < 1000; i += 2) {
                 batch.delete(table, key(i));
@@ -128,13 +128,15 @@ abstract class SnapshotTck extends StorageSuite {
             });
         engine.compact();
         assertThat(Samples.rest(early)).isEqualTo(before.subList(1, 1000));
-        assertThat(Samples.pairs(snapshot, table)).as("scanned later").isEqualTo(before);
+        assertThat(Samples.pairs(snapshot, table))
+            .as("scan of the snapshot after the writes")
+            .isEqualTo(before);
       }
     }
   }
 
   @Test
-  void snapshotsOfDifferentMomentsLiveSideBySide() {
+  void openSnapshotsAreIndependent() {
     List<Snapshot> snapshots = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       put(key(0), value(i));
@@ -153,7 +155,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aTableMadeLaterIsNotInASnapshot() {
+  void aTableCreatedLaterIsNotInASnapshot() {
     try (Snapshot snapshot = engine.snapshot()) {
       Table later = engine.table("later");
       engine.put(later, key(1), value(1), Durability.BUFFERED);
@@ -165,7 +167,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aTableDroppedLaterIsSeenWholeOrNotFound() {
+  void aTableDroppedLaterIsCompleteOrNotFound() {
     putAll(0, 300);
     Table dropped = table;
     try (Snapshot snapshot = engine.snapshot()) {
@@ -194,7 +196,7 @@ abstract class SnapshotTck extends StorageSuite {
     assertRefused(ErrorCode.CLOSED, () -> snapshot.scan(table, ScanRange.all()).close());
     assertRefused(ErrorCode.CLOSED, cursor::next);
     cursor.close();
-    assertThat(engine.get(table, key(1))).as("the engine goes on").isEqualTo(value(1));
+    assertThat(engine.get(table, key(1))).as("get after closing the snapshot").isEqualTo(value(1));
   }
 
   @Test
@@ -210,7 +212,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aSnapshotIsReadByManyThreads() {
+  void aSnapshotMayBeReadByManyThreads() {
     putAll(0, 500);
     try (Snapshot snapshot = engine.snapshot()) {
       List<Samples.Pair> before = Samples.pairs(snapshot, table);
@@ -232,7 +234,7 @@ abstract class SnapshotTck extends StorageSuite {
   }
 
   @Test
-  void aSnapshotClosedUnderReadersIsRefusedAndNothingWorse() {
+  void readsRacingWithSnapshotCloseSucceedOrFailWithClosed() {
     putAll(0, 1000);
     for (int round = 0; round < 10; round++) {
       Snapshot snapshot = engine.snapshot();

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The contract of {@link dev.quoin.kv.spi.storage.StorageEngine} as tests. An engine proves itself
- * by
+ * The conformance kit for {@link dev.quoin.kv.spi.storage.StorageEngine}. To test an engine,
+ * subclass it:
  *
  * <pre>{@code
  * class MyEngineTest extends StorageEngineTck {
@@ -15,27 +15,30 @@ import org.junit.jupiter.api.Nested;
  * }
  * }</pre>
  *
- * <p>Each suite is one subject, and the name of each test is the rule it checks. Where the contract
- * leaves something open, every answer it allows is taken. Random tests print their seed; {@code
- * -Dquoin.tck.seed=…} repeats one, {@code -Dquoin.tck.rounds=…} makes them run longer.
+ * <p>Each nested suite covers one topic, and each test is named after the rule that it checks.
+ * Where the contract allows several behaviors, the kit accepts all of them. Randomized tests print
+ * their seed; {@code -Dquoin.tck.seed=…} repeats a run, and {@code -Dquoin.tck.rounds=…} sets the
+ * number of rounds.
  */
 public abstract class StorageEngineTck {
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected StorageEngineTck() {}
 
   /**
-   * Returns the factory of the engine to be proved. Its class is public and has a public
-   * constructor without arguments, as for {@link java.util.ServiceLoader}: other processes make it
-   * by name.
+   * Returns the factory of the engine under test. Its class must be public and have a public
+   * no-argument constructor, because child processes instantiate it by name.
    */
   protected abstract StorageEngineFactory factory();
 
-  /** Returns the settings with which engines are opened. */
+  /** Returns the settings with which engines are opened. Empty by default. */
   protected Map<String, String> settings() {
     return Map.of();
   }
 
-  /** Returns settings of which each must be refused: known names with values that make no sense. */
+  /**
+   * Returns invalid values for known settings. The kit applies each map on top of {@link #settings}
+   * and expects {@code INVALID_ARGUMENT}. Empty by default.
+   */
   protected List<Map<String, String>> badSettings() {
     return List.of();
   }

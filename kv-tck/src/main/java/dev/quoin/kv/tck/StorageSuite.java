@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the suites of {@link StorageEngineTck} have in common: a fresh engine with a table for each
- * test, and the demand that no engine told of damage or of failed background work.
+ * The base class of the suites of {@link StorageEngineTck}. Each test gets a new engine with one
+ * table, and fails if an engine reports damage or a failure to its listener.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class StorageSuite {
@@ -47,7 +47,7 @@ abstract class StorageSuite {
   @AfterEach
   void closeEngines() {
     opened.forEach(StorageEngine::close);
-    assertThat(events.troubles()).as("what the engine told its listener").isEmpty();
+    assertThat(events.failures()).as("failures that the engine reported to its listener").isEmpty();
   }
 
   /** Returns the directory of {@link #engine}. */
@@ -62,7 +62,7 @@ abstract class StorageSuite {
     return fresh;
   }
 
-  /** Closes {@link #engine} and opens it anew. */
+  /** Closes {@link #engine} and opens it again. */
   final void reopen() {
     engine.close();
     engine = open(home());
@@ -77,13 +77,13 @@ abstract class StorageSuite {
     put(Samples.key(number), Samples.value(number));
   }
 
-  /** Puts the entries of the numbers from {@code from} (inclusive) to {@code to} (exclusive). */
+  /** Puts the entries numbered {@code from} (inclusive) to {@code to} (exclusive). */
   final void putAll(int from, int to) {
     putAll(from, to, Samples::value);
   }
 
   final void putAll(int from, int to, IntFunction<Bytes> values) {
-    together(
+    writeInBatch(
         batch -> {
           for (int number = from; number < to; number++) {
             batch.put(table, Samples.key(number), values.apply(number));
@@ -91,8 +91,8 @@ abstract class StorageSuite {
         });
   }
 
-  /** Writes what is not itself the subject: one by one takes long where each write is flushed. */
-  final void together(Consumer<WriteBatch> changes) {
+  /** Writes test data in one batch, which is much faster on engines that flush every write. */
+  final void writeInBatch(Consumer<WriteBatch> changes) {
     try (WriteBatch batch = engine.newBatch()) {
       changes.accept(batch);
       engine.write(batch, Durability.BUFFERED);

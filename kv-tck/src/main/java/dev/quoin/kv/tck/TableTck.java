@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables: made, found, told apart, dropped. */
+/** Tests creating, listing, isolating and dropping tables. */
 abstract class TableTck extends StorageSuite {
   private static final String LONGEST_NAME = "n".repeat(64);
 
@@ -62,7 +62,7 @@ abstract class TableTck extends StorageSuite {
 
   @ParameterizedTest
   @ValueSource(strings = {"default", ".", "..", "-", "0", "con", "QUOIN", "T", "a.b_c-d"})
-  void everyNameOfTheFormCanBeUsed(String name) {
+  void everyValidNameCanBeUsed(String name) {
     useTable(name);
   }
 
@@ -83,7 +83,7 @@ abstract class TableTck extends StorageSuite {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "a b", "a/b", "\\", "ä", "a\n", "\u0000", "a:b", "é", "t\u0000"})
-  void namesOfAnotherFormAreRefused(String name) {
+  void invalidNamesAreRefused(String name) {
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> engine.table(name));
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> engine.table(LONGEST_NAME + "n"));
     assertThat(engine.tableNames()).containsExactly("t");
@@ -140,7 +140,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void aTableMadeAgainIsEmpty() {
+  void aRecreatedTableIsEmpty() {
     putAll(0, 100);
     engine.dropTable(table);
     Table again = engine.table("t");
@@ -158,7 +158,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void tablesCanBeDroppedAndMadeManyTimes() {
+  void tablesCanBeDroppedAndRecreatedManyTimes() {
     for (int round = 0; round < 10; round++) {
       Table mine = engine.table("again");
       assertThat(Samples.pairs(engine, mine)).as("round %s", round).isEmpty();
@@ -176,7 +176,7 @@ abstract class TableTck extends StorageSuite {
     assertHandleRefused(ErrorCode.NOT_FOUND, engine, table);
     Table again = engine.table("t");
     assertHandleRefused(ErrorCode.NOT_FOUND, engine, table);
-    assertThat(Samples.pairs(engine, again)).as("the table made later").isEmpty();
+    assertThat(Samples.pairs(engine, again)).as("entries of the recreated table").isEmpty();
   }
 
   @Test
@@ -203,7 +203,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void theTableOfAnEarlierOpeningIsRefused() {
+  void aHandleFromBeforeAReopenIsRefused() {
     Table old = table;
     reopen();
     put(1);
@@ -212,7 +212,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void aTableThatIsNoneOfAnyEngineIsRefused() {
+  void aForeignTableImplementationIsRefused() {
     assertHandleRefused(ErrorCode.INVALID_ARGUMENT, engine, () -> "t");
   }
 
@@ -244,7 +244,7 @@ abstract class TableTck extends StorageSuite {
   }
 
   @Test
-  void manyThreadsThatMakeTheSameTableGetTheSameOne() {
+  void concurrentCreationYieldsOneTable() {
     Workers workers = new Workers();
     for (int i = 0; i < 8; i++) {
       int number = i;

@@ -8,22 +8,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Threads of a test; what one of them throws fails the test. */
+/** A group of test threads. An exception in any of them fails the test in {@link #join}. */
 public final class Workers {
-  /** What a thread does. */
+  /** The body of a thread. */
   @FunctionalInterface
   public interface Work {
-    /** Does it. */
+    /** Runs on the new thread. */
     void run() throws Exception;
   }
 
   private final List<Thread> threads = new ArrayList<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
-  /** Makes a group without threads. */
+  /** Creates an empty group. */
   public Workers() {}
 
-  /** Starts a thread. */
+  /** Runs {@code work} on a new daemon thread, and returns the thread. */
   public Thread start(Work work) {
     Thread thread =
         new Thread(
@@ -41,7 +41,7 @@ public final class Workers {
     return thread;
   }
 
-  /** Waits until the threads have counted {@code latch} down, or one of them has failed. */
+  /** Waits until {@code latch} reaches zero or a thread of this group fails. */
   public void await(CountDownLatch latch) {
     try {
       while (!latch.await(10, TimeUnit.MILLISECONDS) && !hasFailed()) {
@@ -54,19 +54,19 @@ public final class Workers {
   }
 
   /**
-   * Lets others have what this thread held a moment ago and will take again: where one lock guards
-   * everything, they would wait for it for seconds.
+   * Pauses briefly in a tight loop. Otherwise the loop could starve other threads for seconds on an
+   * engine with one global lock.
    */
-  static void giveWay() {
+  static void pauseBriefly() {
     LockSupport.parkNanos(1_000);
   }
 
-  /** Returns whether a thread has failed; the others may then end early. */
+  /** Returns whether a thread has failed, so that the others can stop early. */
   public boolean hasFailed() {
     return !failures.isEmpty();
   }
 
-  /** Waits for all threads, and throws what the first of them threw. */
+  /** Waits for all threads, and throws {@link AssertionError} if any of them failed. */
   public void join() {
     try {
       for (Thread thread : threads) {
@@ -87,7 +87,7 @@ public final class Workers {
       return null;
     }
     Throwable first = failures.get(0);
-    AssertionError failure = new AssertionError("a thread failed: " + first, first);
+    AssertionError failure = new AssertionError("a worker thread failed: " + first, first);
     failures.stream().skip(1).limit(5).forEach(failure::addSuppressed);
     return failure;
   }

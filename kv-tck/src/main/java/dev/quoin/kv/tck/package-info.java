@@ -1,13 +1,12 @@
 /**
- * Conformance kits, one for each contract of {@code kv-spi}, written as JUnit test classes to be
- * extended: whoever implements a contract subclasses its kit and hands in a factory.
+ * Conformance kits for the interfaces of {@code kv-spi}. Each kit is an abstract JUnit test class;
+ * to test an implementation, subclass the kit and supply a factory.
  *
  * <p>Start at {@link dev.quoin.kv.tck.StorageEngineTck}, {@link dev.quoin.kv.tck.LogTck} and {@link
- * dev.quoin.kv.tck.transport.TransportTck}; what the kits are built of is public where several of
- * them need it.
+ * dev.quoin.kv.tck.transport.TransportTck}. Support classes are public if several kits share them.
  *
- * <p>May depend on {@code kv-spi} and {@code kv-api}, on JUnit and on AssertJ; never on an
- * implementation, so that a third party can prove a plug-in with nothing else of ours at hand.
+ * <p>May depend on {@code kv-spi}, {@code kv-api}, JUnit and AssertJ, but never on an
+ * implementation, so that third parties can test a plug-in without other Quoin modules.
  */
 @NullMarked
 package dev.quoin.kv.tck;

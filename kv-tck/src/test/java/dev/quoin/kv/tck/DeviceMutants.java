@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Engines that take a failed device wrongly. */
 final class DeviceMutants {
-  private static final String TEST = "aSyncThatFailedIsToldOnceAndNoWriteFollowsIt";
+  private static final String TEST = "aFailedSyncIsReportedOnceAndFailsLaterWrites";
 
   private DeviceMutants() {}
 

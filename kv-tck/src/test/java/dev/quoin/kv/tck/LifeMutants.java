@@ -38,28 +38,28 @@ final class LifeMutants {
         Mutant.opening(
             "a directory is not locked",
             directories,
-            "aDirectoryIsOpenOnceInAProcess",
+            "aDirectoryCannotBeOpenedTwiceInOneProcess",
             (directory, platform, listener, settings) ->
                 reference(directory, platform.withFiles(new Unlocked(platform.files())), listener)),
         Mutant.opening(
             "the mark of another engine is overwritten",
             directories,
-            "theDirectoryOfAnotherEngineIsRefusedByName",
+            "anotherEnginesDirectoryFailsWithWrongEngine",
             LifeMutants::remark),
         Mutant.opening(
             "a newer format is taken for ours",
             directories,
-            "aNewerFormatIsRefusedByName",
+            "aNewerFormatFailsWithFormatTooNew",
             LifeMutants::remark),
         Mutant.opening(
             "a damaged mark is mended",
             directories,
-            "aMarkThatIsNotWholeIsDamage",
+            "aCorruptMarkerFileFailsWithDamaged",
             LifeMutants::remark),
         Mutant.opening(
             "files of others are swept away",
             directories,
-            "aDirectoryWithFilesOfOthersIsRefusedAndLeftAlone",
+            "aDirectoryWithForeignFilesIsRefusedAndUnchanged",
             LifeMutants::sweep),
         Mutant.opening(
             "each opening leaves a file open",
@@ -74,7 +74,7 @@ final class LifeMutants {
         Mutant.opening(
             "damage is thrown away and not told",
             maintenance,
-            "withChecksumsDamageIsToldAndNeverReadAsData",
+            "withChecksumsDamageIsReportedAndNeverReturnedAsData",
             LifeMutants::forgetDamage),
         Mutant.of("compaction drops a key", maintenance, "compactionKeepsEverything", Lossy::new),
         Mutant.of(
@@ -85,25 +85,25 @@ final class LifeMutants {
         Mutant.of(
             "a call that meets close fails with another exception",
             StorageEngineTck.ClosingRace.class,
-            "closingInTheMiddleOfEverythingIsRefusedAndNothingWorse",
+            "callsRacingWithCloseSucceedOrFailWithClosed",
             Crashing::new),
         Mutant.of(
             "a checkpoint misses the last write",
             checkpoints,
-            "aCheckpointIsAnEngineWithEverythingWrittenBefore",
+            "aCheckpointContainsAllEarlierWrites",
             TailMissed::new),
         Mutant.of(
             "a checkpoint takes an existing directory",
             checkpoints,
-            "whatExistsIsNeverACheckpointsTarget",
+            "anExistingTargetIsRefused",
             Overwriting::new),
         Mutant.of("tables are mixed", tables, "tablesDoNotSeeEachOthersEntries", Mixed::new),
         Mutant.of(
-            "a dropped table leaves its entries", tables, "aTableMadeAgainIsEmpty", Undropped::new),
+            "a dropped table leaves its entries", tables, "aRecreatedTableIsEmpty", Undropped::new),
         Mutant.of(
             "odd characters of names are replaced",
             tables,
-            "namesOfAnotherFormAreRefused",
+            "invalidNamesAreRefused",
             OddNames::new),
         Mutant.of(
             "the table of another engine is found by its name",

@@ -25,7 +25,7 @@ final class ReadMutants {
     Class<?> values = StorageEngineTck.Values.class;
     Class<?> cursors = StorageEngineTck.Cursors.class;
     Class<?> snapshots = StorageEngineTck.Snapshots.class;
-    String bounds = "theFirstBoundIsInAndTheLastIsOut";
+    String bounds = "theLowerBoundIsInclusiveAndTheUpperExclusive";
     return List.of(
         Mutant.of(
             "keys are ordered as signed bytes",
@@ -66,20 +66,20 @@ final class ReadMutants {
         Mutant.of(
             "values are shown though only keys were wanted",
             cursors,
-            "withoutValuesTheKeysAreTheSameAndTheValuesEmpty",
+            "aKeysOnlyScanReturnsEmptyValues",
             engine ->
                 new Ranges(engine, range -> new ScanRange(range.keys(), range.reverse(), false))),
         Mutant.of(
             "a scan ends with its first chunk",
             cursors,
-            "longScansShowEveryEntryOnceInOrder",
+            "longScansReturnEveryEntryOnceInOrder",
             engine ->
                 new Scans(
                     engine, (range, pairs) -> pairs.subList(0, Math.min(1024, pairs.size())))),
         Mutant.of(
             "an entry is shown twice where chunks meet",
             cursors,
-            "longScansShowEveryEntryOnceInOrder",
+            "longScansReturnEveryEntryOnceInOrder",
             engine -> new Scans(engine, (range, pairs) -> repeated(pairs))),
         Mutant.of(
             "a cursor sees later writes",
@@ -89,7 +89,7 @@ final class ReadMutants {
         Mutant.of(
             "a cursor has a key before its first entry",
             cursors,
-            "beforeTheFirstEntryThereIsNoneToAskFor",
+            "keyAndValueThrowBeforeTheFirstEntry",
             EagerCursors::new),
         Mutant.of(
             "a closed cursor goes on", cursors, "aClosedCursorIsRefused", UnclosableCursors::new),
@@ -101,23 +101,23 @@ final class ReadMutants {
         Mutant.of(
             "a snapshot is taken when it is first read",
             snapshots,
-            "aSnapshotIsOneMomentOfAllTables",
+            "aSnapshotIsConsistentAcrossTables",
             engine -> new Snapshots(engine, () -> new LateSnapshot(engine))),
         Mutant.of(
             "values are handed out in a buffer that is used again",
             values,
-            "valuesThatWereReadStayAsTheyWere",
+            "returnedValuesAreNeverModified",
             ReusedBuffer::new),
-        Mutant.of("an empty value is none", values, "anEmptyValueIsAValue", EmptyIsAbsent::new),
+        Mutant.of("an empty value is none", values, "aValueMayBeEmpty", EmptyIsAbsent::new),
         Mutant.of(
             "a thread reads what it has read before",
             StorageEngineTck.Concurrency.class,
-            "aWriteIsSeenByTheThreadThatIsToldOfIt",
+            "aCompletedWriteIsVisibleToOtherThreads",
             StaleReads::new),
         Mutant.of(
             "long keys with a common beginning are one key",
             StorageEngineTck.Model.class,
-            "anEngineAnswersAsSortedMapsDo",
+            "randomOperationsMatchASortedMapModel",
             ShortKeys::new));
   }
 

@@ -26,11 +26,11 @@ final class WriteMutants {
     Class<?> durabilities = StorageEngineTck.Durabilities.class;
     String survives = "bufferedAndSyncSurviveACleanClose";
     return List.of(
-        Mutant.of("the head is lost", values, "headAndBodyAreOneValue", LostHead::new),
+        Mutant.of("the head is lost", values, "headAndBodyAreConcatenated", LostHead::new),
         Mutant.of(
             "the offset of a view is ignored",
             values,
-            "viewsOfLargerArraysAreTakenAsWhatTheyShow",
+            "arraySlicesAreStoredCorrectly",
             IgnoredOffset::new),
         Mutant.of("a delete is lost", values, "aDeletedKeyHasNoValue", LostDelete::new),
         Mutant.of(
@@ -41,7 +41,7 @@ final class WriteMutants {
         Mutant.of(
             "now and then a delete is lost",
             StorageEngineTck.Model.class,
-            "anEngineAnswersAsSortedMapsDo",
+            "randomOperationsMatchASortedMapModel",
             RarelyLostDelete::new),
         Mutant.of(
             "an empty key is taken for a zero",
@@ -51,7 +51,7 @@ final class WriteMutants {
         Mutant.of(
             "a batch is applied write by write",
             StorageEngineTck.Concurrency.class,
-            "aBatchIsSeenWholeOrNotAtAll",
+            "aBatchBecomesVisibleAtomically",
             SplitBatches::new),
         Mutant.of(
             "the first write of a key in a batch wins",
@@ -84,18 +84,18 @@ final class WriteMutants {
         Mutant.of(
             "NONE is lost though it was synced",
             durabilities,
-            "noneBecomesDurableBySync",
+            "syncPersistsWritesWithDurabilityNone",
             engine -> new Forgetful(engine, Durability.NONE::equals)),
         Mutant.of(
             "every durable write has a sync of its own",
             durabilities,
-            "writersThatWaitForTheDeviceTogetherShareASync",
+            "concurrentWritersShareASync",
             LonelySyncs::new),
         Mutant.of("a key that is too long is cut", limits, "aLongerKeyIsRefused", CutKeys::new),
         Mutant.of(
             "a batch that is too large is applied until it is",
             limits,
-            "theLargestBatchWorksAndALargerOneIsRefusedWhole",
+            "theLargestBatchWorksAndALargerOneIsRefusedEntirely",
             LateLimit::new));
   }
 

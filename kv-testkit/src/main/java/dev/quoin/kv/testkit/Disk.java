@@ -7,37 +7,29 @@ import dev.quoin.kv.tck.fault.FaultyFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The disk of a node in one of its lives. */
+/** The disk of a node, from one start until the node is killed. */
 interface Disk {
-  /** Returns the file system. */
   FileStore files();
 
-  /** Returns the directory of the node. */
+  /** Returns the data directory of the node. */
   Path directory();
 
-  /** Keeps the node of this life from changing anything more, and returns the disk of the next. */
+  /** Blocks further changes by the killed node, and returns the disk for its next start. */
   Disk next();
 
-  /** Returns an empty disk in memory, which loses its power when the node is killed. */
+  /** Returns an empty in-memory disk that loses power when the node is killed. */
   static Disk inMemory(String node) {
     return new Memory(new CrashableFiles(), Path.of("/" + node));
   }
 
   /**
-   * Returns a directory of a real disk. What a node has written is there for the next, as after
-   * {@code kill -9}. An engine that opens its files itself is not held up by the death of its node,
-   * but closed.
+   * Returns a directory on a real disk. All writes survive a kill, as after {@code kill -9}. An
+   * engine that bypasses the platform's file I/O cannot be blocked, so a kill closes it normally.
    */
   static Disk at(Path directory) {
     return new Real(new FaultyFiles(Platform.system().files()), directory);
   }
 
-  /**
-   * A disk in memory.
-   *
-   * @param files the file system
-   * @param directory the directory of the node
-   */
   record Memory(CrashableFiles files, Path directory) implements Disk {
     @Override
     public Disk next() {
@@ -45,12 +37,6 @@ interface Disk {
     }
   }
 
-  /**
-   * A directory of a real disk.
-   *
-   * @param files the file system
-   * @param directory the directory of the node
-   */
   record Real(FaultyFiles files, Path directory) implements Disk {
     @Override
     public Disk next() {

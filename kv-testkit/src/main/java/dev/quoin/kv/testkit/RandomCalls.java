@@ -28,17 +28,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that makes random calls on a few keys, one after the other, until it is told to end, and
- * tells what it asked and was told. Runs on whatever threads its calls are answered on.
+ * A client that makes random calls on a few keys, one at a time, until {@link #end} is called. It
+ * reports each call and its result. It needs no thread, because each call schedules the next when
+ * it completes.
  */
 public final class RandomCalls {
   /**
-   * What it lives in.
+   * The environment of the client.
    *
-   * @param scheduler where it rests between two calls
-   * @param ticks gives each call and each answer a number in the order in which they happen
-   * @param told is told each call once it has ended, for a {@link dev.quoin.kv.tck.history.History}
-   * @param defects is told what no call should end with
+   * @param scheduler schedules the next call after a pause
+   * @param ticks a logical clock that returns increasing timestamps for calls and responses
+   * @param told receives each completed call, typically for a {@link
+   *     dev.quoin.kv.tck.history.History}
+   * @param defects receives failures that indicate a bug
    */
   public record Surroundings(
       Scheduler scheduler,
@@ -46,8 +48,8 @@ public final class RandomCalls {
       Consumer<Operation> told,
       Consumer<Throwable> defects) {}
 
-  private static final int LONGEST_PAUSE_NANOS = 6_000_000;
-  private static final int LONGEST_STRONG_PAUSE_NANOS = 20_000_000;
+  private static final int MAX_PAUSE_NANOS = 6_000_000;
+  private static final int MAX_STRONG_PAUSE_NANOS = 20_000_000;
 
   private final String name;
   private final AsyncKeyspace keyspace;
@@ -55,7 +57,7 @@ public final class RandomCalls {
   private final Surroundings around;
   private final SplittableRandom random;
 
-  /** The last version it knows of each key. */
+  /** The last version of each key that this client has seen. */
   private final Map<Bytes, Version> versions = new HashMap<>();
 
   private volatile int calls;
@@ -65,10 +67,10 @@ public final class RandomCalls {
   private volatile boolean ended;
 
   /**
-   * Makes a client that does nothing yet.
+   * Creates a client. Call {@link #next} to start it.
    *
-   * @param name its session's name, which no other client has on these keys
-   * @param keys what it reads and writes; all who write them are to be told of in one history
+   * @param name the session name, which must be unique among the clients of these keys
+   * @param keys the keys to read and write; all their writers must report to the same history
    */
   public RandomCalls(
       String name,
@@ -84,8 +86,8 @@ public final class RandomCalls {
   }
 
   /**
-   * Has it make the calls that are linearizable in a pool of mode eventual: strong writes without a
-   * condition, and quorum reads. Others read whatever there is.
+   * Adapts the calls to an eventual pool: unconditional STRONG writes and QUORUM reads, which are
+   * linearizable there, and LOCAL reads in place of the weaker levels. Returns this client.
    */
   public RandomCalls strongly() {
     isStrong = true;
@@ -97,22 +99,22 @@ public final class RandomCalls {
     return calls;
   }
 
-  /** Returns how many calls have failed, but for those whose condition did not hold. */
+  /** Returns how many calls have failed, not counting failed conditions. */
   public int failures() {
     return failures;
   }
 
-  /** Makes no call after the one under way. */
+  /** Asks the client to stop after the call in flight. */
   public void end() {
     ending = true;
   }
 
-  /** Returns whether it has ended. */
+  /** Returns whether the client has stopped. */
   public boolean hasEnded() {
     return ended;
   }
 
-  /** Begins, or goes on. */
+  /** Makes the next call. Call this once to start the client; it schedules further calls itself. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one call at a time
   public void next() {
     if (ending) {
@@ -121,22 +123,22 @@ public final class RandomCalls {
     }
     calls++;
     Bytes key = keys.get(random.nextInt(keys.size()));
-    int verb = random.nextInt(20);
-    if (verb < 6) {
+    int choice = random.nextInt(20);
+    if (choice < 6) {
       read(key, Consistency.LINEARIZABLE);
-    } else if (verb < 8) {
+    } else if (choice < 8) {
       read(key, Consistency.SEQUENTIAL);
-    } else if (verb < 9) {
+    } else if (choice < 9) {
       read(key, Consistency.EVENTUAL);
-    } else if (verb < 11) {
+    } else if (choice < 11) {
       delete(key);
     } else {
-      put(key, !isStrong && verb < 13, !isStrong && verb < 17);
+      put(key, !isStrong && choice < 13, !isStrong && choice < 17);
     }
   }
 
-  private void goOn() {
-    int longest = isStrong ? LONGEST_STRONG_PAUSE_NANOS : LONGEST_PAUSE_NANOS;
+  private void scheduleNext() {
+    int longest = isStrong ? MAX_STRONG_PAUSE_NANOS : MAX_PAUSE_NANOS;
     var unused = around.scheduler().schedule(this::next, Duration.ofNanos(random.nextInt(longest)));
   }
 
@@ -167,7 +169,7 @@ public final class RandomCalls {
                   } else {
                     fate(failure);
                   }
-                  goOn();
+                  scheduleNext();
                 });
   }
 
@@ -191,7 +193,7 @@ public final class RandomCalls {
   private void delete(Bytes key) {
     DeleteOptions sent =
         isStrong ? DeleteOptions.ALWAYS.acknowledged(Acknowledgement.STRONG) : DeleteOptions.ALWAYS;
-    // Whether there was an entry is told by one replica alone.
+    // In an eventual pool, only one replica reports whether the entry existed, so ignore it.
     write(
         key,
         () -> keyspace.delete(key, sent),
@@ -212,7 +214,7 @@ public final class RandomCalls {
                   around
                       .told()
                       .accept(new Operation(name, key, began, end, call.apply(fate, value)));
-                  goOn();
+                  scheduleNext();
                 });
   }
 

@@ -25,23 +25,23 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * A client that makes random transactions on a few lists, and plain calls among them, one after the
- * other, until it is told to end; it tells what it did and read. For a thread of its own.
+ * A client that runs random transactions and plain calls on a few lists, one at a time, until
+ * {@link #end} is called. It reports what each one read and appended. Run it on its own thread.
  */
 public final class RandomTransactions implements Runnable {
   /**
-   * What it lives in.
+   * The environment of the client.
    *
-   * @param ticks gives each call and each answer a number in the order in which they happen
-   * @param rest lets so much time pass between two calls
-   * @param told is told each transaction once it has ended, for a {@link TransactionHistory}
+   * @param ticks a logical clock that returns increasing timestamps for calls and responses
+   * @param rest sleeps for the given time between two calls
+   * @param told receives each completed transaction, typically for a {@link TransactionHistory}
    */
   public record Surroundings(
       LongSupplier ticks, Consumer<Duration> rest, Consumer<TransactionHistory.Done> told) {}
 
   private static final int LISTS = 6;
-  private static final int MAX_AT_ONCE = 3;
-  private static final int LONGEST_PAUSE_NANOS = 40_000_000;
+  private static final int MAX_LISTS_PER_TRANSACTION = 3;
+  private static final int MAX_PAUSE_NANOS = 40_000_000;
 
   private final String name;
   private final Kv kv;
@@ -49,7 +49,7 @@ public final class RandomTransactions implements Runnable {
   private final Surroundings around;
   private final SplittableRandom random;
 
-  /** What the attempt under way has read and appended to. */
+  /** The lists that the current attempt has read, with their contents. */
   private final Map<String, String> read = new HashMap<>();
 
   private final Set<String> appended = new HashSet<>();
@@ -59,10 +59,10 @@ public final class RandomTransactions implements Runnable {
   private volatile boolean ending;
 
   /**
-   * Makes a client that does nothing yet.
+   * Creates a client. Call {@link #run} to start it.
    *
-   * @param name no other client has it on these lists
-   * @param lists what the keys of the lists begin with, and no others
+   * @param name a name that is unique among the clients of these lists
+   * @param lists the key prefix of the lists, which no other key may have
    */
   public RandomTransactions(
       String name, Kv kv, String lists, SplittableRandom random, Surroundings around) {
@@ -73,7 +73,7 @@ public final class RandomTransactions implements Runnable {
     this.around = around;
   }
 
-  /** Returns what stands in all lists, at one moment. */
+  /** Reads all lists with the key prefix {@code lists} in one transaction. */
   public static Map<String, String> read(Kv kv, String lists) {
     return kv.transact(tx -> scan(tx, lists));
   }
@@ -101,7 +101,7 @@ public final class RandomTransactions implements Runnable {
     return failures;
   }
 
-  /** Makes no call after the one under way. */
+  /** Asks the client to stop after the call in flight. */
   public void end() {
     ending = true;
   }
@@ -110,19 +110,19 @@ public final class RandomTransactions implements Runnable {
   public void run() {
     while (!ending) {
       call();
-      around.rest().accept(Duration.ofNanos(random.nextInt(LONGEST_PAUSE_NANOS)));
+      around.rest().accept(Duration.ofNanos(random.nextInt(MAX_PAUSE_NANOS)));
     }
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one call at a time
   private void call() {
     calls++;
-    String its = name + "-" + calls;
+    String id = name + "-" + calls;
     begin();
     long began = around.ticks().getAsLong();
     Fate fate = Fate.DONE;
     try {
-      call(its);
+      call(id);
     } catch (KvException e) {
       if (e.code() == ErrorCode.INTERNAL) {
         throw e;
@@ -131,7 +131,7 @@ public final class RandomTransactions implements Runnable {
       fate = e.outcome() == Outcome.NOT_APPLIED ? Fate.NOT_APPLIED : Fate.IN_DOUBT;
     }
     long ended = fate == Fate.IN_DOUBT ? Operation.NEVER : around.ticks().getAsLong();
-    around.told().accept(new TransactionHistory.Done(its, began, ended, fate, read, appended));
+    around.told().accept(new TransactionHistory.Done(id, began, ended, fate, read, appended));
   }
 
   private void begin() {
@@ -139,14 +139,14 @@ public final class RandomTransactions implements Runnable {
     appended.clear();
   }
 
-  private void call(String its) {
+  private void call(String id) {
     int kind = random.nextInt(10);
     String list = lists + random.nextInt(LISTS);
     if (kind == 0) {
       read.put(list, text(kv.keyspace(Kv.DEFAULT_KEYSPACE).get(utf8(list))));
     } else if (kind == 1) {
       appended.add(list);
-      Bytes suffix = utf8(TransactionHistory.append("", its));
+      Bytes suffix = utf8(TransactionHistory.append("", id));
       kv.keyspace(Kv.DEFAULT_KEYSPACE).append(utf8(list), suffix);
     } else {
       kv.transact(
@@ -154,30 +154,30 @@ public final class RandomTransactions implements Runnable {
             begin();
             if (kind == 2) {
               read.putAll(scan(tx, lists));
-              append(tx, list, its);
+              append(tx, list, id);
             } else {
-              some(tx, its);
+              readAndAppend(tx, id);
             }
-            return its;
+            return id;
           });
     }
   }
 
-  private void some(Transaction tx, String its) {
-    for (int i = 0; i < MAX_AT_ONCE; i++) {
+  private void readAndAppend(Transaction tx, String id) {
+    for (int i = 0; i < MAX_LISTS_PER_TRANSACTION; i++) {
       String list = lists + random.nextInt(LISTS);
       if (!read.containsKey(list)) {
         read.put(list, text(tx.get(Kv.DEFAULT_KEYSPACE, utf8(list))));
         if (random.nextInt(3) > 0) {
-          append(tx, list, its);
+          append(tx, list, id);
         }
       }
     }
   }
 
-  private void append(Transaction tx, String list, String its) {
+  private void append(Transaction tx, String list, String id) {
     appended.add(list);
-    String names = TransactionHistory.append(read.getOrDefault(list, ""), its);
+    String names = TransactionHistory.append(read.getOrDefault(list, ""), id);
     tx.put(Kv.DEFAULT_KEYSPACE, utf8(list), utf8(names));
   }
 

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A cluster of real nodes in this process, to which a test may do what happens to clusters.
+ * An in-process cluster of real nodes, which a test can kill, pause and partition.
  *
  * <pre>{@code
  * try (TestCluster cluster =
@@ -32,28 +32,28 @@ import java.util.TreeMap;
  * }
  * }</pre>
  *
- * <p>Each node has a clock, a disk and a wire to the others of its own. Unless told otherwise disks
- * are in memory and lose power when their node is killed: what it had not synced may be gone. Nodes
- * are called {@code n1}, {@code n2} and so on.
+ * <p>Each node has its own clock, disk and peer transport. By default, disks are in memory and lose
+ * power when their node is killed, so unsynced writes may be lost. Nodes are named {@code n1},
+ * {@code n2} and so on.
  */
 public final class TestCluster implements ReplicatedStore {
-  private final Wires wires;
+  private final Transports transports;
   private final Tracer tracer;
   private final Map<String, TestNode> nodes = new TreeMap<>();
 
   private TestCluster(TestClusterOptions options) {
-    this.wires = options.wires.get();
+    this.transports = options.transports.get();
     this.tracer = options.tracer;
     Map<String, Endpoint> founders = new TreeMap<>();
     for (int i = 1; i <= options.nodes; i++) {
-      founders.put("n" + i, wires.newEndpoint());
+      founders.put("n" + i, transports.newEndpoint());
     }
     founders
         .keySet()
-        .forEach(name -> nodes.put(name, new TestNode(name, options, wires, founders)));
+        .forEach(name -> nodes.put(name, new TestNode(name, options, transports, founders)));
   }
 
-  /** Starts a cluster; on return it serves the keyspace {@code default}. */
+  /** Starts a cluster and waits until it serves the keyspace {@code default}. */
   public static TestCluster start(TestClusterOptions options) {
     TestCluster cluster = new TestCluster(options);
     boolean serving = false;
@@ -73,7 +73,7 @@ public final class TestCluster implements ReplicatedStore {
     try (KvClient client = client()) {
       Awaits.until("every shard to have a leader", () -> isServing(client));
     } catch (Exception e) {
-      throw new IllegalStateException("the cluster did not come up:\n" + describe(), e);
+      throw new IllegalStateException("the cluster did not start:\n" + describe(), e);
     }
   }
 
@@ -100,7 +100,7 @@ public final class TestCluster implements ReplicatedStore {
     return node;
   }
 
-  /** Makes a keyspace, which exists on every node on return. */
+  /** Creates a keyspace, which exists on every node when this method returns. */
   public void createKeyspace(String name, RouteRule rule) {
     try (KvClient client = client()) {
       client.admin().createKeyspace(name, "", rule);
@@ -119,13 +119,15 @@ public final class TestCluster implements ReplicatedStore {
 
   @Override
   public KvClient client() {
-    return builder(List.copyOf(nodes.values())).transport(wires.client().get()).build();
+    return builder(List.copyOf(nodes.values())).transport(transports.client().get()).build();
   }
 
-  /** Returns a client that leaves it to this node to find whoever can answer. */
+  /** Returns a new client that sends all requests to this node, which forwards them as needed. */
   @Override
   public KvClient client(String node) {
-    return builder(List.of(node(node))).transport(new LoneWire(wires.client().get())).build();
+    return builder(List.of(node(node)))
+        .transport(new SingleNodeTransport(transports.client().get()))
+        .build();
   }
 
   @Override
@@ -149,10 +151,10 @@ public final class TestCluster implements ReplicatedStore {
   }
 
   /**
-   * Loses messages between a node and the others.
+   * Drops a percentage of the messages between a node and the other nodes.
    *
-   * @param percentOut how many of those it sends
-   * @param percentIn how many of those it is sent
+   * @param percentOut the percentage of the node's outgoing messages to drop
+   * @param percentIn the percentage of its incoming messages to drop
    */
   public void lose(String node, int percentOut, int percentIn) {
     node(node).lose(percentOut, percentIn);
@@ -183,7 +185,7 @@ public final class TestCluster implements ReplicatedStore {
     return text.toString();
   }
 
-  /** Stops all nodes as one does on purpose. */
+  /** Shuts down all nodes gracefully. */
   @Override
   public void close() {
     nodes.values().forEach(TestNode::stop);

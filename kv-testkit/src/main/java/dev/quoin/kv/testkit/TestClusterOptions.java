@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link TestCluster} is made of. Immutable; read as {@code TestClusterOptions.of(new
- * MmapEngineFactory(), new MmapLogFactory()).nodes(5)}.
+ * The immutable configuration of a {@link TestCluster}, for example {@code
+ * TestClusterOptions.of(new MmapEngineFactory(), new MmapLogFactory()).nodes(5)}.
  */
 public final class TestClusterOptions {
   final StorageEngineFactory engine;
@@ -24,7 +24,7 @@ public final class TestClusterOptions {
   final int shards;
   final Duration heartbeat;
   final @Nullable Path directory;
-  final Supplier<Wires> wires;
+  final Supplier<Transports> transports;
   final Tracer tracer;
 
   private TestClusterOptions(
@@ -35,7 +35,7 @@ public final class TestClusterOptions {
       int shards,
       Duration heartbeat,
       @Nullable Path directory,
-      Supplier<Wires> wires,
+      Supplier<Transports> transports,
       Tracer tracer) {
     this.engine = engine;
     this.log = log;
@@ -44,50 +44,60 @@ public final class TestClusterOptions {
     this.shards = shards;
     this.heartbeat = heartbeat;
     this.directory = directory;
-    this.wires = wires;
+    this.transports = transports;
     this.tracer = tracer;
   }
 
   /**
-   * Returns a cluster of three nodes and four shards, whose disks and wires are within this
-   * process. An engine that opens its files itself needs {@link #directory}.
+   * Returns options for three nodes and four shards, with in-memory disks and an in-process
+   * network. An engine that bypasses the platform's file I/O also needs {@link #directory}.
    */
   public static TestClusterOptions of(StorageEngineFactory engine, PhysicalLogFactory log) {
     return new TestClusterOptions(
-        engine, log, Map.of(), 3, 4, Duration.ofMillis(100), null, Wires::loopback, Tracer.NONE);
+        engine,
+        log,
+        Map.of(),
+        3,
+        4,
+        Duration.ofMillis(100),
+        null,
+        Transports::loopback,
+        Tracer.NONE);
   }
 
-  /** Returns the same cluster with other settings of the engine. */
+  /** Returns a copy with these engine settings. */
   public TestClusterOptions settings(Map<String, String> ofEngine) {
     return new TestClusterOptions(
-        engine, log, ofEngine, nodes, shards, heartbeat, directory, wires, tracer);
+        engine, log, ofEngine, nodes, shards, heartbeat, directory, transports, tracer);
   }
 
-  /** Returns the same cluster with another number of nodes. */
+  /** Returns a copy with this number of nodes. */
   public TestClusterOptions nodes(int count) {
     return new TestClusterOptions(
-        engine, log, settings, count, shards, heartbeat, directory, wires, tracer);
+        engine, log, settings, count, shards, heartbeat, directory, transports, tracer);
   }
 
-  /** Returns the same cluster with another number of shards. */
+  /** Returns a copy with this number of shards. */
   public TestClusterOptions shards(int count) {
     return new TestClusterOptions(
-        engine, log, settings, nodes, count, heartbeat, directory, wires, tracer);
+        engine, log, settings, nodes, count, heartbeat, directory, transports, tracer);
   }
 
-  /** Returns the same cluster with another heartbeat; a shorter one finds new leaders sooner. */
+  /**
+   * Returns a copy with this heartbeat interval (default 100 ms). A shorter one fails over faster.
+   */
   public TestClusterOptions heartbeat(Duration period) {
     return new TestClusterOptions(
-        engine, log, settings, nodes, shards, period, directory, wires, tracer);
+        engine, log, settings, nodes, shards, period, directory, transports, tracer);
   }
 
-  /** Returns the same cluster with its nodes in a directory of a real disk. */
+  /** Returns a copy that stores each node's data in a real subdirectory of {@code parent}. */
   public TestClusterOptions directory(Path parent) {
     return new TestClusterOptions(
-        engine, log, settings, nodes, shards, heartbeat, parent, wires, tracer);
+        engine, log, settings, nodes, shards, heartbeat, parent, transports, tracer);
   }
 
-  /** Returns the same cluster on sockets. */
+  /** Returns a copy that uses these socket transports instead of the in-process network. */
   public TestClusterOptions sockets(
       ServerTransportFactory server, Supplier<ClientTransport> client, PeerTransportFactory peers) {
     return new TestClusterOptions(
@@ -98,13 +108,13 @@ public final class TestClusterOptions {
         shards,
         heartbeat,
         directory,
-        () -> Wires.sockets(server, client, peers),
+        () -> Transports.sockets(server, client, peers),
         tracer);
   }
 
-  /** Returns the same cluster, whose nodes and clients record what they do for traces. */
+  /** Returns a copy whose nodes and clients record spans with this tracer. */
   public TestClusterOptions tracer(Tracer recorder) {
     return new TestClusterOptions(
-        engine, log, settings, nodes, shards, heartbeat, directory, wires, recorder);
+        engine, log, settings, nodes, shards, heartbeat, directory, transports, recorder);
   }
 }

@@ -24,31 +24,31 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a {@link TestCluster}, in one life after the other. For one thread at a time. */
+/** One node of a {@link TestCluster}, across restarts. Not thread-safe. */
 final class TestNode {
   private static final int IN_MEMORY_FILE_BYTES = 1 << 20;
   private static final System.Logger LOG = System.getLogger(TestNode.class.getName());
 
-  /** What is around the node, and it, in one of its lives. */
-  private record Life(Node node, PausablePlatform world, FaultyPeers peers) {}
+  /** The running node and its fault controls. */
+  private record Running(Node node, PausablePlatform world, FaultyPeers peers) {}
 
-  /** Makes the node's wire to the others, and keeps hold of it. */
+  /** A factory that wraps the peer transport in {@link FaultyPeers} and keeps a reference to it. */
   private static final class Peers implements PeerTransportFactory {
-    private final PeerTransportFactory wire;
+    private final PeerTransportFactory delegate;
     private @Nullable FaultyPeers made;
 
-    Peers(PeerTransportFactory wire) {
-      this.wire = wire;
+    Peers(PeerTransportFactory delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public String name() {
-      return wire.name();
+      return delegate.name();
     }
 
     @Override
     public PeerTransport create(Platform platform) {
-      made = new FaultyPeers(wire.create(platform), Platform.system().random());
+      made = new FaultyPeers(delegate.create(platform), Platform.system().random());
       return made;
     }
   }
@@ -56,22 +56,26 @@ final class TestNode {
   final String name;
   final Endpoint endpoint;
   private final TestClusterOptions options;
-  private final Wires wires;
+  private final Transports transports;
   private final NodeConfig config;
   private Disk disk;
-  private @Nullable Life life;
+  private @Nullable Running running;
 
-  TestNode(String name, TestClusterOptions options, Wires wires, Map<String, Endpoint> founders) {
+  TestNode(
+      String name,
+      TestClusterOptions options,
+      Transports transports,
+      Map<String, Endpoint> founders) {
     this.name = name;
     this.options = options;
-    this.wires = wires;
-    this.endpoint = wires.newEndpoint();
+    this.transports = transports;
+    this.endpoint = transports.newEndpoint();
     this.disk =
         options.directory == null ? Disk.inMemory(name) : Disk.at(options.directory.resolve(name));
     this.config = NodeConfig.parse(text(founders), "a test cluster", Map.of());
   }
 
-  /** A disk in memory holds whole files, and those of default size would fill any heap. */
+  /** Shrinks segments on an in-memory disk, where the default size would exhaust the heap. */
   private Map<String, String> settings() {
     Map<String, String> settings = new TreeMap<>(options.settings);
     if (options.directory == null && options.engine instanceof MmapEngineFactory) {
@@ -108,12 +112,12 @@ final class TestNode {
             quoin.listeners.test { transport = %s, endpoint = "%s" }
             """
                 .formatted(
-                    wires.peers().name(),
+                    transports.peers().name(),
                     options.shards,
                     options.heartbeat.toMillis(),
                     options.engine.name(),
                     disk.directory(),
-                    wires.server().name(),
+                    transports.server().name(),
                     endpoint))
         .toString();
   }
@@ -121,65 +125,65 @@ final class TestNode {
   void start() {
     PausablePlatform world =
         new PausablePlatform(Platform.system().withFiles(disk.files()).withTracer(options.tracer));
-    Peers peers = new Peers(wires.peers());
+    Peers peers = new Peers(transports.peers());
     Node node =
         Node.start(
             config,
             new NodeParts(
                 world.platform(),
                 List.of(options.engine),
-                List.of(wires.server()),
+                List.of(transports.server()),
                 List.of(log()),
                 List.of(peers),
                 List.of(),
                 StorageListener.NONE,
                 ClusterListener.NONE));
-    life = new Life(node, world, Objects.requireNonNull(peers.made, "peers"));
+    running = new Running(node, world, Objects.requireNonNull(peers.made, "peers"));
   }
 
-  private Life life() {
-    if (life == null) {
-      throw new IllegalStateException("node " + name + " is not running (expected: running)");
+  private Running running() {
+    if (running == null) {
+      throw new IllegalStateException("node " + name + " is not running");
     }
-    return life;
+    return running;
   }
 
-  /** Ends it in such a way that nothing comes of whatever it still does. */
+  /** Cuts the node off from its peers and its disk, so that stopping it acts like a crash. */
   void kill() {
-    Life last = life();
-    life = null;
+    Running last = running();
+    running = null;
     last.peers.lose(100, 100);
     disk = disk.next();
     last.world.resume();
     try {
       last.node.stop(Duration.ZERO);
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.DEBUG, "what a killed node says", e);
+      LOG.log(System.Logger.Level.DEBUG, "ignoring an exception from a killed node", e);
     }
   }
 
   void stop() {
-    if (life != null) {
-      life.world.resume();
-      life.node.close();
-      life = null;
+    if (running != null) {
+      running.world.resume();
+      running.node.close();
+      running = null;
     }
   }
 
   void lose(int percentOut, int percentIn) {
-    life().peers.lose(percentOut, percentIn);
+    running().peers.lose(percentOut, percentIn);
   }
 
   void pause() {
-    life().world.pause();
+    running().world.pause();
   }
 
   void resume() {
-    life().world.resume();
+    running().world.resume();
   }
 
-  /** Returns its part in the cluster, or null while it is not running. */
+  /** Returns the node's view of the cluster, or null if the node is not running. */
   @Nullable Cluster cluster() {
-    return life == null ? null : life.node.cluster();
+    return running == null ? null : running.node.cluster();
   }
 }

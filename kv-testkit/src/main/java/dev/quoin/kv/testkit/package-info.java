@@ -1,8 +1,8 @@
 /**
- * A whole cluster as a fixture for tests: real nodes in this process, and what befalls them.
+ * A test fixture that runs a cluster of real nodes in this process and injects faults into it.
  *
  * <p>Start at {@link dev.quoin.kv.testkit.TestCluster}. May depend on {@code kv-server}, {@code
- * kv-client} and {@code kv-tck} and what those depend on; nothing but tests may depend on it.
+ * kv-client}, {@code kv-tck} and their dependencies. Only tests may depend on it.
  */
 @NullMarked
 package dev.quoin.kv.testkit;

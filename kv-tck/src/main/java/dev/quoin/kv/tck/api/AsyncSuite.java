@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The verbs that do not block. */
+/** Tests the asynchronous operations. */
 abstract class AsyncSuite extends KvSuite {
   AsyncSuite(KvTck subject) {
     super(subject);
@@ -34,7 +34,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void everyVerbAnswersAsItsBlockingTwin() {
+  void everyOperationMatchesItsBlockingVariant() {
     AsyncKeyspace async = users.async();
     assertThat(async.name()).isEqualTo("users");
     assertThat(async.timeout()).isEqualTo(users.timeout());
@@ -78,7 +78,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void failuresAreInTheFuture() {
+  void failuresCompleteTheFutureExceptionally() {
     AsyncKeyspace async = users.async();
     Version first = async.put(utf8("a"), utf8("1")).join();
     async.put(utf8("a"), utf8("2")).join();
@@ -90,7 +90,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void manyCallsAtOnceAreAllAnswered() {
+  void manyConcurrentCallsAllComplete() {
     AsyncKeyspace async = users.async();
     List<CompletableFuture<Version>> writes = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
@@ -107,7 +107,7 @@ abstract class AsyncSuite extends KvSuite {
   }
 
   @Test
-  void aCancelledFutureLeavesTheStoreInOrder() {
+  void cancellingAFutureLeavesTheStoreUsable() {
     AsyncKeyspace async = users.async();
     CompletableFuture<Version> given = async.put(utf8("a"), utf8("1"));
     given.cancel(false);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
-/** What the suites of {@link KvTck} have in common: a fresh store and a keyspace for each test. */
+/** The base class of the suites of {@link KvTck}. Each test gets a new store and a keyspace. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class KvSuite {
   final KvTck subject;
@@ -27,7 +27,7 @@ abstract class KvSuite {
   Kv kv;
   Keyspace users;
 
-  @SuppressWarnings("NullAway.Init") // openStore
+  @SuppressWarnings("NullAway.Init") // initialized in openStore
   KvSuite(KvTck subject) {
     this.subject = subject;
   }
@@ -43,7 +43,7 @@ abstract class KvSuite {
     kv.close();
   }
 
-  /** Leaves the test out where entries neither expire nor are changed from what they are. */
+  /** Skips the test if the store supports neither expiry nor read-modify-write operations. */
   final void assumeUpdates() {
     try {
       users.expire(Bytes.utf8("none"), Expiry.NEVER);
@@ -57,7 +57,7 @@ abstract class KvSuite {
     return Bytes.utf8(String.format(Locale.ROOT, "k%05d", number));
   }
 
-  /** Writes the entries of the numbers from 0 to {@code count} (exclusive). */
+  /** Writes the entries numbered 0 to {@code count} (exclusive). */
   final void fill(int count) {
     Batch.Builder batch = Batch.builder();
     for (int i = 0; i < count; i++) {
@@ -66,10 +66,12 @@ abstract class KvSuite {
     users.batch(batch.build());
   }
 
-  /** The call fails with this code, says why, and says that nothing was changed. */
+  /** Asserts that the call fails with this code, a message and the outcome NOT_APPLIED. */
   static KvException refused(ErrorCode code, ThrowingCallable call) {
     Throwable thrown = catchThrowable(call);
-    assertThat(thrown).as("refusal with %s", code).isInstanceOf(KvException.class);
+    assertThat(thrown)
+        .as("exception of a call that must fail with %s", code)
+        .isInstanceOf(KvException.class);
     KvException refusal = (KvException) thrown;
     assertThat(refusal.code()).as("code of: %s", refusal).isEqualTo(code);
     assertThat(refusal.outcome()).as("outcome of: %s", refusal).isEqualTo(Outcome.NOT_APPLIED);

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The contract of {@link Kv}, {@link dev.quoin.kv.Keyspace} and {@link dev.quoin.kv.AsyncKeyspace}
- * as tests. An implementation proves itself by
+ * The conformance kit for {@link Kv}, {@link dev.quoin.kv.Keyspace} and {@link
+ * dev.quoin.kv.AsyncKeyspace}. To test an implementation, subclass it:
  *
  * <pre>{@code
  * class MyKvTest extends KvTck {
@@ -16,23 +16,23 @@ import org.junit.jupiter.api.Nested;
  * }
  * }</pre>
  *
- * <p>The store makes a keyspace on its first write, takes keys of 480 bytes and values of 1 MiB and
- * no longer ones, and has all keys of a keyspace on one route. Random tests print their seed;
- * {@code -Dquoin.tck.seed=…} repeats one.
+ * <p>The store must create a keyspace on the first write to it, limit keys to 480 bytes and values
+ * to 1 MiB, and keep all keys of a keyspace on one route. Randomized tests print their seed; {@code
+ * -Dquoin.tck.seed=…} repeats a run.
  */
 public abstract class KvTck {
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected KvTck() {}
 
-  /** Opens a store that holds nothing; each test closes what it has opened. */
+  /** Opens an empty store. The kit calls this before each test and closes the store afterwards. */
   protected abstract Kv open();
 
-  /** Returns the levels of consistency that reads can ask for. */
+  /** Returns the consistency levels that the store supports for reads. By default, all levels. */
   protected Set<Consistency> consistencies() {
     return EnumSet.allOf(Consistency.class);
   }
 
-  /** Closes a store and opens it again with what it holds, if there is such a thing. */
+  /** Closes a store and reopens it with its data. The default returns {@code kv} unchanged. */
   protected Kv reopened(Kv kv) {
     return kv;
   }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** Random calls against a sorted map. */
+/** Compares a store with a sorted map under random operations. */
 abstract class ModelSuite extends KvSuite {
   private static final int STEPS = 2_000;
 
@@ -34,7 +34,7 @@ abstract class ModelSuite extends KvSuite {
   @Test
   void agreesWithASortedMap() {
     long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
-    System.out.println("[tck] calls against a map: repeat with -Dquoin.tck.seed=" + seed);
+    System.out.println("[tck] model test: repeat with -Dquoin.tck.seed=" + seed);
     random = new SplittableRandom(seed);
     for (int i = 0; i < STEPS; i++) {
       step();

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The verbs on single keys, and batches. */
+/** Tests single-key operations and batches. */
 abstract class PointSuite extends KvSuite {
   PointSuite(KvTck subject) {
     super(subject);
   }
 
   @Test
-  void whatWasPutIsReadAtEveryLevel() {
+  void aPutIsVisibleAtEveryConsistencyLevel() {
     Version version = users.put(utf8("a"), utf8("Alice"));
     Entry entry = new Entry(utf8("a"), utf8("Alice"), version);
     assertThat(users.get(utf8("a"))).contains(entry);
@@ -37,7 +37,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void anEmptyValueIsAValue() {
+  void aValueMayBeEmpty() {
     Version first = users.put(utf8("a"), utf8("1"));
     Version second = users.put(utf8("a"), Bytes.EMPTY);
     assertThat(second).isGreaterThan(first);
@@ -45,7 +45,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void keysAndValuesOfAllBytesComeBackAsTheyAre() {
+  void keysAndValuesMayContainAnyByte() {
     byte[] all = new byte[256];
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) i;
@@ -57,7 +57,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void keyspacesAreMadeByTheFirstWriteAndDoNotMix() {
+  void keyspacesAreCreatedByTheFirstWriteAndIsolated() {
     Keyspace other = kv.keyspace("other");
     assertThat(other.get(utf8("a"))).isEmpty();
     assertThat(other.getAll(List.of(utf8("a")))).isEmpty();
@@ -75,7 +75,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void putIfAbsentIsForKeysWithoutAValue() {
+  void putIfAbsentWritesOnlyAbsentKeys() {
     Optional<Version> first = users.putIfAbsent(utf8("a"), utf8("1"));
     assertThat(first).isPresent();
     assertThat(users.putIfAbsent(utf8("a"), utf8("2"))).isEmpty();
@@ -87,7 +87,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void compareAndSetIsForTheVersionExpected() {
+  void compareAndSetRequiresTheExpectedVersion() {
     Version first = users.put(utf8("a"), utf8("1"));
     Optional<Version> second = users.compareAndSet(utf8("a"), first, utf8("2"));
     assertThat(second.orElseThrow()).isGreaterThan(first);
@@ -97,7 +97,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void aFailedConditionSaysWhatWasFoundAndWhatWasExpected() {
+  void aFailedConditionReportsTheActualAndExpectedState() {
     Version first = users.put(utf8("a"), utf8("1"));
     Version second = users.put(utf8("a"), utf8("2"), PutOptions.ifVersion(first));
     assertThat(
@@ -120,7 +120,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void deleteSaysWhetherThereWasAnEntry() {
+  void deleteReturnsWhetherTheEntryExisted() {
     Version version = users.put(utf8("a"), utf8("1"));
     assertThat(users.delete(utf8("b"))).isFalse();
     refused(
@@ -132,7 +132,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void aVersionIsNeverGivenTwiceForAKey() {
+  void versionsOfAKeyAreNeverReused() {
     Version first = users.put(utf8("a"), utf8("1"));
     users.delete(utf8("a"));
     Version second = users.put(utf8("a"), utf8("1"));
@@ -141,7 +141,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void getAllHasWhatThereIsInTheOrderAskedFor() {
+  void getAllReturnsPresentKeysInRequestOrder() {
     fill(10);
     assertThat(users.getAll(List.of(key(7), utf8("x"), key(3), key(9))).keySet())
         .containsExactly(key(7), key(3), key(9));
@@ -151,7 +151,7 @@ abstract class PointSuite extends KvSuite {
   }
 
   @Test
-  void aBatchIsOneVersionAndTheLastWriteOfAKeyWins() {
+  void aBatchHasOneVersionAndTheLastWriteOfAKeyWins() {
     users.put(utf8("c"), utf8("old"));
     Version version =
         users.batch(

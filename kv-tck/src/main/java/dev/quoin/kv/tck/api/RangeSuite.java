@@ -15,9 +15,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The verbs on ranges of keys. */
+/** Tests operations on key ranges. */
 abstract class RangeSuite extends KvSuite {
-  /** More than any store removes in one step. */
+  /** More keys than any store deletes in one step. */
   private static final int MANY = 9_000;
 
   RangeSuite(KvTck subject) {
@@ -61,7 +61,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void aLimitIsKeptOverAllPages() {
+  void aLimitAppliesAcrossPages() {
     fill(100);
     assertThat(keys(Scan.all().pageBytes(50).limit(33))).isEqualTo(keysFrom(0, 33));
     assertThat(keys(Scan.all().pageBytes(50).limit(3).reversed()))
@@ -108,7 +108,7 @@ abstract class RangeSuite extends KvSuite {
   }
 
   @Test
-  void removesRangesHoweverLarge() {
+  void deletesRangesOfAnySize() {
     fill(MANY);
     assertThat(users.deleteRange(KeyRange.of(key(10), key(20)))).isEqualTo(10);
     assertThat(users.deleteRange(KeyRange.of(key(10), key(20)))).isZero();

@@ -13,7 +13,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What is refused, and in which words. */
+/** Tests the error codes and messages of rejected calls. */
 abstract class RefusalSuite extends KvSuite {
   private static final Bytes A = utf8("a");
 
@@ -22,7 +22,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void namesThatNoKeyspaceCanHave() {
+  void invalidKeyspaceNames() {
     for (String name : List.of("", ".a", "-a", "a b", "é", "a".repeat(65), "a/b")) {
       assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> kv.keyspace(name)))
           .hasMessageStartingWith("keyspace: \"" + name + "\" (expected: ");
@@ -73,7 +73,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void timesThatAreNone() {
+  void nonPositiveTimeouts() {
     assertThat(users.timeout()).isPositive();
     assertThat(users.withTimeout(Duration.ofDays(1_000_000)).put(A, A)).isNotNull();
     assertThat(users.withTimeout(Duration.ofMillis(5)).timeout()).isEqualTo(Duration.ofMillis(5));
@@ -85,7 +85,7 @@ abstract class RefusalSuite extends KvSuite {
   }
 
   @Test
-  void everythingOnceClosed() {
+  void everyCallAfterClose() {
     users.put(A, A);
     kv.close();
     kv.close();

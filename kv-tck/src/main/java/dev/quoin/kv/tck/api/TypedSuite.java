@@ -29,13 +29,13 @@ import java.util.concurrent.ConcurrentMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Keys and values of an application's own types, and the map of them. */
+/** Tests typed keyspaces and their map view. */
 abstract class TypedSuite extends KvSuite {
   private static final Instant NEXT_CENTURY = Instant.parse("2100-01-01T00:00:00Z");
 
   private TypedKeyspace<String, Long> ages;
 
-  @SuppressWarnings("NullAway.Init") // openTyped
+  @SuppressWarnings("NullAway.Init") // initialized in openTyped
   TypedSuite(KvTck subject) {
     super(subject);
   }
@@ -46,7 +46,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void verbsTakeAndGiveTheTypes() {
+  void operationsEncodeAndDecodeTypedValues() {
     Version first = ages.put("Alice", 30L);
     assertThat(ages.get("Alice")).contains(new TypedEntry<>("Alice", 30L, first));
     assertThat(users.get(utf8("Alice")).orElseThrow().value()).isEqualTo(utf8("30"));
@@ -66,7 +66,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void futuresHaveTheTypesAndTheFailures() {
+  void futuresCarryTypedResultsAndFailures() {
     AsyncTypedKeyspace<String, Long> async = ages.async();
     Version first = async.put("Alice", 30L).join();
     TypedEntry<String, Long> alice = new TypedEntry<>("Alice", 30L, first);
@@ -94,7 +94,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void whatACodecCannotReadIsNamed() {
+  void aDecodingFailureNamesTheKey() {
     users.put(utf8("Alice"), utf8("thirty"));
     String message = "keyspace users, key Alice: a value of 6 bytes that its codec cannot read";
     assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> ages.get("Alice")))
@@ -111,7 +111,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void streamsReadTheirPagesAsTheyComeToThem() {
+  void streamsReadPagesLazily() {
     TypedKeyspace<Long, String> rows = users.typed(Codec.orderedInt64(), Codec.utf8());
     rows.batch(
         batch -> {
@@ -147,7 +147,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void theMapDoesWhatMapsDo() {
+  void theMapViewImplementsConcurrentMap() {
     ConcurrentMap<String, Long> map = ages.asMap();
     assertThat(map).isEmpty();
     assertThat(map.put("a", 1L)).isNull();
@@ -183,7 +183,7 @@ abstract class TypedSuite extends KvSuite {
   }
 
   @Test
-  void countersAndExpiryHaveTheTypesToo() {
+  void typedKeyspacesSupportCountersAndExpiry() {
     assumeUpdates();
     assertThat(ages.increment("Alice", 30)).isEqualTo(30);
     assertThat(ages.async().increment("Alice", 1).join()).isEqualTo(31);

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Entries that expire, and changes of entries from what they are; left out where none are. */
+/** Tests expiry and read-modify-write operations. Skipped if the store supports neither. */
 abstract class UpdateSuite extends KvSuite {
   private static final Bytes A = utf8("a");
   private static final Bytes B = utf8("b");
@@ -33,7 +33,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @BeforeEach
-  void leaveOutWhereThereAreNone() {
+  void skipIfUnsupported() {
     assumeUpdates();
   }
 
@@ -42,7 +42,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void anEntryIsAbsentForEveryVerbOnceItHasExpired() {
+  void anExpiredEntryIsAbsentForEveryOperation() {
     Version gone = users.put(A, utf8("1"), PutOptions.ALWAYS.expiresAt(Instant.EPOCH));
     users.put(B, utf8("2"));
     assertThat(users.get(A)).isEmpty();
@@ -65,17 +65,17 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void anEntryExpiresByItself() throws Exception {
+  void anEntryExpiresAfterItsTimeToLive() throws Exception {
     users.put(A, utf8("1"), PutOptions.ifAbsent().expiresAfter(Duration.ofMillis(1)));
     Awaits.until("the entry to expire", () -> users.get(A).isEmpty());
   }
 
   @Test
-  void theExpiryIsThatOfTheLastWriteThatSaysOne() {
+  void aPutReplacesTheExpiryUnlessItIsKept() {
     Instant before = Instant.now();
     users.put(A, utf8("1"), PutOptions.ALWAYS.expiresAfter(LONG));
     Instant expiry = users.expiry(A).orElseThrow();
-    // Clocks of nodes differ a little.
+    // Allow for clock skew between nodes.
     assertThat(expiry)
         .isBetween(before.plus(LONG).minusSeconds(60), before.plus(LONG.multipliedBy(2)));
     users.put(A, utf8("2"), PutOptions.ALWAYS.expires(Expiry.KEPT));
@@ -118,7 +118,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void manyIncrementOneCounter() {
+  void concurrentIncrementsAreAtomic() {
     List<CompletableFuture<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       sums.add(users.async().increment(A, 1));
@@ -140,7 +140,7 @@ abstract class UpdateSuite extends KvSuite {
   }
 
   @Test
-  void asynchronousCallsDoTheSame() {
+  void asynchronousUpdatesMatchBlockingOnes() {
     assertThat(users.async().append(A, utf8("4")).join()).isOne();
     assertThat(users.async().increment(A, 1).join()).isEqualTo(5);
     assertThat(users.async().expire(A, Expiry.after(LONG)).join()).isTrue();

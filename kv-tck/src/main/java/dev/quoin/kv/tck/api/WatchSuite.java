@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What watches tell; left out where there are none. */
+/** Tests watches. Skipped if the store does not support them. */
 abstract class WatchSuite extends KvSuite {
   private static final Bytes A = utf8("a");
   private static final Bytes B = utf8("b");
@@ -41,7 +41,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @BeforeEach
-  void leaveOutWhereThereAreNone() {
+  void skipIfUnsupported() {
     try {
       users.watch(KeyRange.all()).close();
     } catch (KvException e) {
@@ -54,7 +54,7 @@ abstract class WatchSuite extends KvSuite {
     return watch.next(LONG).orElseThrow();
   }
 
-  /** Returns a change as "key=value", or "key" of a removal. */
+  /** Formats a change as "key=value", or as "key" for a deletion. */
   private static String text(Change change) {
     return change.key().toUtf8() + change.value().map(value -> "=" + value.toUtf8()).orElse("");
   }
@@ -68,7 +68,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void everyVerbIsTold() {
+  void everyTypeOfWriteIsDelivered() {
     try (Watch watch = users.watch(KeyRange.all())) {
       final Version put = users.put(A, utf8("1"));
       users.putIfAbsent(B, utf8("2"));
@@ -92,7 +92,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void onlyWhatIsInTheRangeIsTold() {
+  void onlyChangesInTheRangeAreDelivered() {
     try (Watch watch = users.watch(KeyRange.prefix(utf8("user:")))) {
       users.put(A, utf8("1"));
       users.put(utf8("user:1"), utf8("2"));
@@ -105,7 +105,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void aKeyspaceCanBeWatchedBeforeItIsThere() {
+  void aKeyspaceCanBeWatchedBeforeItExists() {
     Keyspace later = kv.keyspace("later");
     try (Watch watch = later.watch(KeyRange.all())) {
       assertThat(watch.next(Duration.ofMillis(200))).isEmpty();
@@ -117,7 +117,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void anotherWatchGoesOnAfterAnyChange() {
+  void aWatchCanResumeFromTheTokenOfAnyChange() {
     List<String> tokens = new ArrayList<>();
     try (Watch watch = users.watch(KeyRange.all())) {
       tokens.add(watch.token());
@@ -126,12 +126,12 @@ abstract class WatchSuite extends KvSuite {
       Iterator<Change> changes = watch.iterator();
       for (int i = 0; i < 3; i++) {
         assertThat(changes.hasNext()).isTrue();
-        // Tokens that differ may stand for the same place, so only going on from one tells.
-        String looked = watch.token();
+        // Different tokens may denote the same position, so check the token by resuming from it.
+        String peekedToken = watch.token();
         Change change = changes.next();
-        try (Watch other = users.watch(KeyRange.all(), WatchOptions.DEFAULT.from(looked))) {
+        try (Watch other = users.watch(KeyRange.all(), WatchOptions.DEFAULT.from(peekedToken))) {
           assertThat(other.iterator().next().value())
-              .as("what was only looked at")
+              .as("first change after a token taken between hasNext() and next()")
               .isEqualTo(change.value());
         }
         assertThat(watch.token()).isNotEqualTo(tokens.get(i));
@@ -150,7 +150,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void previousValuesAreToldIfAskedFor() {
+  void previousValuesAreDeliveredOnRequest() {
     users.put(A, utf8("1"));
     try (Watch watch = users.watch(KeyRange.all(), WatchOptions.DEFAULT.withPrevious())) {
       users.put(A, utf8("2"));
@@ -165,7 +165,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void whatExpiresIsToldAsRemoved() {
+  void anExpiryIsDeliveredAsADeletion() {
     try (Watch watch = users.watch(KeyRange.all())) {
       users.put(A, utf8("1"), PutOptions.ALWAYS.expiresAfter(Duration.ofMillis(50)));
       assertThat(next(watch).isExpiry()).isFalse();
@@ -176,7 +176,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void nothingIsMissingOrTwiceOrOutOfOrderWhileManyWrite() throws Exception {
+  void concurrentWritesAreDeliveredOnceAndInOrder() throws Exception {
     int writers = 4;
     int writes = 500;
     ExecutorService threads = Executors.newFixedThreadPool(writers);
@@ -204,25 +204,25 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void closingEndsTheWaiting() throws Exception {
+  void closeUnblocksAWaitingReader() throws Exception {
     Watch watch = users.watch(KeyRange.all());
     users.put(A, utf8("1"));
-    List<String> told = new CopyOnWriteArrayList<>();
-    Thread reader = new Thread(() -> watch.forEach(change -> told.add(text(change))));
+    List<String> received = new CopyOnWriteArrayList<>();
+    Thread reader = new Thread(() -> watch.forEach(change -> received.add(text(change))));
     reader.start();
-    Awaits.until("the change is told", () -> !told.isEmpty());
+    Awaits.until("the change to be delivered", () -> !received.isEmpty());
     watch.close();
     watch.close();
     reader.join(LONG.toMillis());
     assertThat(reader.isAlive()).isFalse();
     assertThat(watch.next(LONG)).isEmpty();
-    assertThat(told).containsExactly("a=1");
+    assertThat(received).containsExactly("a=1");
   }
 
   @Test
-  void aSubscriberGetsAsMuchAsHeAsksFor() throws Exception {
+  void aSubscriberReceivesOnlyAsManyChangesAsRequested() throws Exception {
     Watch watch = users.watch(KeyRange.all());
-    List<String> told = new CopyOnWriteArrayList<>();
+    List<String> received = new CopyOnWriteArrayList<>();
     List<Flow.Subscription> subscriptions = new CopyOnWriteArrayList<>();
     watch.subscribe(
         new Flow.Subscriber<>() {
@@ -233,36 +233,36 @@ abstract class WatchSuite extends KvSuite {
 
           @Override
           public void onNext(Change change) {
-            told.add(text(change));
+            received.add(text(change));
           }
 
           @Override
           public void onError(Throwable failure) {
-            told.add("failed: " + failure);
+            received.add("failed: " + failure);
           }
 
           @Override
           public void onComplete() {
-            told.add("over");
+            received.add("over");
           }
         });
-    Second second = new Second();
+    SecondSubscriber second = new SecondSubscriber();
     watch.subscribe(second);
     assertThat(second.failure).isInstanceOf(IllegalStateException.class);
     subscriptions.get(0).request(2);
     for (int i = 1; i <= 4; i++) {
       users.put(A, utf8("" + i));
     }
-    Awaits.until("two are told", () -> told.size() == 2);
+    Awaits.until("the two requested changes", () -> received.size() == 2);
     subscriptions.get(0).request(1);
-    Awaits.until("another one is told", () -> told.size() == 3);
+    Awaits.until("the third requested change", () -> received.size() == 3);
     watch.close();
-    Awaits.until("it is over", () -> told.size() == 4);
-    assertThat(told).containsExactly("a=1", "a=2", "a=3", "over");
+    Awaits.until("onComplete", () -> received.size() == 4);
+    assertThat(received).containsExactly("a=1", "a=2", "a=3", "over");
   }
 
-  /** Is told that there is another one. */
-  private static final class Second implements Flow.Subscriber<Change> {
+  /** A second subscriber, which the watch must reject through {@code onError}. */
+  private static final class SecondSubscriber implements Flow.Subscriber<Change> {
     @Nullable Throwable failure;
 
     @Override
@@ -281,7 +281,7 @@ abstract class WatchSuite extends KvSuite {
   }
 
   @Test
-  void aTokenThatIsNoneIsRefused() {
+  void anInvalidTokenIsRefused() {
     kv.keyspace("others").put(A, utf8("1"));
     users.put(A, utf8("1"));
     String token = tokenOf("others");

@@ -1,6 +1,6 @@
 /**
- * The contract of {@code dev.quoin.kv} as tests, for whoever implements it: an embedded store and a
- * client of a node answer alike.
+ * The conformance kit for the {@code dev.quoin.kv} API. It ensures that embedded stores and remote
+ * clients behave alike.
  *
  * <p>Start at {@link dev.quoin.kv.tck.api.KvTck}. May use {@code dev.quoin.kv}, JUnit and AssertJ.
  */

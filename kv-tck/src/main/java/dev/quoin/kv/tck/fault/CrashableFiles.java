@@ -19,27 +19,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that can lose power. It keeps what is durable apart from what was merely
- * written, and {@link #afterPowerLoss} gives the disk as a machine might find it when it comes
- * back:
+ * An in-memory file system that simulates power loss. It tracks synced and unsynced data
+ * separately, and {@link #afterPowerLoss} returns a state that a machine could find on reboot:
  *
  * <ul>
  *   <li>each 512-byte sector of a file has any content it had since the file was last synced;
  *   <li>the length of a file is any length it had since then;
- *   <li>of the names made, changed or removed since their directory was last synced, the first few,
- *       or any of them, have come to pass.
+ *   <li>of the creations, renames and deletions since the directory was last synced, either a
+ *       prefix or an arbitrary subset has taken effect.
  * </ul>
  *
- * <p>This is what POSIX allows; real file systems are kinder. With {@link #losePowerAt} a test
- * walks through every moment of a scenario: the operation of that number is begun, fails, and
- * everything after it fails too. {@link #afterKill} gives the disk as a process finds it whose
- * predecessor was killed: nothing written is lost, but nothing is more durable than before.
+ * <p>POSIX allows all of this, although real file systems guarantee more. With {@link
+ * #losePowerAt}, a test can crash a scenario at each of its operations in turn. {@link #afterKill}
+ * simulates a killed process instead: no write is lost, but unsynced data stays unsynced.
  *
- * <p>Directories are durable when they are made or renamed. Thread-safe. The same seed gives the
- * same disk.
+ * <p>Creating or renaming a directory is durable at once. This class is thread-safe, and the same
+ * seed yields the same state.
  */
 public final class CrashableFiles implements FileStore {
-  /** Changes of names that happen together or not at all: name to file, or to nothing. */
+  /** An atomic change of directory entries. A null inode removes the entry. */
   private record NameChange(Map<Path, @Nullable Inode> names) {
     void applyTo(Map<Path, Inode> target) {
       names.forEach(
@@ -67,22 +65,22 @@ public final class CrashableFiles implements FileStore {
   private boolean lost;
   private boolean failsSync;
 
-  /** Makes an empty disk. */
+  /** Creates an empty file system. */
   public CrashableFiles() {}
 
-  /** Returns how many operations that change or sync something were begun. */
+  /** Returns the number of modifying or syncing operations started so far. */
   public synchronized long operations() {
     return operations;
   }
 
-  /** Lets the power go when the operation of this number, counted from 1, is begun. */
+  /** Fails the power during this operation, counted from 1. It and all later operations throw. */
   public synchronized void losePowerAt(long operation) {
     lastOperation = operation;
   }
 
   /**
-   * Lets the next sync of a file fail as Linux does: what was written to it since the last one can
-   * still be read, but no later sync makes it durable unless it is written again.
+   * Makes the next file sync fail as on Linux: the data written since the previous sync stays
+   * readable, but no later sync makes it durable unless it is written again.
    */
   public synchronized void failNextSync() {
     failsSync = true;
@@ -94,19 +92,19 @@ public final class CrashableFiles implements FileStore {
     if (failsSync) {
       failsSync = false;
       inode.forgetUnsynced();
-      throw new IOException("the device lost what was written");
+      throw new IOException("simulated sync failure: unsynced writes were lost");
     }
     inode.sync();
   }
 
-  /** Returns whether the power is gone. */
+  /** Returns whether this file system has stopped because of a power loss or a kill. */
   public synchronized boolean isLost() {
     return lost;
   }
 
   /**
-   * Takes the power away, if it is still there, and returns the disk as it may be found afterwards.
-   * May be called again with another seed for another possible world.
+   * Cuts the power and returns one possible state of the file system after a reboot. May be called
+   * again with another seed to get another state.
    */
   public synchronized CrashableFiles afterPowerLoss(long seed) {
     lost = true;
@@ -122,7 +120,7 @@ public final class CrashableFiles implements FileStore {
     return successor(survivors, inode -> inode.afterPowerLoss(random));
   }
 
-  /** Stops this disk, as if the process had been killed, and returns it for the next process. */
+  /** Stops this file system as if its process was killed, and returns a copy for the next one. */
   public synchronized CrashableFiles afterKill() {
     lost = true;
     CrashableFiles next = new CrashableFiles();
@@ -140,9 +138,9 @@ public final class CrashableFiles implements FileStore {
   }
 
   /**
-   * Turns over one bit of a file, as old disks do, also under whoever reads it.
+   * Flips one bit in a random file to simulate bit rot. Open files and mappings see the change.
    *
-   * @return the file, or null if none with anything in it was found
+   * @return the file, or null if no file with nonzero content was found
    */
   public synchronized @Nullable Path rot(long seed) {
     Random random = new Random(seed);
@@ -161,16 +159,16 @@ public final class CrashableFiles implements FileStore {
     return copies.computeIfAbsent(inode, Inode::copy);
   }
 
-  private interface Fate {
+  private interface Recovery {
     Inode of(Inode inode);
   }
 
-  private CrashableFiles successor(Map<Path, Inode> survivors, Fate fate) {
+  private CrashableFiles successor(Map<Path, Inode> survivors, Recovery recovery) {
     CrashableFiles next = new CrashableFiles();
     Map<Inode, Inode> copies = new HashMap<>();
     survivors.forEach(
         (name, inode) -> {
-          Inode copy = copies.computeIfAbsent(inode, fate::of);
+          Inode copy = copies.computeIfAbsent(inode, recovery::of);
           next.names.put(name, copy);
           next.durableNames.put(name, copy);
         });
@@ -178,24 +176,24 @@ public final class CrashableFiles implements FileStore {
     return next;
   }
 
-  /** Begins an operation that changes something; whether it is the last one is told by the end. */
+  /** Starts a modifying operation. If the power fails during it, {@link #checkPower} will throw. */
   void begin() throws IOException {
     checkPower();
     operations++;
     lost = operations >= lastOperation;
   }
 
-  /** Ends an operation: fails if the power went away during it. */
+  /** Throws if the power has failed. */
   void checkPower() throws IOException {
     if (lost) {
-      throw new IOException("the power is gone");
+      throw new IOException("simulated power loss");
     }
   }
 
   @Override
   public synchronized StorageFile open(Path file, OpenMode mode) throws IOException {
     checkPower();
-    Path name = normal(file);
+    Path name = normalize(file);
     Inode inode = names.get(name);
     if (mode != OpenMode.CREATE) {
       if (inode == null) {
@@ -214,14 +212,14 @@ public final class CrashableFiles implements FileStore {
 
   @Override
   public synchronized boolean exists(Path path) {
-    Path name = normal(path);
+    Path name = normalize(path);
     return names.containsKey(name) || directories.contains(name);
   }
 
   @Override
   public synchronized List<Path> list(Path directory) throws IOException {
     checkPower();
-    Path parent = normal(directory);
+    Path parent = normalize(directory);
     if (!directories.contains(parent)) {
       throw new NoSuchFileException(directory.toString());
     }
@@ -243,14 +241,14 @@ public final class CrashableFiles implements FileStore {
   @Override
   public synchronized void createDirectories(Path directory) throws IOException {
     checkPower();
-    for (Path name = normal(directory); name != null; name = name.getParent()) {
+    for (Path name = normalize(directory); name != null; name = name.getParent()) {
       directories.add(name);
     }
   }
 
   @Override
   public synchronized void delete(Path path) throws IOException {
-    Path name = normal(path);
+    Path name = normalize(path);
     if (names.containsKey(name)) {
       change(assign(name, null));
     } else if (directories.contains(name)) {
@@ -263,13 +261,13 @@ public final class CrashableFiles implements FileStore {
 
   @Override
   public synchronized void rename(Path from, Path to) throws IOException {
-    if (directories.contains(normal(from))) {
-      renameDirectory(normal(from), normal(to));
+    if (directories.contains(normalize(from))) {
+      renameDirectory(normalize(from), normalize(to));
       return;
     }
-    Map<Path, @Nullable Inode> both = assign(normal(from), null);
-    checkParent(normal(to));
-    both.put(normal(to), existing(from));
+    Map<Path, @Nullable Inode> both = assign(normalize(from), null);
+    checkParent(normalize(to));
+    both.put(normalize(to), existing(from));
     change(both);
   }
 
@@ -309,8 +307,8 @@ public final class CrashableFiles implements FileStore {
     if (exists(link)) {
       throw new FileAlreadyExistsException(link.toString());
     }
-    checkParent(normal(link));
-    change(assign(normal(link), existing(existing)));
+    checkParent(normalize(link));
+    change(assign(normalize(link), existing(existing)));
   }
 
   @Override
@@ -323,7 +321,7 @@ public final class CrashableFiles implements FileStore {
   public synchronized void syncDirectory(Path directory) throws IOException {
     begin();
     checkPower();
-    Path parent = normal(directory);
+    Path parent = normalize(directory);
     for (NameChange change : List.copyOf(pending)) {
       if (change.touches(parent)) {
         change.applyTo(durableNames);
@@ -339,7 +337,7 @@ public final class CrashableFiles implements FileStore {
 
   @Override
   public synchronized AutoCloseable lock(Path file) throws IOException {
-    Path name = normal(file);
+    Path name = normalize(file);
     if (!locks.add(name)) {
       throw new FileInUseException(file + " is held by another instance in this process");
     }
@@ -368,7 +366,7 @@ public final class CrashableFiles implements FileStore {
   }
 
   private Inode existing(Path file) throws IOException {
-    Inode inode = names.get(normal(file));
+    Inode inode = names.get(normalize(file));
     if (inode == null) {
       throw new NoSuchFileException(file.toString());
     }
@@ -377,11 +375,11 @@ public final class CrashableFiles implements FileStore {
 
   private void checkParent(Path name) throws IOException {
     if (!directories.contains(name.getParent())) {
-      throw new NoSuchFileException(name.getParent() + " (a directory)");
+      throw new NoSuchFileException(name.getParent() + " (parent directory)");
     }
   }
 
-  private static Path normal(Path path) {
+  private static Path normalize(Path path) {
     return path.toAbsolutePath().normalize();
   }
 }

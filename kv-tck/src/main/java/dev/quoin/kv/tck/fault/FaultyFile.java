@@ -60,9 +60,7 @@ final class FaultyFile extends ForwardingFile {
     return file.map(position, size);
   }
 
-  /**
-   * Takes the space that a length of {@code end} needs; returns how many bytes there is none for.
-   */
+  /** Claims the space to grow the file to {@code end}, and returns how many bytes are missing. */
   private long grow(long end) throws IOException {
     long wanted = Math.max(0, end - file.size());
     return wanted - files.takeSpace(wanted);

@@ -10,27 +10,26 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Another file system whose operations are counted and can be made to fail: all of a kind from a
- * moment on, every one that a {@link Probe} objects to, or those that need more space than is left.
- * Thread-safe.
+ * A thread-safe file system wrapper that counts operations and injects failures: in all operations
+ * of one type, in those that a {@link Probe} rejects, or in those that exceed a space limit.
  *
  * <pre>{@code
  * FaultyFiles files = new FaultyFiles(platform.files());
  * files.fail(FileOperation.SYNC);           // from now on every fsync fails
  * files.limitSpace(1 << 20);                // one more MiB, then DiskFullException
- * files.probe((operation, file) -> {        // a named point at which the process dies
+ * files.probe((operation, file) -> {        // crash at a specific point
  *   if (operation == FileOperation.RENAME) Runtime.getRuntime().halt(9);
  * });
  * }</pre>
  */
 public final class FaultyFiles extends ForwardingFiles {
-  /** Is told of each operation before it happens, on the thread that asked for it. */
+  /** A hook that runs before each operation, on the calling thread. */
   @FunctionalInterface
   public interface Probe {
     /**
-     * Lets the operation happen, after having waited if it likes, or throws instead.
+     * Returns to allow the operation, or throws to fail it. May block to delay it.
      *
-     * @param file the file or directory it is done to, by its new name where there are two
+     * @param file the affected file or directory; for a rename or a link, the new name
      */
     void before(FileOperation operation, Path file) throws IOException;
   }
@@ -42,7 +41,7 @@ public final class FaultyFiles extends ForwardingFiles {
   private final AtomicLong space = new AtomicLong(Long.MAX_VALUE);
   private volatile Probe probe = NOTHING;
 
-  /** Makes a file system that does what {@code delegate} does until it is told otherwise. */
+  /** Creates a wrapper around {@code delegate} that initially injects no failures. */
   public FaultyFiles(FileStore delegate) {
     super(delegate);
     for (FileOperation operation : FileOperation.values()) {
@@ -51,38 +50,38 @@ public final class FaultyFiles extends ForwardingFiles {
     }
   }
 
-  /** Makes every operation of this kind fail from now on. */
+  /** Makes every operation of this type fail from now on. */
   public void fail(FileOperation operation) {
     failAfter(operation, 0);
   }
 
-  /** Makes operations of this kind fail once {@code more} of them have been done. */
+  /** Lets {@code more} further operations of this type succeed, and fails all later ones. */
   public void failAfter(FileOperation operation, long more) {
     of(allowed, operation).set(more);
   }
 
   /**
-   * Lets files grow by this many bytes in all; a write beyond that writes what fits and fails as on
-   * a full disk. What is written over existing bytes takes nothing; what is deleted gives nothing
-   * back.
+   * Limits the further growth of all files to this many bytes. A write that exceeds the limit
+   * writes what fits and then fails as on a full disk. Overwriting takes no space, and deleting
+   * frees none.
    */
   public void limitSpace(long newBytes) {
     space.set(newBytes);
   }
 
-  /** Tells {@code other} of every operation from now on, instead of whoever was told before. */
+  /** Installs a probe, replacing the previous one. */
   public void probe(Probe other) {
     probe = other;
   }
 
-  /** Lets everything succeed again. Counts stay. */
+  /** Removes all injected failures, the space limit and the probe. Counts are not reset. */
   public void heal() {
     allowed.values().forEach(count -> count.set(Long.MAX_VALUE));
     space.set(Long.MAX_VALUE);
     probe = NOTHING;
   }
 
-  /** Returns how many operations of this kind were asked for, the failed ones included. */
+  /** Returns how many operations of this type were attempted, including those that failed. */
   public long count(FileOperation operation) {
     return of(counts, operation).get();
   }
@@ -95,7 +94,7 @@ public final class FaultyFiles extends ForwardingFiles {
     }
   }
 
-  /** Takes up to {@code bytes} of the space left, and returns how many it got. */
+  /** Claims up to {@code bytes} of the remaining space, and returns the amount claimed. */
   long takeSpace(long bytes) {
     while (true) {
       long left = space.get();
@@ -169,7 +168,7 @@ public final class FaultyFiles extends ForwardingFiles {
   private static AtomicLong of(Map<FileOperation, AtomicLong> map, FileOperation operation) {
     AtomicLong value = map.get(operation);
     if (value == null) {
-      throw new IllegalStateException("not counted: " + operation);
+      throw new IllegalStateException("no counter for operation " + operation);
     }
     return value;
   }

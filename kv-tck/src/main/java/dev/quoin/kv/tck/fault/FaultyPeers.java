@@ -10,28 +10,28 @@ import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.spi.transport.PeerTransport;
 
 /**
- * A node's wire to the others, which can lose messages: all it sends, all it is sent, or some of
- * both at random. Nobody is told, as on a real network. Thread-safe.
+ * A peer transport wrapper that silently drops a percentage of a node's outgoing and incoming
+ * messages. Thread-safe.
  */
 public final class FaultyPeers implements PeerTransport {
   private static final int PERCENT = 100;
 
-  private final PeerTransport wire;
+  private final PeerTransport delegate;
   private final RandomSource random;
   private volatile int lostOut;
   private volatile int lostIn;
 
-  /** Makes a wire that is as {@code wire}, which it owns, until it is told otherwise. */
-  public FaultyPeers(PeerTransport wire, RandomSource random) {
-    this.wire = wire;
+  /** Creates a wrapper that initially drops nothing. Closing it closes {@code delegate}. */
+  public FaultyPeers(PeerTransport delegate, RandomSource random) {
+    this.delegate = delegate;
     this.random = random;
   }
 
   /**
-   * Loses messages from now on.
+   * Sets the message loss from now on.
    *
-   * @param percentOut how many of those this node sends
-   * @param percentIn how many of those it is sent
+   * @param percentOut the percentage of outgoing messages to drop
+   * @param percentIn the percentage of incoming messages to drop
    */
   public void lose(int percentOut, int percentIn) {
     lostOut = percentOut;
@@ -44,7 +44,7 @@ public final class FaultyPeers implements PeerTransport {
 
   @Override
   public Listener listen(ListenOptions options, PeerHandler handler) {
-    return wire.listen(
+    return delegate.listen(
         options,
         (node, group, payload) -> {
           if (!isLost(lostIn)) {
@@ -55,7 +55,7 @@ public final class FaultyPeers implements PeerTransport {
 
   @Override
   public PeerLink link(Endpoint endpoint, String clusterId, String self) {
-    PeerLink link = wire.link(endpoint, clusterId, self);
+    PeerLink link = delegate.link(endpoint, clusterId, self);
     return new PeerLink() {
       @Override
       public boolean send(long group, Bytes payload) {
@@ -76,6 +76,6 @@ public final class FaultyPeers implements PeerTransport {
 
   @Override
   public void close() {
-    wire.close();
+    delegate.close();
   }
 }

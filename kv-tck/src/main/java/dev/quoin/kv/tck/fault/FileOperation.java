@@ -1,33 +1,33 @@
 package dev.quoin.kv.tck.fault;
 
-/** What can be done to a file system: the kinds that {@link FaultyFiles} counts and fails. */
+/** The types of file operation that {@link FaultyFiles} counts and can fail. */
 public enum FileOperation {
-  /** An existing file is opened. */
+  /** Opening an existing file. */
   OPEN,
-  /** A file is made. */
+  /** Creating a file. */
   CREATE,
-  /** A part of a file is read. */
+  /** Reading from a file. */
   READ,
-  /** A part of a file is written. */
+  /** Writing to a file. */
   WRITE,
-  /** The content of a file is made durable. */
+  /** Syncing the content of a file. */
   SYNC,
-  /** A file is cut or lengthened. */
+  /** Truncating or extending a file. */
   RESIZE,
-  /** A part of a file is mapped. */
+  /** Mapping a region of a file into memory. */
   MAP,
-  /** A name is removed. */
+  /** Deleting a file or directory. */
   DELETE,
-  /** A file is given another name. */
+  /** Renaming a file or directory. */
   RENAME,
-  /** A file is given a second name. */
+  /** Creating a hard link. */
   LINK,
-  /** The names in a directory are made durable. */
+  /** Syncing the entries of a directory. */
   SYNC_DIRECTORY,
-  /** The names in a directory are read. */
+  /** Listing a directory. */
   LIST,
-  /** A directory is made. */
+  /** Creating a directory. */
   CREATE_DIRECTORY,
-  /** A lock is taken. */
+  /** Acquiring a file lock. */
   LOCK
 }

@@ -2,9 +2,9 @@ package dev.quoin.kv.tck.fault;
 
 import dev.quoin.kv.spi.runtime.StorageFile;
 
-/** The same as {@link dev.quoin.kv.spi.runtime.ForwardingFile}, under the name it had first. */
+/** An alias of {@link dev.quoin.kv.spi.runtime.ForwardingFile}, kept for compatibility. */
 public class ForwardingFile extends dev.quoin.kv.spi.runtime.ForwardingFile {
-  /** Makes a file that does what {@code file} does. */
+  /** Creates a file that forwards all calls to {@code file}. */
   protected ForwardingFile(StorageFile file) {
     super(file);
   }

@@ -2,9 +2,9 @@ package dev.quoin.kv.tck.fault;
 
 import dev.quoin.kv.spi.runtime.FileStore;
 
-/** The same as {@link dev.quoin.kv.spi.runtime.ForwardingFiles}, under the name it had first. */
+/** An alias of {@link dev.quoin.kv.spi.runtime.ForwardingFiles}, kept for compatibility. */
 public class ForwardingFiles extends dev.quoin.kv.spi.runtime.ForwardingFiles {
-  /** Makes a file system that does what {@code files} does. */
+  /** Creates a file system that forwards all calls to {@code files}. */
   protected ForwardingFiles(FileStore files) {
     super(files);
   }

@@ -10,14 +10,14 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * The content of a file of {@link CrashableFiles}: as it is, as it is durably, and the changes
- * between the two in their order. Guarded by the file system's monitor; only views made by {@link
- * #map} are read without.
+ * A file of {@link CrashableFiles}: its current content, its durable content, and the ordered
+ * changes between the two. Guarded by the file system's monitor, except for reads of the views that
+ * {@link #map} returns.
  */
 final class Inode {
   private static final int SECTOR = 512;
 
-  /** Something done to the content of a file. */
+  /** A change to the content of a file. */
   sealed interface Change permits Write, Resize {}
 
   /** Bytes written at a position. */
@@ -35,15 +35,15 @@ final class Inode {
     }
   }
 
-  /** A new length. */
+  /** A change of the file's length. */
   record Resize(int length) implements Change {}
 
-  /** An array that grows, and remembers outgrown ones of which somebody has a view. */
+  /** A growable byte array. Replaced arrays that are still mapped keep receiving its writes. */
   private static final class Content {
     byte[] bytes = new byte[SECTOR];
     int length;
-    private final List<byte[]> outgrown = new ArrayList<>();
-    private boolean viewed;
+    private final List<byte[]> replaced = new ArrayList<>();
+    private boolean mapped;
 
     void apply(Change change) {
       if (change instanceof Write write) {
@@ -61,7 +61,7 @@ final class Inode {
 
     void put(int position, byte[] source, int from, int count) {
       System.arraycopy(source, from, bytes, position, count);
-      for (byte[] older : outgrown) {
+      for (byte[] older : replaced) {
         int fits = Math.min(count, older.length - position);
         if (fits > 0) {
           System.arraycopy(source, from, older, position, fits);
@@ -71,16 +71,16 @@ final class Inode {
 
     void grow(int size) {
       if (size > bytes.length) {
-        if (viewed) {
-          outgrown.add(bytes);
-          viewed = false;
+        if (mapped) {
+          replaced.add(bytes);
+          mapped = false;
         }
         bytes = Arrays.copyOf(bytes, Math.max(size, 2 * bytes.length));
       }
     }
 
     ByteBuffer view(int position, int size) {
-      viewed = true;
+      mapped = true;
       return ByteBuffer.wrap(bytes, position, size).slice().asReadOnlyBuffer();
     }
 
@@ -105,7 +105,7 @@ final class Inode {
     pending.add(change);
   }
 
-  /** What was written stays readable, but is taken for durable without being so. */
+  /** Discards the pending changes: they stay readable, but will never become durable. */
   void forgetUnsynced() {
     pending.clear();
   }
@@ -116,18 +116,18 @@ final class Inode {
   }
 
   /**
-   * Turns over a bit that was written, as it is and as it is durably.
+   * Flips a bit of a random nonzero byte, in both the current and the durable content.
    *
-   * @return whether one was found
+   * @return whether such a byte was found
    */
   boolean rot(Random random) {
     for (int attempt = 0; attempt < 100 && now.length > 0; attempt++) {
       int position = random.nextInt(now.length);
       if (now.bytes[position] != 0) {
-        byte[] turned = {(byte) (now.bytes[position] ^ 1 << random.nextInt(Byte.SIZE))};
-        now.put(position, turned, 0, 1);
+        byte[] flipped = {(byte) (now.bytes[position] ^ 1 << random.nextInt(Byte.SIZE))};
+        now.put(position, flipped, 0, 1);
         if (position < durable.length) {
-          durable.put(position, turned, 0, 1);
+          durable.put(position, flipped, 0, 1);
         }
         return true;
       }
@@ -159,7 +159,7 @@ final class Inode {
     return copy;
   }
 
-  /** Returns what may be found of this file after the power was gone. */
+  /** Returns one possible state of this file after a power loss. */
   Inode afterPowerLoss(Random random) {
     Inode found = new Inode();
     found.now = survivor(random);
@@ -181,7 +181,7 @@ final class Inode {
     }
     for (Map.Entry<Integer, List<Write>> sector : writesBySector().entrySet()) {
       List<Write> writes = sector.getValue();
-      // In the third style most of what was written last is there, in the fourth any of it.
+      // In style 2 most sectors keep all their writes; in style 3 each keeps a random prefix.
       int count =
           style == 2 && random.nextInt(8) != 0 ? writes.size() : random.nextInt(writes.size() + 1);
       writes.subList(0, count).forEach(write -> applySector(content, write, sector.getKey()));
@@ -190,7 +190,7 @@ final class Inode {
     return content;
   }
 
-  /** Returns the length this file had when {@code count} of the pending changes were done. */
+  /** Returns the length of the file after the first {@code count} pending changes. */
   private int lengthAfter(int count) {
     int length = durable.length;
     for (Change change : pending.subList(0, count)) {

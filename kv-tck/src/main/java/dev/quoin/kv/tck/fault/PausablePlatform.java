@@ -6,19 +6,19 @@ import dev.quoin.kv.spi.runtime.Scheduler;
 import java.time.Duration;
 
 /**
- * A world that can be held still, as a process is by {@code kill -STOP}: time goes on, but whoever
- * looks at the clock or asks something of the disk waits, and no task begins. As everything in a
- * node does one of these now and then, soon nothing in it moves, and it wakes to a later time than
- * it expected. Thread-safe.
+ * A platform wrapper that can pause a node, like {@code kill -STOP}. While it is paused, time keeps
+ * passing, but clock reads and file operations block and no scheduled task starts. Every thread of
+ * a node soon does one of these, so the whole node stops, and sees a jump in time when it resumes.
+ * Thread-safe.
  */
 public final class PausablePlatform {
   private final Platform platform;
   private volatile boolean paused;
 
-  /** Makes a world that is as {@code outside} until it is held still. */
+  /** Creates a wrapper around {@code outside} that is initially not paused. */
   public PausablePlatform(Platform outside) {
     FaultyFiles files = new FaultyFiles(outside.files());
-    files.probe((operation, file) -> pass());
+    files.probe((operation, file) -> blockWhilePaused());
     this.platform =
         new Platform(
             new PausableClock(outside.clock()),
@@ -28,23 +28,23 @@ public final class PausablePlatform {
             outside.tracer());
   }
 
-  /** Returns the world for whoever is to live in it. */
+  /** Returns the platform to pass to the node. */
   public Platform platform() {
     return platform;
   }
 
-  /** Holds everything still. */
+  /** Blocks clock reads, file operations and new tasks until {@link #resume} is called. */
   public void pause() {
     paused = true;
   }
 
-  /** Lets everything go on. */
+  /** Ends the pause and releases the blocked threads. */
   public synchronized void resume() {
     paused = false;
     notifyAll();
   }
 
-  private void pass() {
+  private void blockWhilePaused() {
     if (paused) {
       await();
     }
@@ -73,13 +73,13 @@ public final class PausablePlatform {
 
     @Override
     public long nanos() {
-      pass();
+      blockWhilePaused();
       return clock.nanos();
     }
 
     @Override
     public long wallMillis() {
-      pass();
+      blockWhilePaused();
       return clock.wallMillis();
     }
   }
@@ -102,7 +102,7 @@ public final class PausablePlatform {
     }
 
     private void run(Runnable task) {
-      pass();
+      blockWhilePaused();
       task.run();
     }
   }

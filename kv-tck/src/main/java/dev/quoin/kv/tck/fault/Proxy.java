@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A network that can be made bad: stands between callers and a node and hands on what they say.
+ * A TCP proxy between clients and a node that can fragment, delay, stall or cut connections.
  * Thread-safe.
  */
 public final class Proxy implements AutoCloseable {
@@ -30,28 +30,29 @@ public final class Proxy implements AutoCloseable {
   private final List<Socket> callers = new CopyOnWriteArrayList<>();
   private final List<Socket> nodes = new CopyOnWriteArrayList<>();
 
-  /** The two directions of a connection, which it may share with others. */
+  /** The fault controls for both directions of a connection. Connections may share them. */
   public record Way(Lane towardsNode, Lane towardsCaller) {
-    /** Makes one that is as good as a network can be. */
+    /** Creates two lanes without faults. */
     public Way() {
       this(new Lane(), new Lane());
     }
   }
 
   /**
-   * Makes a network whose connections are all on one way.
+   * Starts a proxy on a loopback port that applies {@code way} to all connections.
    *
-   * @throws IOException if there is no port for it
+   * @throws IOException if no port can be bound
    */
   public Proxy(Endpoint node, Way way) throws IOException {
     this(node, hello -> way);
   }
 
   /**
-   * Makes a network.
+   * Starts a proxy on a loopback port.
    *
-   * @param ways says on which way a connection is, by the first bytes of its caller
-   * @throws IOException if there is no port for it
+   * @param ways selects the fault controls of a connection from the first bytes that its client
+   *     sends
+   * @throws IOException if no port can be bound
    */
   public Proxy(Endpoint node, Function<byte[], Way> ways) throws IOException {
     this.node = node;
@@ -60,37 +61,38 @@ public final class Proxy implements AutoCloseable {
     start(this::accept);
   }
 
-  /** One direction, which any number of connections may share. Thread-safe. */
+  /** The fault controls for one direction of any number of connections. Thread-safe. */
   public static final class Lane {
     private int chunkBytes = BUFFER_BYTES;
     private long leftBytes = Long.MAX_VALUE;
     private long delayMillis;
     private boolean held;
 
-    /** Makes one that hands everything on at once. */
+    /** Creates a lane that forwards all data immediately. */
     public Lane() {}
 
-    /** Hands bytes on in pieces of at most this size. */
+    /** Forwards data in chunks of at most this size. */
     public synchronized void slice(int bytes) {
       chunkBytes = bytes;
     }
 
-    /** Hands nothing on, and reads nothing, until it is resumed. */
+    /** Stops reading and forwarding until {@link #resume} is called. */
     public synchronized void hold() {
       held = true;
     }
 
+    /** Resumes forwarding after {@link #hold}. */
     public synchronized void resume() {
       held = false;
       notifyAll();
     }
 
-    /** Has connections cut once this many more bytes were handed on. */
+    /** Cuts all connections of the proxy after this lane has forwarded this many more bytes. */
     public synchronized void cutAfter(long bytes) {
       leftBytes = bytes;
     }
 
-    /** Has each piece take this much longer, one after the other. */
+    /** Delays each chunk by this many milliseconds. The delays of consecutive chunks add up. */
     public synchronized void delay(long millis) {
       delayMillis = millis;
     }
@@ -101,7 +103,7 @@ public final class Proxy implements AutoCloseable {
       }
     }
 
-    private void travel() throws InterruptedException {
+    private void applyDelay() throws InterruptedException {
       long millis;
       synchronized (this) {
         millis = delayMillis;
@@ -114,17 +116,17 @@ public final class Proxy implements AutoCloseable {
       return (int) Math.min(chunkBytes, leftBytes);
     }
 
-    private synchronized void handedOn(int bytes) {
+    private synchronized void forwarded(int bytes) {
       leftBytes -= leftBytes == Long.MAX_VALUE ? 0 : bytes;
     }
   }
 
-  /** Returns where callers reach the node through this. */
+  /** Returns the endpoint that clients connect to. */
   public Endpoint endpoint() {
     return new Endpoint(socket.getInetAddress().getHostAddress(), socket.getLocalPort());
   }
 
-  /** Breaks all connections, without a farewell to either side. */
+  /** Resets all current connections on both sides. */
   public void cut() throws IOException {
     for (List<Socket> side : List.of(callers, nodes)) {
       for (Socket each : side) {
@@ -134,7 +136,7 @@ public final class Proxy implements AutoCloseable {
     }
   }
 
-  /** Tells the node that the callers will say no more. */
+  /** Shuts down the output towards the node on all connections, so the node reads end of stream. */
   public void halfClose() throws IOException {
     for (Socket each : nodes) {
       each.shutdownOutput();
@@ -168,31 +170,31 @@ public final class Proxy implements AutoCloseable {
     in.reset();
     Way way = ways.apply(Arrays.copyOf(hello, Math.max(0, length)));
     used.add(way);
-    start(() -> handOn(there.getInputStream(), caller, way.towardsCaller()));
-    handOn(in, there, way.towardsNode());
+    start(() -> forward(there.getInputStream(), caller, way.towardsCaller()));
+    forward(in, there, way.towardsNode());
   }
 
-  /** Hands on until the end of what comes; where the one side is broken, so is the other. */
-  private void handOn(InputStream in, Socket to, Lane lane)
+  /** Forwards data until end of stream. If either side fails, resets the destination. */
+  private void forward(InputStream in, Socket to, Lane lane)
       throws IOException, InterruptedException {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       OutputStream out = to.getOutputStream();
       while (true) {
         lane.awaitResumed();
-        int most = lane.next();
-        if (most == 0) {
+        int maxBytes = lane.next();
+        if (maxBytes == 0) {
           cut();
           return;
         }
-        int count = in.read(buffer, 0, most);
+        int count = in.read(buffer, 0, maxBytes);
         if (count < 0) {
           to.shutdownOutput();
           return;
         }
-        lane.travel();
+        lane.applyDelay();
         out.write(buffer, 0, count);
-        lane.handedOn(count);
+        lane.forwarded(count);
       }
     } catch (IOException e) {
       reset(to);
@@ -207,7 +209,7 @@ public final class Proxy implements AutoCloseable {
     }
   }
 
-  /** What a thread of this network does. */
+  /** The body of a proxy thread. */
   private interface Work {
     void run() throws IOException, InterruptedException;
   }
@@ -221,7 +223,7 @@ public final class Proxy implements AutoCloseable {
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               } catch (IOException closed) {
-                // The end of a connection, on either side, is the end of this thread.
+                // Either side closed the connection, which ends this thread.
               }
             },
             "tck-proxy");

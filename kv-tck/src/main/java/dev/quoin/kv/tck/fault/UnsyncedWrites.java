@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Takes from real files what a loss of power could take, also where native code wrote them. A
- * library preloaded into the process that writes ({@link #command}) notes each write and sync of
- * one directory; once the process was killed, {@link #losePower} sets the files back:
+ * Simulates power loss on real files, including files that native code writes. A library that is
+ * preloaded into the writing process (see {@link #command}) journals every write and sync in one
+ * directory. After the process is killed, {@link #losePower} rolls the files back:
  *
  * <ul>
- *   <li>each sector of 512 bytes has any content it had since the file was last synced;
+ *   <li>each 512-byte sector has any content it had since the file was last synced;
  *   <li>the length of a file is any length it had since then;
- *   <li>a file that was removed since its directory was last synced may be there again.
+ *   <li>a file that was deleted since its directory was last synced may reappear.
  * </ul>
  *
- * <p>Names that were made or changed are taken as durable. Needs Linux and a C compiler.
+ * <p>Creations and renames are treated as durable. Requires Linux and a C compiler.
  */
 public final class UnsyncedWrites {
   private static final int SECTOR = 512;
@@ -42,10 +42,10 @@ public final class UnsyncedWrites {
   private final Path library;
   private final Path journal;
 
-  /** A write that may be lost, with what it replaced. */
+  /** An unsynced write, with the previous file size and the bytes that it overwrote. */
   private record Write(long offset, long length, long size, ByteBuffer replaced) {}
 
-  private record Removal(Path file, Path grave) {}
+  private record Removal(Path file, Path savedCopy) {}
 
   private UnsyncedWrites(Path directory, Path library) {
     this.directory = directory;
@@ -53,7 +53,7 @@ public final class UnsyncedWrites {
     this.journal = library.resolveSibling("journal");
   }
 
-  /** Returns whether this machine can do it. */
+  /** Returns whether this machine has Linux's {@code /proc} and a C compiler named {@code cc}. */
   public static boolean isPossible() {
     return Files.isDirectory(Path.of("/proc/self/fd"))
         && Stream.of(System.getenv("PATH").split(":"))
@@ -61,13 +61,13 @@ public final class UnsyncedWrites {
   }
 
   /**
-   * Prepares to watch a directory.
+   * Compiles the library and prepares to track the writes to {@code directory}.
    *
-   * @param workshop an empty directory on the same file system, outside of the watched one
+   * @param workDirectory an empty directory on the same file system, outside {@code directory}
    */
-  public static UnsyncedWrites of(Path directory, Path workshop) throws IOException {
-    Path source = workshop.resolve("unsynced.c");
-    Path library = workshop.resolve("unsynced.so");
+  public static UnsyncedWrites of(Path directory, Path workDirectory) throws IOException {
+    Path source = workDirectory.resolve("unsynced.c");
+    Path library = workDirectory.resolve("unsynced.so");
     try (InputStream in = UnsyncedWrites.class.getResourceAsStream("unsynced.c")) {
       Files.copy(Objects.requireNonNull(in, "unsynced.c"), source);
     }
@@ -86,7 +86,7 @@ public final class UnsyncedWrites {
     return new UnsyncedWrites(directory.toRealPath(), library);
   }
 
-  /** Returns the command that starts another one so that its writes are noted. */
+  /** Returns the prefix to put before a command so that its writes are tracked. */
   public List<String> command() {
     return List.of(
         "env",
@@ -95,20 +95,20 @@ public final class UnsyncedWrites {
         "UNSYNCED_JOURNAL=" + journal);
   }
 
-  /** Sets the files back as if power had been lost when the process was killed. */
+  /** Rolls the files back as if the power had failed when the process was killed. */
   public void losePower(SplittableRandom random) throws IOException {
     Map<Long, List<Write>> writes = new HashMap<>();
     List<Removal> removals = new ArrayList<>();
     read(writes, removals);
     for (Removal removal : removals) {
       if (!Files.exists(removal.file) && random.nextBoolean()) {
-        Files.move(removal.grave, removal.file);
+        Files.move(removal.savedCopy, removal.file);
       }
     }
     for (Path file : files(directory)) {
       List<Write> unsynced = writes.get((Long) Files.getAttribute(file, "unix:ino"));
       if (unsynced != null && !unsynced.isEmpty()) {
-        Files.write(file, setBack(Files.readAllBytes(file), unsynced, random));
+        Files.write(file, rollBack(Files.readAllBytes(file), unsynced, random));
       }
     }
     for (Path left : files(journal.resolveSibling("."))) {
@@ -118,7 +118,7 @@ public final class UnsyncedWrites {
     }
   }
 
-  /** Reads the journal; a sync forgets what it made durable. */
+  /** Reads the unsynced writes and deletions from the journal. */
   private void read(Map<Long, List<Write>> writes, List<Removal> removals) throws IOException {
     ByteBuffer records =
         ByteBuffer.wrap(Files.readAllBytes(journal)).order(ByteOrder.nativeOrder());
@@ -130,7 +130,7 @@ public final class UnsyncedWrites {
       long size = records.getLong();
       byte[] kept = new byte[(int) records.getLong()];
       if (records.remaining() < kept.length) {
-        return; // Killed while it was noted, and so before it was done.
+        return; // Killed while journaling, so the operation never ran.
       }
       records.get(kept);
       switch (kind) {
@@ -144,12 +144,12 @@ public final class UnsyncedWrites {
                 new Removal(
                     Path.of(new String(kept, StandardCharsets.UTF_8)),
                     journal.resolveSibling("journal." + offset)));
-        default -> writes.remove(inode); // Synced, or replaced.
+        default -> writes.remove(inode); // The file was synced or replaced.
       }
     }
   }
 
-  private static byte[] setBack(byte[] now, List<Write> writes, SplittableRandom random) {
+  private static byte[] rollBack(byte[] now, List<Write> writes, SplittableRandom random) {
     int all = writes.size();
     int moment = random.nextInt(all + 1);
     boolean mixed = random.nextInt(3) > 0;

@@ -9,18 +9,18 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * What the clients of a store asked and what they were told. Thread-safe; checked once all have
- * ended.
+ * Records the calls of a store's clients and checks their results for consistency. Thread-safe;
+ * check it after all clients have stopped.
  *
- * <p>The history of a key begins before its first write, and no two puts of a key have the same
- * value: by its value a put is known whose answer never came. {@link RecordedKeyspace} takes it all
- * down. The rules:
+ * <p>The history of a key must begin before its first write. No two puts of a key may have the same
+ * value, because the value identifies a put whose response was lost. {@link RecordedKeyspace}
+ * records calls automatically. The check enforces these rules:
  *
  * <ul>
- *   <li>Writes and LINEARIZABLE reads of a key happened one after the other, each between its call
- *       and its answer; a write in doubt at any time after its call, or never.
- *   <li>SEQUENTIAL reads never go back behind what their session has written or read.
- *   <li>Every read, however weak, finds what somebody wrote, and no write happens twice.
+ *   <li>The writes and LINEARIZABLE reads of a key are linearizable. An in-doubt write may take
+ *       effect at any time after it was called, or never.
+ *   <li>A SEQUENTIAL read returns nothing older than what its session has written or read.
+ *   <li>Every read, at any level, returns a value that was written, and no write is applied twice.
  * </ul>
  */
 public final class History {
@@ -28,24 +28,24 @@ public final class History {
 
   private final Collection<Operation> operations = new ConcurrentLinkedQueue<>();
 
-  /** Makes a history of nothing. */
+  /** Creates an empty history. */
   public History() {}
 
-  /** Takes down a call that has ended, or whose end nobody waits for any more. */
+  /** Records a call that has completed or that its caller has abandoned. */
   public void add(Operation operation) {
     operations.add(operation);
   }
 
-  /** Returns how many calls were taken down. */
+  /** Returns the number of recorded calls. */
   public int size() {
     return operations.size();
   }
 
   /**
-   * Returns what is wrong: for each key the first violation that is found.
+   * Returns the first violation found for each key, or an empty list if there is none.
    *
    * @throws IllegalArgumentException if two puts of a key have the same value
-   * @throws IllegalStateException if there is too much in doubt to tell
+   * @throws IllegalStateException if too many calls are concurrent or in doubt to decide
    */
   public List<Violation> violations() {
     Map<Bytes, List<Operation>> byKey = new TreeMap<>();
@@ -58,14 +58,15 @@ public final class History {
     return violations;
   }
 
-  /** Fails with the smallest part that shows what is wrong, if anything is. */
+  /** Throws an {@link AssertionError} with a minimal counterexample if a rule is violated. */
   public void check() {
     List<Violation> violations = violations();
     if (!violations.isEmpty()) {
       StringBuilder text = new StringBuilder();
       violations.stream().limit(SHOWN).forEach(each -> text.append("%n".formatted()).append(each));
       throw new AssertionError(
-          "wrong on %s keys, after %s calls:%s".formatted(violations.size(), size(), text));
+          "consistency violated on %s keys, after %s calls:%s"
+              .formatted(violations.size(), size(), text));
     }
   }
 }

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The calls on one key, and which put wrote which version. */
+/** Checks the calls on one key, after working out which put wrote which version. */
 final class KeyHistory {
   private final Bytes key;
   private final List<Operation> operations;
   private final Map<Bytes, Operation> puts = new HashMap<>();
 
-  /** By the value of a put, who first said its version: the put itself, or a read of it. */
+  /** For each value, the call that first revealed its version: the put itself, or a read. */
   private final Map<Bytes, Operation> witnesses = new HashMap<>();
 
   private final TreeMap<Version, Operation> versions = new TreeMap<>();
@@ -33,9 +33,9 @@ final class KeyHistory {
         operations.stream().sorted(Comparator.comparing(Operation::beganNanos)).toList();
   }
 
-  /** Returns what is wrong, if anything is. */
+  /** Returns the first violation, if any. */
   Optional<Violation> violation() {
-    return learnPuts().or(this::learnReads).or(this::disorder);
+    return learnPuts().or(this::learnReads).or(this::orderViolation);
   }
 
   private Violation violation(String rule, Operation... evidence) {
@@ -47,14 +47,14 @@ final class KeyHistory {
       if (each.call() instanceof Put put) {
         if (puts.put(put.value(), each) != null) {
           throw new IllegalArgumentException(
-              "key %s: %s was put twice (expected: a value of its own for each put)"
+              "key %s: value %s was put twice; use a unique value for each put"
                   .formatted(key, put.value()));
         }
         if (put.version() != null) {
           witnesses.put(put.value(), each);
           Operation other = versions.put(put.version(), each);
           if (other != null) {
-            return Optional.of(violation("two puts have one version", other, each));
+            return Optional.of(violation("two puts have the same version", other, each));
           }
         }
       }
@@ -62,7 +62,7 @@ final class KeyHistory {
     return Optional.empty();
   }
 
-  /** Learns the versions of puts in doubt from those who read them. */
+  /** Infers the versions of in-doubt puts from the reads that returned their values. */
   private Optional<Violation> learnReads() {
     for (Operation each : operations) {
       if (each.call() instanceof Read read && read.found() != null) {
@@ -78,27 +78,27 @@ final class KeyHistory {
   private @Nullable Violation learn(Operation reader, Entry found) {
     Operation writer = puts.get(found.value());
     if (writer == null || !(writer.call() instanceof Put put)) {
-      return violation("a value was read that nobody wrote", reader);
+      return violation("a read returned a value that was never written", reader);
     }
     if (put.fate() == Fate.REFUSED || put.fate() == Fate.NOT_APPLIED) {
-      return violation("a value was read of a put that did not happen", writer, reader);
+      return violation("a read returned the value of a rejected put", writer, reader);
     }
     if (reader.isBefore(writer)) {
-      return violation("a value was read before it was written", reader, writer);
+      return violation("a read returned a value before it was written", reader, writer);
     }
     Operation witness = witnesses.putIfAbsent(found.value(), reader);
-    if (witness != null && !found.version().equals(versionTold(witness))) {
+    if (witness != null && !found.version().equals(reportedVersion(witness))) {
       return witness.equals(writer)
-          ? violation("a put happened twice, as two versions", writer, reader)
-          : violation("a put happened twice, as two versions", writer, witness, reader);
+          ? violation("a put was applied twice, with two versions", writer, reader)
+          : violation("a put was applied twice, with two versions", writer, witness, reader);
     }
     Operation other = versions.put(found.version(), writer);
     return other == null || other.equals(writer)
         ? null
-        : violation("two puts have one version", other, writer, reader);
+        : violation("two puts have the same version", other, writer, reader);
   }
 
-  private static @Nullable Version versionTold(Operation witness) {
+  private static @Nullable Version reportedVersion(Operation witness) {
     return witness.call() instanceof Put put
         ? put.version()
         : witness.call() instanceof Read read && read.found() != null
@@ -106,43 +106,43 @@ final class KeyHistory {
             : null;
   }
 
-  private Optional<Violation> disorder() {
-    Map<Version, Integer> places = new HashMap<>();
-    versions.keySet().forEach(version -> places.put(version, places.size() + 1));
-    Steps steps = new Steps(places, this::versionOf);
+  private Optional<Violation> orderViolation() {
+    Map<Version, Integer> ranks = new HashMap<>();
+    versions.keySet().forEach(version -> ranks.put(version, ranks.size() + 1));
+    Steps steps = new Steps(ranks, this::versionOf);
     BitSet none = new BitSet();
-    if (isExplained(steps, none, none)) {
+    if (isLinearizable(steps, none, none)) {
       return new SessionRules(key, operations, versions).violation();
     }
     BitSet all = new BitSet();
     all.set(0, operations.size());
-    BitSet free = SmallestPart.spared(all, some -> !isExplained(steps, some, none));
-    BitSet gone = SmallestPart.spared(free, some -> !isExplained(steps, free, some));
+    BitSet free = DeltaDebugging.omittable(all, some -> !isLinearizable(steps, some, none));
+    BitSet gone = DeltaDebugging.omittable(free, some -> !isLinearizable(steps, free, some));
     all.andNot(gone);
     return Optional.of(
         new Violation(
             key,
-            "no order of these calls explains the answers",
+            "these calls are not linearizable",
             all.stream().mapToObj(operations::get).toList()));
   }
 
   private @Nullable Version versionOf(Put put) {
     Operation witness = witnesses.get(put.value());
-    return witness == null ? null : versionTold(witness);
+    return witness == null ? null : reportedVersion(witness);
   }
 
   /**
-   * Whether there is an order.
+   * Returns whether the calls are linearizable.
    *
-   * @param free the calls of which nothing is demanded
-   * @param gone those of them that are left out altogether
+   * @param free the calls whose results and timing are ignored
+   * @param gone the subset of {@code free} that is omitted entirely
    */
-  private boolean isExplained(Steps steps, BitSet free, BitSet gone) {
+  private boolean isLinearizable(Steps steps, BitSet free, BitSet gone) {
     List<Step> all = new ArrayList<>();
     for (int i = gone.nextClearBit(0); i < operations.size(); i = gone.nextClearBit(i + 1)) {
       Operation each = operations.get(i);
       (free.get(i) ? steps.free(each) : steps.of(each)).ifPresent(all::add);
     }
-    return new Linearization(all).firstUnexplained() == null;
+    return new Linearization(all).firstNonLinearizable() == null;
   }
 }

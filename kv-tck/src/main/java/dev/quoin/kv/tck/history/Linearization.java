@@ -15,56 +15,57 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of the calls on one key that explains every answer, each call between its
- * beginning and its end.
+ * Searches for a linearization of the calls on one key: an order that is consistent with every
+ * result and places each call between its start and its end.
  *
- * <p>After Lowe, "Testing for linearizability" (2017): time is gone through once, and a call is put
- * in order only when its end demands it. What is remembered is the set of situations in which the
- * store may be at that moment, and no more than those: memory does not grow with the history. Three
- * things keep the set small, mostly at one:
+ * <p>This follows Lowe, "Testing for linearizability" (2017). The search makes one pass over time
+ * and linearizes a call only when its end forces it to. It keeps only the set of configurations
+ * that the store may be in at that moment, so the set does not grow with the length of the history.
+ * Three optimizations keep it small, usually at one element:
  *
  * <ul>
- *   <li>Versions order the puts whose version is known, so there is never a choice between two.
- *   <li>A read takes part in every state that is passed, as it disturbs nobody.
- *   <li>Writes in doubt of which nothing was ever seen are alike: only how many of them were needed
- *       is counted, and needing fewer is better.
+ *   <li>Puts with known versions are ordered by version, so there is no choice between them.
+ *   <li>A read changes nothing, so it is linearized in the first matching state.
+ *   <li>In-doubt writes that were never observed are interchangeable. The search only counts how
+ *       many it has used, and prefers fewer.
  * </ul>
  */
 final class Linearization {
-  private static final int MAX_AT_ONCE = Long.SIZE;
-  private static final int MAX_SITUATIONS = 1 << 18;
+  private static final int MAX_CONCURRENT = Long.SIZE;
+  private static final int MAX_CONFIGURATIONS = 1 << 18;
 
   /**
-   * What the store may be like.
+   * A possible configuration of the store.
    *
-   * @param place the place of the last put of known version that has happened
+   * @param rank the rank of the last applied put whose version is known
    * @param state the state of the key
-   * @param done which of {@link #inFlight} have happened, as bits
+   * @param done a bit for each call in {@link #inFlight} that has been linearized
    */
-  private record Situation(int place, int state, long done) {}
+  private record Configuration(int rank, int state, long done) {}
 
   /**
-   * How many writes in doubt were needed.
+   * Counts of in-doubt writes, by type.
    *
-   * @param removals unconditional removals
+   * @param removals unconditional deletes
    * @param puts unconditional puts
-   * @param inserts puts if absent
+   * @param inserts put-if-absent calls
    */
-  private record Needed(int removals, int puts, int inserts) {
-    boolean isWithin(Needed other) {
+  private record WriteCounts(int removals, int puts, int inserts) {
+    boolean isWithin(WriteCounts other) {
       return removals <= other.removals && puts <= other.puts && inserts <= other.inserts;
     }
   }
 
-  private record Candidate(Situation situation, Needed needed) {}
+  private record Candidate(Configuration configuration, WriteCounts needed) {}
 
-  /** Candidates of which none is another one with more needed. */
+  /** A set of candidates that discards a candidate if an equal one uses fewer in-doubt writes. */
   private static final class Candidates {
-    final Map<Situation, List<Needed>> all = new HashMap<>();
+    final Map<Configuration, List<WriteCounts>> all = new HashMap<>();
     int size;
 
     boolean add(Candidate candidate) {
-      List<Needed> known = all.computeIfAbsent(candidate.situation, it -> new ArrayList<>(1));
+      List<WriteCounts> known =
+          all.computeIfAbsent(candidate.configuration, it -> new ArrayList<>(1));
       if (known.stream().anyMatch(other -> other.isWithin(candidate.needed))) {
         return false;
       }
@@ -75,7 +76,8 @@ final class Linearization {
 
     List<Candidate> list() {
       List<Candidate> list = new ArrayList<>();
-      all.forEach((situation, each) -> each.forEach(it -> list.add(new Candidate(situation, it))));
+      all.forEach(
+          (configuration, each) -> each.forEach(it -> list.add(new Candidate(configuration, it))));
       return list;
     }
   }
@@ -85,17 +87,17 @@ final class Linearization {
   private final NavigableMap<Integer, Step> versioned = new TreeMap<>();
   private final BitSet begun = new BitSet();
 
-  /** Calls without a version that must happen before they end; null where there is room. */
-  private final @Nullable Step[] inFlight = new Step[MAX_AT_ONCE];
+  /** In-flight calls without a version that must take effect before they end; null if unused. */
+  private final @Nullable Step[] inFlight = new Step[MAX_CONCURRENT];
 
-  private Needed inDoubt = new Needed(0, 0, 0);
+  private WriteCounts inDoubt = new WriteCounts(0, 0, 0);
   private final BitSet removalsInDoubt = new BitSet();
   private final BitSet putsInDoubt = new BitSet();
 
   private List<Candidate> candidates =
-      List.of(new Candidate(new Situation(0, Step.ABSENT, 0), new Needed(0, 0, 0)));
+      List.of(new Candidate(new Configuration(0, Step.ABSENT, 0), new WriteCounts(0, 0, 0)));
 
-  /** Makes a search through the steps of one key that had no entry before. */
+  /** Creates a search over the steps of one key, which is initially absent. */
   Linearization(List<Step> steps) {
     this.beginnings = steps.stream().sorted(Comparator.comparing(Step::beganNanos)).toList();
     this.ends =
@@ -104,22 +106,22 @@ final class Linearization {
             .sorted(Comparator.comparing(Step::endedNanos))
             .toList();
     steps.stream()
-        .filter(step -> step.place() > 0)
-        .forEach(step -> versioned.put(step.place(), step));
+        .filter(step -> step.rank() > 0)
+        .forEach(step -> versioned.put(step.rank(), step));
   }
 
   /**
-   * Returns the first call to end whose answer no order explains, or null if there is an order.
+   * Returns the earliest-ending call that cannot be linearized, or null if all calls can.
    *
-   * @throws IllegalStateException if there are too many possibilities to tell
+   * @throws IllegalStateException if the search space is too large
    */
-  @Nullable Step firstUnexplained() {
+  @Nullable Step firstNonLinearizable() {
     int next = 0;
     for (Step end : ends) {
       while (next < beginnings.size() && beginnings.get(next).beganNanos() <= end.endedNanos()) {
         begin(beginnings.get(next++));
       }
-      candidates = explaining(end);
+      candidates = configurationsAfter(end);
       if (candidates.isEmpty()) {
         return end;
       }
@@ -128,18 +130,18 @@ final class Linearization {
   }
 
   private void begin(Step step) {
-    if (step.place() > 0) {
-      begun.set(step.place());
+    if (step.rank() > 0) {
+      begun.set(step.rank());
     } else if (step.isCertain()) {
       inFlight[free()] = step;
     } else if (step.last() != Integer.MAX_VALUE) {
-      // In doubt, and for one version only, which comes once if ever: nothing to be counted.
+      // In doubt and conditional on one version, which occurs at most once, so no count is needed.
       (step.effect() == Effect.PUT ? putsInDoubt : removalsInDoubt).set(Math.max(0, step.last()));
     } else {
       boolean put = step.effect() == Effect.PUT;
       boolean insert = put && !step.needs().test(Step.UNREAD);
       inDoubt =
-          new Needed(
+          new WriteCounts(
               inDoubt.removals + (put ? 0 : 1),
               inDoubt.puts + (put && !insert ? 1 : 0),
               inDoubt.inserts + (insert ? 1 : 0));
@@ -150,14 +152,14 @@ final class Linearization {
     int slot = Arrays.asList(inFlight).indexOf(null);
     if (slot < 0) {
       throw new IllegalStateException(
-          "calls under way on one key: more than %s (expected: fewer)".formatted(MAX_AT_ONCE));
+          "cannot check more than %s concurrent calls on one key".formatted(MAX_CONCURRENT));
     }
     return slot;
   }
 
-  /** Returns what the store may be like when this call has ended as it did. */
-  private List<Candidate> explaining(Step end) {
-    long bit = end.place() > 0 ? 0 : 1L << Arrays.asList(inFlight).indexOf(end);
+  /** Returns the configurations that are consistent with the result of this call. */
+  private List<Candidate> configurationsAfter(Step end) {
+    long bit = end.rank() > 0 ? 0 : 1L << Arrays.asList(inFlight).indexOf(end);
     Candidates seen = new Candidates();
     Candidates found = new Candidates();
     Deque<Candidate> open = new ArrayDeque<>();
@@ -167,20 +169,22 @@ final class Linearization {
     }
     while (!open.isEmpty()) {
       Candidate at = open.remove();
-      Situation situation = at.situation;
-      if (isExplained(end, bit, situation)) {
+      Configuration configuration = at.configuration;
+      if (isLinearized(end, bit, configuration)) {
         found.add(
             new Candidate(
-                new Situation(situation.place, situation.state, situation.done & ~bit), at.needed));
-      } else if (situation.place <= end.last()) {
+                new Configuration(
+                    configuration.rank, configuration.state, configuration.done & ~bit),
+                at.needed));
+      } else if (configuration.rank <= end.last()) {
         for (Candidate next : after(at)) {
           if (seen.add(next)) {
             open.add(next);
           }
         }
-        if (seen.size > MAX_SITUATIONS) {
+        if (seen.size > MAX_CONFIGURATIONS) {
           throw new IllegalStateException(
-              "too much is in doubt to explain: %s".formatted(end.operation()));
+              "too many in-doubt writes to linearize %s".formatted(end.operation()));
         }
       }
     }
@@ -190,36 +194,36 @@ final class Linearization {
     return found.list();
   }
 
-  private static boolean isExplained(Step end, long bit, Situation situation) {
-    return end.place() > 0
-        ? situation.place >= end.place()
-        : (situation.done & bit) != 0
-            || (end.effect() == Effect.NONE && end.needs().test(situation.state));
+  private static boolean isLinearized(Step end, long bit, Configuration configuration) {
+    return end.rank() > 0
+        ? configuration.rank >= end.rank()
+        : (configuration.done & bit) != 0
+            || (end.effect() == Effect.NONE && end.needs().test(configuration.state));
   }
 
-  /** Returns what the store may be like after one more write. */
+  /** Returns the configurations that one more write can lead to. */
   private List<Candidate> after(Candidate at) {
-    int place = at.situation.place;
-    int state = at.situation.state;
-    long done = at.situation.done | readsOf(state);
-    Needed needed = at.needed;
+    int rank = at.configuration.rank;
+    int state = at.configuration.state;
+    long done = at.configuration.done | readsOf(state);
+    WriteCounts needed = at.needed;
     List<Candidate> next = new ArrayList<>();
-    Map.Entry<Integer, Step> put = versioned.higherEntry(place);
+    Map.Entry<Integer, Step> put = versioned.higherEntry(rank);
     if (put != null && begun.get(put.getKey()) && put.getValue().needs().test(state)) {
-      next.add(new Candidate(new Situation(put.getKey(), put.getKey(), done), needed));
+      next.add(new Candidate(new Configuration(put.getKey(), put.getKey(), done), needed));
     }
-    for (int slot = 0; slot < MAX_AT_ONCE; slot++) {
+    for (int slot = 0; slot < MAX_CONCURRENT; slot++) {
       Step step = inFlight[slot];
       long bit = 1L << slot;
       if (step != null
           && step.effect() == Effect.REMOVE
           && (done & bit) == 0
           && step.needs().test(state)) {
-        next.add(new Candidate(new Situation(place, Step.ABSENT, done | bit), needed));
+        next.add(new Candidate(new Configuration(rank, Step.ABSENT, done | bit), needed));
       }
     }
-    Situation absent = new Situation(place, Step.ABSENT, done);
-    Situation unread = new Situation(place, Step.UNREAD, done);
+    Configuration absent = new Configuration(rank, Step.ABSENT, done);
+    Configuration unread = new Configuration(rank, Step.UNREAD, done);
     if (state > 0 && removalsInDoubt.get(state)) {
       next.add(new Candidate(absent, needed));
     }
@@ -227,21 +231,26 @@ final class Linearization {
       next.add(new Candidate(unread, needed));
     }
     if (state != Step.ABSENT && needed.removals < inDoubt.removals) {
-      next.add(new Candidate(absent, new Needed(needed.removals + 1, needed.puts, needed.inserts)));
+      next.add(
+          new Candidate(absent, new WriteCounts(needed.removals + 1, needed.puts, needed.inserts)));
     }
     if (state != Step.UNREAD && needed.puts < inDoubt.puts) {
-      next.add(new Candidate(unread, new Needed(needed.removals, needed.puts + 1, needed.inserts)));
+      next.add(
+          new Candidate(unread, new WriteCounts(needed.removals, needed.puts + 1, needed.inserts)));
     }
     if (state == Step.ABSENT && needed.inserts < inDoubt.inserts) {
-      next.add(new Candidate(unread, new Needed(needed.removals, needed.puts, needed.inserts + 1)));
+      next.add(
+          new Candidate(unread, new WriteCounts(needed.removals, needed.puts, needed.inserts + 1)));
     }
     return next;
   }
 
-  /** Returns the calls under way that change nothing and may be answered in this state. */
+  /**
+   * Returns a bit for each in-flight call that changes nothing and whose result fits this state.
+   */
   private long readsOf(int state) {
     long reads = 0;
-    for (int slot = 0; slot < MAX_AT_ONCE; slot++) {
+    for (int slot = 0; slot < MAX_CONCURRENT; slot++) {
       Step step = inFlight[slot];
       if (step != null && step.effect() == Effect.NONE && step.needs().test(state)) {
         reads |= 1L << slot;

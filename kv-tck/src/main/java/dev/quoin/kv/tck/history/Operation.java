@@ -9,38 +9,38 @@ import dev.quoin.kv.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call on one key, as its caller saw it.
+ * One call on one key, as its caller observed it.
  *
- * @param session the session it was made in
+ * @param session the session in which the call was made
  * @param key the key
- * @param beganNanos when it was made
- * @param endedNanos when its caller was answered, or {@link #NEVER} if it may still take effect
- * @param call what was asked, and the answer
+ * @param beganNanos when the call started
+ * @param endedNanos when the call returned, or {@link #NEVER} if it may still take effect
+ * @param call the request and its result
  */
 public record Operation(String session, Bytes key, long beganNanos, long endedNanos, Call call) {
-  /** The end of a write in doubt: it may happen at any later time. */
+  /** The end time of an in-doubt write, which may take effect at any later time. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** What became of a write. */
+  /** The outcome of a write. */
   public enum Fate {
-    /** It happened. */
+    /** The write was applied. */
     DONE,
-    /** Its condition did not hold. */
+    /** The condition of the write did not hold. */
     REFUSED,
-    /** It failed, and the store said that nothing was changed. */
+    /** The write failed, and the store reported that nothing was changed. */
     NOT_APPLIED,
-    /** It may have happened, may still happen, or may never. */
+    /** The write may have been applied, may be applied later, or may never be. */
     IN_DOUBT
   }
 
-  /** What was asked, and the answer. */
+  /** A request and its result. */
   public sealed interface Call {}
 
   /**
-   * A read that was answered.
+   * A successful read.
    *
-   * @param consistency how recent it had to be
-   * @param found what it found, or null for nothing
+   * @param consistency the requested consistency level
+   * @param found the entry that was read, or null if the key was absent
    */
   public record Read(Consistency consistency, @Nullable Entry found) implements Call {
     @Override
@@ -52,12 +52,12 @@ public record Operation(String session, Bytes key, long beganNanos, long endedNa
   }
 
   /**
-   * A write of a value.
+   * A put.
    *
-   * @param value the value, which no other put of this key has
-   * @param options its condition
-   * @param fate what became of it
-   * @param version the version it was answered with, if it is DONE, else null
+   * @param value the value, which must be unique among the puts of this key
+   * @param options the condition of the put
+   * @param fate the outcome
+   * @param version the returned version if the outcome is DONE, otherwise null
    */
   public record Put(Bytes value, PutOptions options, Fate fate, @Nullable Version version)
       implements Call {
@@ -76,11 +76,12 @@ public record Operation(String session, Bytes key, long beganNanos, long endedNa
   }
 
   /**
-   * A removal.
+   * A delete.
    *
-   * @param options its condition
-   * @param fate what became of it
-   * @param existed whether there was an entry, if it is DONE and that was told, else null
+   * @param options the condition of the delete
+   * @param fate the outcome
+   * @param existed whether the key had an entry; null unless the outcome is DONE and the store
+   *     reported it
    */
   public record Delete(DeleteOptions options, Fate fate, @Nullable Boolean existed)
       implements Call {
@@ -89,11 +90,11 @@ public record Operation(String session, Bytes key, long beganNanos, long endedNa
       return "delete"
           + (options.expectedVersion() == null ? "" : " if " + options.expectedVersion())
           + " → "
-          + (existed == null ? fate : existed ? "removed" : "nothing there").toString();
+          + (existed == null ? fate : existed ? "removed" : "not found").toString();
     }
   }
 
-  /** Whether this had ended when the other began, as everybody could have seen. */
+  /** Returns whether this call ended before {@code other} began. */
   boolean isBefore(Operation other) {
     return endedNanos < other.beganNanos;
   }

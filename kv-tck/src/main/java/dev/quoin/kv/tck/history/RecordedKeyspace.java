@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A keyspace whose calls are taken down in a {@link History}. Calls answer and fail as those of the
- * keyspace; a read that fails is not taken down, as it says nothing. Thread-safe.
+ * A keyspace wrapper that records its calls in a {@link History}. Calls return and fail like those
+ * of the keyspace, except that a failed condition returns null. Failed reads are not recorded,
+ * because they reveal nothing. Thread-safe.
  */
 public final class RecordedKeyspace {
   private final Keyspace keyspace;
@@ -37,10 +38,10 @@ public final class RecordedKeyspace {
   private final String session;
 
   /**
-   * Makes one.
+   * Creates a wrapper that records in {@code history}.
    *
-   * @param session a name for the session in which the keyspace makes its calls: the same for all
-   *     keyspaces of one {@link dev.quoin.kv.Kv}, and for no other
+   * @param session the name of the keyspace's session, which must be the same for all keyspaces of
+   *     one {@link dev.quoin.kv.Kv} and differ between clients
    */
   public RecordedKeyspace(Keyspace keyspace, History history, String session) {
     this.keyspace = keyspace;
@@ -52,7 +53,7 @@ public final class RecordedKeyspace {
     history.add(new Operation(session, key, began, System.nanoTime(), call));
   }
 
-  /** Reads an entry, or null. */
+  /** Returns the entry of a key, or null if it is absent. */
   public @Nullable Entry get(Bytes key, Consistency consistency) {
     long began = System.nanoTime();
     Entry found = keyspace.get(key, ReadOptions.of(consistency)).orElse(null);
@@ -60,7 +61,7 @@ public final class RecordedKeyspace {
     return found;
   }
 
-  /** Reads several entries. */
+  /** Returns the entries of those keys that are present, and records a read of every key. */
   public Map<Bytes, Entry> getAll(List<Bytes> keys, Consistency consistency) {
     long began = System.nanoTime();
     Map<Bytes, Entry> found = keyspace.getAll(keys, ReadOptions.of(consistency));
@@ -69,10 +70,9 @@ public final class RecordedKeyspace {
   }
 
   /**
-   * Scans through all pages.
+   * Reads all pages of a scan and returns the entries by key.
    *
-   * @param keys those that are taken down, whether they are found or not: the scan reads all of
-   *     them
+   * @param keys the keys to record a read for, present or not; the scan must cover all of them
    */
   public Map<Bytes, Entry> scan(Scan scan, Collection<Bytes> keys, Consistency consistency) {
     long began = System.nanoTime();
@@ -83,7 +83,9 @@ public final class RecordedKeyspace {
     return found;
   }
 
-  /** Writes a value that no other put of this key has; null if the condition does not hold. */
+  /**
+   * Puts a value that is unique for this key. Returns its version, or null if the condition fails.
+   */
   public @Nullable Version put(Bytes key, Bytes value, PutOptions options) {
     return write(
         List.of(key),
@@ -91,7 +93,7 @@ public final class RecordedKeyspace {
         (none, fate, version) -> new Put(value, options, fate, version));
   }
 
-  /** Removes an entry; null if the condition does not hold. */
+  /** Deletes an entry. Returns whether it existed, or null if the condition fails. */
   public @Nullable Boolean delete(Bytes key, DeleteOptions options) {
     return write(
         List.of(key),
@@ -99,7 +101,7 @@ public final class RecordedKeyspace {
         (none, fate, existed) -> new Delete(options, fate, existed));
   }
 
-  /** Writes several entries together, each key once. */
+  /** Writes a batch, in which each key may occur only once, and returns its version. */
   public @Nullable Version batch(Batch batch) {
     Map<Bytes, Batch.Write> writes = new LinkedHashMap<>();
     batch.writes().forEach(each -> writes.put(each.key(), each));
@@ -112,26 +114,26 @@ public final class RecordedKeyspace {
                 : new Delete(DeleteOptions.ALWAYS, fate, null));
   }
 
-  /** How the calls of a write are taken down. */
-  private interface Taking<T> {
+  /** Builds the record of a write for one of its keys. */
+  private interface Recorder<T> {
     Call of(Bytes key, Fate fate, @Nullable T answer);
   }
 
-  private <T> @Nullable T write(Collection<Bytes> keys, Supplier<T> call, Taking<T> taking) {
+  private <T> @Nullable T write(Collection<Bytes> keys, Supplier<T> call, Recorder<T> recorder) {
     long began = System.nanoTime();
     try {
       T answer = call.get();
-      keys.forEach(key -> add(key, began, taking.of(key, Fate.DONE, answer)));
+      keys.forEach(key -> add(key, began, recorder.of(key, Fate.DONE, answer)));
       return answer;
     } catch (KvException e) {
       if (e.code() == ErrorCode.CONDITION_FAILED) {
-        keys.forEach(key -> add(key, began, taking.of(key, Fate.REFUSED, null)));
+        keys.forEach(key -> add(key, began, recorder.of(key, Fate.REFUSED, null)));
         return null;
       }
       Fate fate = e.outcome() == Outcome.NOT_APPLIED ? Fate.NOT_APPLIED : Fate.IN_DOUBT;
       long ended = fate == Fate.IN_DOUBT ? Operation.NEVER : System.nanoTime();
       for (Bytes key : keys) {
-        history.add(new Operation(session, key, began, ended, taking.of(key, fate, null)));
+        history.add(new Operation(session, key, began, ended, recorder.of(key, fate, null)));
       }
       throw e;
     }

@@ -18,16 +18,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session may rely on: a SEQUENTIAL read of a key never goes back behind what the session
- * has written to it or read of it.
+ * Checks the session guarantee: a SEQUENTIAL read of a key returns nothing older than what the
+ * session has already written or read.
  */
 final class SessionRules {
   /**
-   * How far a session has come.
+   * The newest state of the key that a session has observed.
    *
-   * @param version the newest it knows of
-   * @param witness the call by which it does
-   * @param removal a later call by which it knows that this one is gone, or null
+   * @param version the newest version observed
+   * @param witness the call that observed it
+   * @param removal a later call that observed its deletion, or null
    */
   private record Seen(Version version, Operation witness, @Nullable Operation removal) {}
 
@@ -49,7 +49,7 @@ final class SessionRules {
     return sessions.values().stream().map(this::ofSession).flatMap(Optional::stream).findFirst();
   }
 
-  /** Goes through the calls as they began, having learned from those that had ended by then. */
+  /** Checks each call, in order of start time, against the calls that had ended by then. */
   private Optional<Violation> ofSession(List<Operation> calls) {
     List<Operation> ended =
         calls.stream().sorted(Comparator.comparing(Operation::endedNanos)).toList();
@@ -94,18 +94,25 @@ final class SessionRules {
     if (found == null) {
       return seen.removal != null || mayBeGone(seen.version, read)
           ? null
-          : violation("a session no longer finds what it has seen", seen.witness, read);
+          : violation(
+              "a session read a key as absent after seeing it, and no delete explains that",
+              seen.witness,
+              read);
     }
     int newer = found.version().compareTo(seen.version);
     if (newer < 0) {
-      return violation("a session went back to an older version", seen.witness, read);
+      return violation(
+          "a session read an older version than it had already seen", seen.witness, read);
     }
     return newer == 0 && seen.removal != null
-        ? violation("a session went back before a removal", seen.witness, seen.removal, read)
+        ? violation(
+            "a session read a version after seeing its deletion", seen.witness, seen.removal, read)
         : null;
   }
 
-  /** Whether a removal may have come after this version, and before the end of the read. */
+  /**
+   * Returns whether a delete may have taken effect after this version and before the read ended.
+   */
   private boolean mayBeGone(Version version, Operation read) {
     Operation writer = versions.get(version);
     return operations.stream()

@@ -3,16 +3,16 @@ package dev.quoin.kv.tck.history;
 import java.util.function.IntPredicate;
 
 /**
- * A call as the search for an order sees it. The states of a key are numbers: {@link #ABSENT},
- * {@link #UNREAD}, or the place of its value among all versions of the key, from 1.
+ * A call in the form that {@link Linearization} uses. The state of a key is a number: {@link
+ * #ABSENT}, {@link #UNREAD}, or the rank of its version among all versions of the key, from 1.
  *
  * @param operation the call
- * @param beganNanos from when it may take effect
- * @param endedNanos until when it must have, or {@link Operation#NEVER}
- * @param needs the states in which it gives the answer it gave
- * @param last the highest place at which that can still be
- * @param effect what it does
- * @param place of a put the place of its version, or 0 if nobody knows that
+ * @param beganNanos the earliest time at which it may take effect
+ * @param endedNanos the latest time at which it may take effect, or {@link Operation#NEVER}
+ * @param needs accepts the states that are consistent with its result
+ * @param last the highest rank at which {@code needs} can hold
+ * @param effect how it changes the key
+ * @param rank for a put, the rank of its version, or 0 if that is unknown
  */
 record Step(
     Operation operation,
@@ -21,14 +21,14 @@ record Step(
     IntPredicate needs,
     int last,
     Effect effect,
-    int place) {
-  /** No entry. */
+    int rank) {
+  /** The key has no entry. */
   static final int ABSENT = 0;
 
-  /** An entry whose value nobody has read, and whose put was never answered. */
+  /** The key holds the value of an in-doubt put that no read returned. */
   static final int UNREAD = -1;
 
-  /** In no order: what a version stands for that nobody ever wrote or read. */
+  /** The rank of a version that no call wrote or read. It matches no state. */
   static final int UNKNOWN = -2;
 
   enum Effect {

@@ -15,29 +15,31 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what the calls on one key demand of an order.
+ * Converts the calls on one key into {@link Step}s, the constraints on a linearization.
  *
- * @param places the versions of the key by their place in their order, from 1
- * @param versionOf the version of a put, or null if nobody ever learned it
+ * @param ranks the rank of each version of the key, from 1
+ * @param versionOf returns the version of a put, or null if no call revealed it
  */
-record Steps(Map<Version, Integer> places, Function<Put, @Nullable Version> versionOf) {
-  /** A demand on the state of the key, and the last place at which it may hold. */
-  private record Demand(IntPredicate needs, int last) {
-    static final Demand NOTHING = new Demand(state -> true, Integer.MAX_VALUE);
-    static final Demand ABSENT = new Demand(state -> state == Step.ABSENT, Integer.MAX_VALUE);
-    static final Demand PRESENT = new Demand(state -> state != Step.ABSENT, Integer.MAX_VALUE);
+record Steps(Map<Version, Integer> ranks, Function<Put, @Nullable Version> versionOf) {
+  /** A constraint on the state of the key, and the highest rank at which it can hold. */
+  private record Constraint(IntPredicate needs, int last) {
+    static final Constraint NOTHING = new Constraint(state -> true, Integer.MAX_VALUE);
+    static final Constraint ABSENT =
+        new Constraint(state -> state == Step.ABSENT, Integer.MAX_VALUE);
+    static final Constraint PRESENT =
+        new Constraint(state -> state != Step.ABSENT, Integer.MAX_VALUE);
 
-    static Demand at(int place) {
-      return new Demand(state -> state == place, place);
+    static Constraint at(int rank) {
+      return new Constraint(state -> state == rank, rank);
     }
 
-    /** Returns the demand that this one, as a condition, did not hold. */
-    Demand broken() {
-      return new Demand(needs.negate(), Integer.MAX_VALUE);
+    /** Returns the opposite constraint, for a write whose condition failed. */
+    Constraint broken() {
+      return new Constraint(needs.negate(), Integer.MAX_VALUE);
     }
   }
 
-  /** Returns what a call demands; empty if it says nothing about the order. */
+  /** Returns the step for a call, or empty if the call does not constrain the order. */
   Optional<Step> of(Operation operation) {
     if (operation.call() instanceof Read read) {
       return read.consistency() == Consistency.LINEARIZABLE
@@ -45,21 +47,23 @@ record Steps(Map<Version, Integer> places, Function<Put, @Nullable Version> vers
           : Optional.empty();
     }
     if (operation.call() instanceof Put put) {
-      Demand condition =
-          put.options().mustBeAbsent() ? Demand.ABSENT : unchanged(put.options().expectedVersion());
-      return write(operation, put.fate(), condition, Effect.PUT, place(versionOf.apply(put)));
+      Constraint condition =
+          put.options().mustBeAbsent()
+              ? Constraint.ABSENT
+              : unchanged(put.options().expectedVersion());
+      return write(operation, put.fate(), condition, Effect.PUT, rank(versionOf.apply(put)));
     }
     if (operation.call() instanceof Delete delete) {
-      Demand condition = unchanged(delete.options().expectedVersion());
+      Constraint condition = unchanged(delete.options().expectedVersion());
       if (delete.fate() == Fate.DONE && delete.existed() != null) {
         return delete.existed()
             ? Optional.of(
                 step(
                     operation,
-                    condition.equals(Demand.NOTHING) ? Demand.PRESENT : condition,
+                    condition.equals(Constraint.NOTHING) ? Constraint.PRESENT : condition,
                     Effect.REMOVE,
                     0))
-            : Optional.of(step(operation, Demand.ABSENT, Effect.NONE, 0));
+            : Optional.of(step(operation, Constraint.ABSENT, Effect.NONE, 0));
       }
       return write(operation, delete.fate(), condition, Effect.REMOVE, 0);
     }
@@ -67,32 +71,32 @@ record Steps(Map<Version, Integer> places, Function<Put, @Nullable Version> vers
   }
 
   private Optional<Step> write(
-      Operation operation, Fate fate, Demand condition, Effect effect, int place) {
+      Operation operation, Fate fate, Constraint condition, Effect effect, int rank) {
     return switch (fate) {
-      case DONE, IN_DOUBT -> Optional.of(step(operation, condition, effect, place));
+      case DONE, IN_DOUBT -> Optional.of(step(operation, condition, effect, rank));
       case NOT_APPLIED -> Optional.empty();
       case REFUSED -> Optional.of(step(operation, condition.broken(), Effect.NONE, 0));
     };
   }
 
-  private static Step step(Operation operation, Demand demand, Effect effect, int place) {
+  private static Step step(Operation operation, Constraint constraint, Effect effect, int rank) {
     return new Step(
         operation,
         operation.beganNanos(),
         operation.endedNanos(),
-        demand.needs,
-        demand.last,
+        constraint.needs,
+        constraint.last,
         effect,
-        place);
+        rank);
   }
 
   /**
-   * Returns what is left of a call of which nothing is demanded: a write may still have happened,
-   * at any time, and has its place if others have read it.
+   * Returns the step for a call whose result and timing are ignored. A write may still take effect
+   * at any time, and keeps its rank if its version is known.
    */
   Optional<Step> free(Operation operation) {
     Effect effect = of(operation).map(Step::effect).orElse(Effect.NONE);
-    int place = operation.call() instanceof Put put ? place(versionOf.apply(put)) : 0;
+    int rank = operation.call() instanceof Put put ? rank(versionOf.apply(put)) : 0;
     return effect == Effect.NONE
         ? Optional.empty()
         : Optional.of(
@@ -100,23 +104,23 @@ record Steps(Map<Version, Integer> places, Function<Put, @Nullable Version> vers
                 operation,
                 Long.MIN_VALUE,
                 Operation.NEVER,
-                Demand.NOTHING.needs,
-                Demand.NOTHING.last,
+                Constraint.NOTHING.needs,
+                Constraint.NOTHING.last,
                 effect,
-                place));
+                rank));
   }
 
-  private Demand found(@Nullable Entry entry) {
-    return entry == null ? Demand.ABSENT : Demand.at(place(entry.version()));
+  private Constraint found(@Nullable Entry entry) {
+    return entry == null ? Constraint.ABSENT : Constraint.at(rank(entry.version()));
   }
 
-  private Demand unchanged(@Nullable Version expected) {
+  private Constraint unchanged(@Nullable Version expected) {
     return expected == null
-        ? Demand.NOTHING
-        : Demand.at(places.getOrDefault(expected, Step.UNKNOWN));
+        ? Constraint.NOTHING
+        : Constraint.at(ranks.getOrDefault(expected, Step.UNKNOWN));
   }
 
-  private int place(@Nullable Version version) {
-    return version == null ? 0 : places.getOrDefault(version, 0);
+  private int rank(@Nullable Version version) {
+    return version == null ? 0 : ranks.getOrDefault(version, 0);
   }
 }

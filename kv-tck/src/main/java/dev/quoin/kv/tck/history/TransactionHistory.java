@@ -11,28 +11,28 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * What transactions have read and done, and whether that is strictly serializable. Each appends its
- * name to lists and tells what stood there, so that the lists tell the order; as in Elle (Kingsbury
- * and Alvaro, 2020), there must be no circle of who came before whom. Thread-safe; checked once all
- * have ended.
+ * Records list-append transactions and checks that they are strictly serializable. Each transaction
+ * reads lists and appends its name to lists, so the lists reveal the order of writes. As in Elle
+ * (Kingsbury and Alvaro, 2020), the dependency graph must have no cycle. Thread-safe; check it
+ * after all clients have stopped.
  */
 public final class TransactionHistory {
   private static final String END = ",";
 
   private final Collection<Done> all = new ConcurrentLinkedQueue<>();
 
-  /** Makes a history of nothing. */
+  /** Creates an empty history. */
   public TransactionHistory() {}
 
   /**
-   * One transaction, as its caller saw it.
+   * One transaction, as its caller observed it.
    *
-   * @param name what it appends, without a comma; no other transaction has it
-   * @param beganNanos when it was begun
-   * @param endedNanos when its caller was answered
-   * @param fate what became of it; REFUSED is as NOT_APPLIED
-   * @param read what stood in the lists that it read, each name followed by a comma
-   * @param appended the lists that it appended its name to
+   * @param name the unique name that it appends, which must not contain a comma
+   * @param beganNanos when it started
+   * @param endedNanos when it returned
+   * @param fate the outcome; REFUSED is treated as NOT_APPLIED
+   * @param read the contents of the lists that it read, by key; each name is followed by a comma
+   * @param appended the keys of the lists to which it appended its name
    */
   public record Done(
       String name,
@@ -41,7 +41,7 @@ public final class TransactionHistory {
       Fate fate,
       Map<String, String> read,
       Set<String> appended) {
-    /** Keeps copies. */
+    /** Copies the collections. */
     public Done {
       read = Map.copyOf(read);
       appended = Set.copyOf(appended);
@@ -51,7 +51,7 @@ public final class TransactionHistory {
     public String toString() {
       StringBuilder text = new StringBuilder(name).append(" (").append(fate).append(") read");
       read.forEach(
-          (list, names) -> text.append(' ').append(list).append(" to ").append(end(names)));
+          (list, names) -> text.append(' ').append(list).append(" up to ").append(end(names)));
       return text.append("; appended to ").append(appended).toString();
     }
 
@@ -61,25 +61,25 @@ public final class TransactionHistory {
     }
   }
 
-  /** Returns what a list is after something was appended to it. */
+  /** Returns the list {@code names} with {@code name} appended. */
   public static String append(String names, String name) {
     return names + name + END;
   }
 
-  /** Takes down a transaction. */
+  /** Records a transaction. */
   public void add(Done done) {
     all.add(done);
   }
 
-  /** Returns how many transactions were taken down. */
+  /** Returns the number of recorded transactions. */
   public int size() {
     return all.size();
   }
 
   /**
-   * Fails if something is wrong, with what shows it.
+   * Throws an {@link AssertionError} with the evidence if the history is not strictly serializable.
    *
-   * @param last what stands in all lists, read after all transactions had ended
+   * @param last the final contents of all lists, read after all transactions ended
    */
   public void check(Map<String, String> last) {
     String violation = violation(last);
@@ -88,7 +88,9 @@ public final class TransactionHistory {
     }
   }
 
-  /** Returns what is wrong, or an empty text; see {@link #check}. */
+  /**
+   * Describes the first violation, or returns an empty string if there is none. See {@link #check}.
+   */
   public String violation(Map<String, String> last) {
     Map<String, Set<String>> places = new HashMap<>();
     Map<String, List<String>> lists = new HashMap<>();
@@ -96,7 +98,7 @@ public final class TransactionHistory {
       List<String> names = names(each.getValue());
       for (String name : names) {
         if (!places.computeIfAbsent(name, unseen -> new HashSet<>()).add(each.getKey())) {
-          return name + " is twice in " + each.getKey();
+          return name + " appears twice in list " + each.getKey();
         }
       }
       lists.put(each.getKey(), names);
@@ -112,24 +114,22 @@ public final class TransactionHistory {
         happened.add(done);
       }
     }
-    List<Done> circle = new TransactionOrder(happened, lists).circle();
+    List<Done> cycle = new TransactionOrder(happened, lists).cycle();
     StringBuilder text = new StringBuilder();
-    circle.forEach(done -> text.append("\n  ").append(done));
-    return circle.isEmpty()
-        ? ""
-        : "each came before the next, and the last before the first:" + text;
+    cycle.forEach(done -> text.append("\n  ").append(done));
+    return cycle.isEmpty() ? "" : "dependency cycle (each transaction precedes the next):" + text;
   }
 
   private static String violation(Done done, Set<String> found, Map<String, String> last) {
     boolean isPossible = done.fate() == Fate.DONE || done.fate() == Fate.IN_DOUBT;
     if (!found.isEmpty() && !isPossible) {
-      return "it failed, and happened in " + found;
+      return "a failed transaction was applied to " + found;
     } else if (!found.equals(done.appended()) && (done.fate() == Fate.DONE || !found.isEmpty())) {
-      return "it happened in " + found + " alone";
+      return "a transaction was applied only to " + found;
     } else if (done.fate() == Fate.DONE || !found.isEmpty()) {
       for (Map.Entry<String, String> read : done.read().entrySet()) {
         if (!last.getOrDefault(read.getKey(), "").startsWith(read.getValue())) {
-          return "it read of " + read.getKey() + " what never stood there";
+          return "a transaction read a value that list " + read.getKey() + " never had";
         }
       }
     }

@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which transaction came before which other one: by the order in lists, by what was read, and as
- * one had ended when the other began.
+ * The dependency graph of transactions. Its edges come from the order of names in lists, from
+ * reads, and from real-time order.
  */
 final class TransactionOrder {
   private final List<Done> transactions;
   private final Map<String, Integer> numbers = new HashMap<>();
 
   /**
-   * Who came right after each. Behind the transactions stand the moments at which one of them
-   * ended, so that there need not be an edge for each two of them.
+   * The successors of each vertex. The transactions come first, followed by one vertex per end
+   * time, which avoids a real-time edge for every pair of transactions.
    */
   private final List<List<Integer>> after = new ArrayList<>();
 
   /**
-   * Finds it out.
+   * Builds the graph.
    *
-   * @param happened the transactions that happened
+   * @param happened the transactions that were applied
    * @param lists the names in each list
    */
   TransactionOrder(List<Done> happened, Map<String, List<String>> lists) {
@@ -61,7 +61,8 @@ final class TransactionOrder {
   private int number(String name) {
     Integer number = numbers.get(name);
     if (number == null) {
-      throw new IllegalArgumentException(name + " is in a list (expected: one of the history)");
+      throw new IllegalArgumentException(
+          "a list contains " + name + ", which is not a transaction of this history");
     }
     return number;
   }
@@ -103,8 +104,8 @@ final class TransactionOrder {
     }
   }
 
-  /** Returns transactions of which each came before the next, and the last before the first. */
-  List<Done> circle() {
+  /** Returns the transactions of a cycle in order, or an empty list if there is no cycle. */
+  List<Done> cycle() {
     int[] before = new int[after.size()];
     after.forEach(all -> all.forEach(next -> before[next]++));
     Deque<Integer> first = new ArrayDeque<>();
@@ -120,17 +121,17 @@ final class TransactionOrder {
         }
       }
     }
-    // What is left is in a circle or comes after one.
+    // Every vertex that the topological sort left over is in a cycle or reachable from one.
     for (int i = 0; i < transactions.size(); i++) {
-      List<Done> circle = before[i] == 0 ? List.of() : shortestCircle(i);
-      if (!circle.isEmpty()) {
-        return circle;
+      List<Done> cycle = before[i] == 0 ? List.of() : shortestCycle(i);
+      if (!cycle.isEmpty()) {
+        return cycle;
       }
     }
     return List.of();
   }
 
-  private List<Done> shortestCircle(int start) {
+  private List<Done> shortestCycle(int start) {
     int[] from = new int[after.size()];
     Arrays.fill(from, -1);
     Deque<Integer> open = new ArrayDeque<>(List.of(start));
@@ -143,12 +144,12 @@ final class TransactionOrder {
         }
       }
     }
-    List<Done> circle = new ArrayList<>();
+    List<Done> cycle = new ArrayList<>();
     for (int at = from[start]; at >= 0; at = at == start ? -1 : from[at]) {
       if (at < transactions.size()) {
-        circle.add(0, transactions.get(at));
+        cycle.add(0, transactions.get(at));
       }
     }
-    return circle;
+    return cycle;
   }
 }

@@ -6,22 +6,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A rule that a store has broken, and the calls that show it: without any one of them there would
- * be nothing to be said against the others.
+ * A violated consistency rule, with a minimal set of calls that demonstrates the violation.
  *
- * @param key the key
- * @param rule what is wrong
- * @param evidence the calls, in the order in which they were made
+ * @param key the affected key
+ * @param rule describes the violation
+ * @param evidence the calls, in order of start time
  */
 public record Violation(Bytes key, String rule, List<Operation> evidence) {
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /** Keeps an ordered copy. */
+  /** Copies and sorts the evidence. */
   public Violation {
     evidence = evidence.stream().sorted(Comparator.comparing(Operation::beganNanos)).toList();
   }
 
-  /** Returns the rule and the calls, one a line, with times that begin with the first of them. */
+  /** Returns the rule and one line per call, with times relative to the start of the first. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("key ").append(key).append(": ").append(rule);

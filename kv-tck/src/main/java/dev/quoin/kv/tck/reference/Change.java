@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One change of the contents, as it stands in the journal.
+ * One change to the contents, as stored in the journal.
  *
- * @param kind what is done
- * @param table the number of the table it is done to; numbers are never reused
- * @param key the key; of {@link Kind#MAKE} the name of the table, of {@link Kind#DROP} empty
- * @param value the value; empty but for {@link Kind#PUT}
+ * @param kind the type of change
+ * @param table the number of the affected table; numbers are never reused
+ * @param key the key; the table name for {@link Kind#MAKE}, and empty for {@link Kind#DROP}
+ * @param value the value for {@link Kind#PUT}, otherwise empty
  */
 record Change(Kind kind, int table, Bytes key, Bytes value) {
   enum Kind {

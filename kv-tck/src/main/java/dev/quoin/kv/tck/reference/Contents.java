@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All tables with all their entries. Not thread-safe while it changes; a frozen one never changes.
+ * All tables and their entries. Mutable instances are not thread-safe; frozen ones never change.
  *
- * <p>Freezing shares the sorted maps, and the first change of a shared one copies it.
+ * <p>A frozen copy shares the sorted maps, which are copied on the next write.
  */
 final class Contents {
   private final NavigableMap<String, Integer> numbers;
@@ -73,7 +73,7 @@ final class Contents {
     return Collections.unmodifiableNavigableSet(new TreeMap<>(numbers).navigableKeySet());
   }
 
-  /** Returns the entries of a table, or throws NOT_FOUND if it is not there (any more). */
+  /** Returns the entries of a table, or throws NOT_FOUND if the table does not exist. */
   NavigableMap<Bytes, Bytes> table(int table) {
     return Collections.unmodifiableNavigableMap(existing(table));
   }
@@ -88,7 +88,7 @@ final class Contents {
     return found;
   }
 
-  /** Returns the changes that make these contents out of nothing. */
+  /** Returns the changes that rebuild these contents from an empty engine. */
   List<Change> asChanges() {
     List<Change> changes = new ArrayList<>();
     numbers.forEach(

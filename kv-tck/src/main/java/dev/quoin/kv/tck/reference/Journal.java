@@ -18,31 +18,31 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a reference engine: a record for each batch, in the order in which they were applied.
+ * The data file of a reference engine. It holds one record per batch, in the order of application.
  *
  * <pre>
  *   record:  length (4) | CRC32C of length and payload (4) | payload: the changes of one batch
  * </pre>
  *
- * <p>A second file says, since the last clean close, up to where the first is whole: damage below
- * is told, and only what comes after can be a torn tail.
+ * <p>A second file holds the watermark: the length of the journal at the last clean close. A bad
+ * record below the watermark is reported as damage; a bad record above it is a torn tail.
  *
- * <p>Appending is for one thread at a time; syncing is for all, and one sync serves all that were
- * appended before it began. After any failure the journal takes nothing more: what the file then
- * holds is not known.
+ * <p>Only one thread may append at a time. Any thread may sync, and a sync covers all batches
+ * appended before it began. After a failure the journal rejects all writes, because the state of
+ * the file is unknown.
  */
 final class Journal {
   private static final String NAME = "journal";
   private static final String NEXT = "journal.next";
-  private static final String PROMISE = "journal.whole";
+  private static final String WATERMARK = "journal.whole";
   private static final int HEADER_BYTES = 2 * Integer.BYTES;
-  private static final int PROMISE_BYTES = Long.BYTES + Integer.BYTES;
+  private static final int WATERMARK_BYTES = Long.BYTES + Integer.BYTES;
 
   private final Path directory;
   private final Platform platform;
   private final StorageListener listener;
 
-  /** Held while syncing and while the file is exchanged; taken before the engine's lock. */
+  /** Held while syncing or replacing the file. Acquired before the engine's lock. */
   private final Object syncing = new Object();
 
   private volatile StorageFile file;
@@ -62,15 +62,15 @@ final class Journal {
     this.end = end;
   }
 
-  /** Makes a journal that holds {@code changes}, durably, in a directory without one. */
+  /** Durably creates a journal that holds {@code changes}, in a directory that has no journal. */
   static void create(FileStore files, Path directory, List<Change> changes) throws IOException {
     Path path = directory.resolve(NAME);
     write(files, path, changes);
-    promise(files, directory, files.size(path));
+    writeWatermark(files, directory, files.size(path));
     files.syncDirectory(directory);
   }
 
-  /** Opens a journal, hands all of it to {@code replay}, and cuts a torn tail. */
+  /** Opens a journal, passes every change to {@code replay}, and truncates a torn tail. */
   static Journal open(
       Path directory, Platform platform, StorageListener listener, Consumer<Change> replay)
       throws IOException {
@@ -89,10 +89,10 @@ final class Journal {
         file.sync();
         listener.tailCut(file.path().toString(), torn);
       } else if (end > promised) {
-        // A process that was killed may have written it without a sync; later ones count from here.
+        // A killed process may have left these records unsynced, and later writes build on them.
         file.sync();
       }
-      // It may also have made the file and been killed before the name was durable.
+      // That process may also have created the file without syncing the directory.
       files.syncDirectory(directory);
       return new Journal(directory, platform, listener, file, end);
     } catch (IOException | RuntimeException e) {
@@ -101,7 +101,7 @@ final class Journal {
     }
   }
 
-  /** Appends a batch and returns its number, to be handed to {@link #sync}. */
+  /** Appends a batch and returns its sequence number for {@link #sync}. */
   long append(List<Change> changes) {
     checkHealthy();
     long start = end;
@@ -115,12 +115,12 @@ final class Journal {
     }
   }
 
-  /** Returns the number of the last batch. */
+  /** Returns the sequence number of the last batch. */
   long appended() {
     return appended;
   }
 
-  /** Returns once the batch of this number is durable. */
+  /** Blocks until the batch with this sequence number is durable. */
   void sync(long number) {
     synchronized (syncing) {
       checkHealthy();
@@ -140,16 +140,16 @@ final class Journal {
   }
 
   /**
-   * Puts a journal of just {@code contents} in the place of this one.
+   * Replaces the journal with one that holds only {@code contents}.
    *
-   * @param lock what keeps everybody from appending; taken here, after the journal's own
+   * @param lock the lock that excludes appends; acquired here, after the journal's own lock
    */
   void rewrite(Object lock, Supplier<List<Change>> contents) {
     synchronized (syncing) {
       synchronized (lock) {
         checkHealthy();
         if (rewritten == appended) {
-          // Else a caller who compacts in a loop keeps the lock, and starves the writers.
+          // Otherwise a caller that compacts in a loop holds the lock and starves the writers.
           return;
         }
         try {
@@ -157,7 +157,7 @@ final class Journal {
           Path next = directory.resolve(NEXT);
           write(files, next, contents.get());
           file.close();
-          files.delete(directory.resolve(PROMISE));
+          files.delete(directory.resolve(WATERMARK));
           files.rename(next, directory.resolve(NAME));
           files.syncDirectory(directory);
           file = files.open(directory.resolve(NAME), OpenMode.WRITE);
@@ -171,7 +171,7 @@ final class Journal {
     }
   }
 
-  /** Checks every record; the caller keeps everybody from appending. */
+  /** Verifies every record. The caller must prevent concurrent appends. */
   void verify() {
     try {
       if (read(file, change -> {}) != end) {
@@ -191,7 +191,7 @@ final class Journal {
       try (StorageFile closing = file) {
         if (failure == null) {
           sync(appended);
-          promise(platform.files(), directory, end);
+          writeWatermark(platform.files(), directory, end);
         }
       }
     } catch (IOException e) {
@@ -200,13 +200,13 @@ final class Journal {
   }
 
   private KvException failed(String what, IOException e) {
-    KvException told =
+    KvException error =
         KvException.inDoubt(ErrorCode.IO_ERROR, what + " of " + file.path() + " failed: " + e, e);
     if (broken.compareAndSet(false, true)) {
       failure = e;
-      listener.deviceFailed(directory, told);
+      listener.deviceFailed(directory, error);
     }
-    return told;
+    return error;
   }
 
   private void checkHealthy() {
@@ -214,7 +214,7 @@ final class Journal {
     if (cause != null) {
       throw KvException.notApplied(
           ErrorCode.IO_ERROR,
-          "nothing is written to " + file.path() + " since it failed; reopen the engine",
+          "cannot write to " + file.path() + " after an earlier failure; reopen the engine",
           cause);
     }
   }
@@ -230,19 +230,20 @@ final class Journal {
     }
   }
 
-  private static void promise(FileStore files, Path directory, long whole) throws IOException {
-    ByteBuffer content = ByteBuffer.allocate(PROMISE_BYTES).putLong(whole);
+  private static void writeWatermark(FileStore files, Path directory, long whole)
+      throws IOException {
+    ByteBuffer content = ByteBuffer.allocate(WATERMARK_BYTES).putLong(whole);
     content.putInt(checksum(content.duplicate().flip()));
-    files.replace(directory.resolve(PROMISE), content.array());
+    files.replace(directory.resolve(WATERMARK), content.array());
   }
 
   private static long promised(FileStore files, Path directory) throws IOException {
-    Path path = directory.resolve(PROMISE);
+    Path path = directory.resolve(WATERMARK);
     if (!files.exists(path)) {
       return 0;
     }
     ByteBuffer content = ByteBuffer.wrap(files.readAll(path));
-    if (content.remaining() != PROMISE_BYTES
+    if (content.remaining() != WATERMARK_BYTES
         || checksum(content.slice(0, Long.BYTES)) != content.getInt(Long.BYTES)) {
       throw damaged(path, 0);
     }
@@ -259,8 +260,9 @@ final class Journal {
   }
 
   /**
-   * Reads all whole records and returns where they end. What follows was either never synced, and a
-   * loss of power keeps whichever writes it likes of that, or is damaged; the promise tells which.
+   * Replays records up to the first invalid one, and returns its offset. The rest is either
+   * unsynced data, of which any part may survive a power loss, or damage; the watermark decides
+   * which.
    */
   private static long read(StorageFile file, Consumer<Change> replay) throws IOException {
     long size = file.size();

@@ -15,8 +15,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, seen from both ends. Its lock guards its fields and is held for no foreign code:
- * whoever is told something is told on a lane of the connection.
+ * Both the client side and the server side of one call. Its monitor guards its fields and is never
+ * held during callbacks, which run on the lanes of the connection.
  */
 final class LoopbackCall implements Call, Responder {
   private record Answer(Response response, boolean last) {}
@@ -28,7 +28,7 @@ final class LoopbackCall implements Call, Responder {
   private final Request request;
   private final AnswerListener listener;
 
-  /** What the node has said and the caller has not let come yet. */
+  /** Responses for which the client has not yet granted credit. */
   private final Deque<Answer> waiting = new ArrayDeque<>();
 
   private long credit = 1;
@@ -36,20 +36,20 @@ final class LoopbackCall implements Call, Responder {
   private @Nullable Runnable onReady;
   private @Nullable Cancellable timer;
 
-  /** Whether the request is at the node: from here on a write may happen. */
+  /** Whether the request has reached the server, after which a write may be applied. */
   private boolean arrived;
 
-  /** Whether the node has said its end. */
+  /** Whether the server has sent its last response or a failure. */
   private boolean replied;
 
-  /** Whether the caller's end is decided; what comes later goes nowhere. */
+  /** Whether the call has ended for the client. Later responses are discarded. */
   private boolean ended;
 
-  /** Whether it ended before the node said so. */
+  /** Whether the call was cancelled, timed out or lost its connection. */
   private boolean abandoned;
 
-  /** Whether the listener threw, and hears no more. */
-  private volatile boolean deaf;
+  /** Whether the listener threw an exception, after which it is not called again. */
+  private volatile boolean listenerFailed;
 
   LoopbackCall(
       LoopbackConnection connection,
@@ -62,8 +62,8 @@ final class LoopbackCall implements Call, Responder {
     this.listener = listener;
   }
 
-  /** Remembers what will end this call at its deadline. */
-  synchronized void endsBy(Cancellable deadline) {
+  /** Stores the deadline timer, or cancels it if the call has already ended. */
+  synchronized void setDeadlineTimer(Cancellable deadline) {
     if (ended) {
       deadline.cancel();
     } else {
@@ -71,7 +71,9 @@ final class LoopbackCall implements Call, Responder {
     }
   }
 
-  /** Hands the request to the node, unless the call has ended; on the lane towards the node. */
+  /**
+   * Passes the request to the handler unless the call has ended. Runs on the lane to the server.
+   */
   void arrive(LoopbackListener node) {
     boolean refused = node.isDraining();
     synchronized (this) {
@@ -81,7 +83,8 @@ final class LoopbackCall implements Call, Responder {
       arrived = !refused;
     }
     if (refused) {
-      abandon(ErrorCode.UNAVAILABLE, node.endpoint() + " is going away and takes no more calls");
+      abandon(
+          ErrorCode.UNAVAILABLE, node.endpoint() + " is shutting down and accepts no more calls");
       return;
     }
     try {
@@ -91,7 +94,7 @@ final class LoopbackCall implements Call, Responder {
     }
   }
 
-  /** Ends the call from the caller's side. */
+  /** Fails the call on the client side. */
   void abandon(ErrorCode code, String message) {
     KvException end;
     Runnable ready;
@@ -105,17 +108,17 @@ final class LoopbackCall implements Call, Responder {
       end = new KvException(code, outcome(), message);
       end();
     }
-    tellFailure(end);
+    notifyFailure(end);
     wake(ready);
   }
 
   void deadlinePassed() {
     abandon(
         ErrorCode.DEADLINE_EXCEEDED,
-        "no answer from " + connection.endpoint() + " by the deadline");
+        "no response from " + connection.endpoint() + " before the deadline");
   }
 
-  // the caller's end
+  // Client side.
 
   @Override
   public void request(int answers) {
@@ -129,7 +132,7 @@ final class LoopbackCall implements Call, Responder {
     wake(ready);
   }
 
-  /** Has the handler's task run. */
+  /** Schedules the handler's {@code onReady} callback, if any. */
   private void wake(@Nullable Runnable ready) {
     if (ready != null) {
       connection.towardsNode(
@@ -145,10 +148,10 @@ final class LoopbackCall implements Call, Responder {
 
   @Override
   public void cancel() {
-    abandon(ErrorCode.CANCELLED, "the caller gave up");
+    abandon(ErrorCode.CANCELLED, "the caller cancelled the call");
   }
 
-  // the node's end
+  // Server side.
 
   @Override
   public void answer(Response response, boolean last) {
@@ -196,7 +199,7 @@ final class LoopbackCall implements Call, Responder {
             : new KvException(ErrorCode.INTERNAL, outcome(), "the handler failed: " + e, e));
   }
 
-  /** Tells the caller as much as it has let come. */
+  /** Delivers as many waiting responses as the client's credit allows. */
   private synchronized void pump() {
     while (credit > 0 && !waiting.isEmpty() && !ended) {
       credit--;
@@ -204,11 +207,11 @@ final class LoopbackCall implements Call, Responder {
       if (answer.last()) {
         end();
       }
-      tell(() -> listener.answered(answer.response(), answer.last()));
+      notifyListener(() -> listener.answered(answer.response(), answer.last()));
     }
     if (failure != null && waiting.isEmpty() && !ended) {
       end();
-      tellFailure(failure);
+      notifyFailure(failure);
     }
   }
 
@@ -224,21 +227,24 @@ final class LoopbackCall implements Call, Responder {
     return arrived && request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
   }
 
-  private void tellFailure(KvException end) {
-    tell(() -> listener.failed(end));
+  private void notifyFailure(KvException end) {
+    notifyListener(() -> listener.failed(end));
   }
 
-  private void tell(Runnable what) {
+  private void notifyListener(Runnable what) {
     connection.towardsCaller(
         () -> {
-          if (deaf) {
+          if (listenerFailed) {
             return;
           }
           try {
             what.run();
           } catch (RuntimeException | Error e) {
-            deaf = true;
-            LOG.log(System.Logger.Level.WARNING, "the listener of a call failed", e);
+            listenerFailed = true;
+            LOG.log(
+                System.Logger.Level.WARNING,
+                "the response listener of a call threw an exception",
+                e);
             cancel();
           }
         });

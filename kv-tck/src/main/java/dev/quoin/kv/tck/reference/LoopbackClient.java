@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The calling end: its connections, and those that are being made. */
+/** The client side of a {@link LoopbackTransport}. */
 final class LoopbackClient implements ClientTransport {
   private final LoopbackTransport network;
   private final Set<LoopbackConnection> connections = new LinkedHashSet<>();
 
-  /** What is being connected, by what gives it up. */
+  /** The pending connection attempts, keyed by their timeout timers. */
   private final Map<Cancellable, CompletableFuture<Connection>> connecting = new HashMap<>();
 
   private boolean closed;
@@ -66,11 +66,11 @@ final class LoopbackClient implements ClientTransport {
       join(result, new LoopbackConnection(network.platform(), endpoint, node, this), node);
     } else if (there == null) {
       result.completeExceptionally(
-          KvException.notApplied(ErrorCode.UNAVAILABLE, "nobody listens at " + endpoint));
+          KvException.notApplied(ErrorCode.UNAVAILABLE, "no server is listening at " + endpoint));
     } else {
       result.completeExceptionally(
           KvException.notApplied(
-              ErrorCode.UNSUPPORTED, endpoint + " is where nodes talk (expected: a client port)"));
+              ErrorCode.UNSUPPORTED, endpoint + " is a peer port; connect to a client port"));
     }
   }
 
@@ -98,7 +98,7 @@ final class LoopbackClient implements ClientTransport {
     result.completeExceptionally(
         KvException.notApplied(
             ErrorCode.DEADLINE_EXCEEDED,
-            endpoint + " did not greet within " + timeout.toMillis() + " ms"));
+            endpoint + " did not complete the handshake within " + timeout.toMillis() + " ms"));
   }
 
   void left(LoopbackConnection connection) {

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A connection between a client and a listener: one lane each way and the calls under way. */
+/** A connection between a client and a listener, with one lane per direction. */
 final class LoopbackConnection implements Connection {
   private final Platform platform;
   private final Endpoint endpoint;
@@ -27,10 +27,10 @@ final class LoopbackConnection implements Connection {
   private final Set<LoopbackCall> inFlight = new LinkedHashSet<>();
   private final CompletableFuture<@Nullable KvException> closed = new CompletableFuture<>();
 
-  /** What is said to who calls although no more calls can be made; null while they can. */
+  /** The failure for new calls, or null while the connection accepts them. */
   private @Nullable KvException refusal;
 
-  /** Whether it is gone, and not only told to drain. */
+  /** Whether the connection has ended, as opposed to merely draining. */
   private boolean gone;
 
   LoopbackConnection(
@@ -63,7 +63,8 @@ final class LoopbackConnection implements Connection {
     if (refused != null) {
       call.abandon(refused.code(), String.valueOf(refused.getMessage()));
     } else {
-      call.endsBy(platform.scheduler().schedule(call::deadlinePassed, Duration.ofNanos(remaining)));
+      call.setDeadlineTimer(
+          platform.scheduler().schedule(call::deadlinePassed, Duration.ofNanos(remaining)));
     }
     return call;
   }
@@ -74,11 +75,11 @@ final class LoopbackConnection implements Connection {
           ErrorCode.DEADLINE_EXCEEDED, "the deadline passed " + -remaining + " ns before the call");
     }
     long bytes = request.bytes();
-    int most = node.options().maxFrameBytes();
-    return bytes <= most
+    int maxBytes = node.options().maxFrameBytes();
+    return bytes <= maxBytes
         ? null
         : KvException.notApplied(
-            ErrorCode.TOO_LARGE, "request: " + bytes + " bytes (expected: <= " + most + ")");
+            ErrorCode.TOO_LARGE, "request: " + bytes + " bytes (expected: <= " + maxBytes + ")");
   }
 
   @Override
@@ -105,16 +106,16 @@ final class LoopbackConnection implements Connection {
     end(ErrorCode.CLOSED, "the connection to " + endpoint + " is closed", false);
   }
 
-  /** The node is gone. */
+  /** Ends the connection because the server has stopped. */
   void lose() {
     end(ErrorCode.UNAVAILABLE, "the connection to " + endpoint + " was lost", true);
   }
 
-  /** The node takes no more calls; ends when those under way have ended. */
+  /** Rejects new calls, and ends the connection when the in-flight calls have completed. */
   void drain() {
     refuseFrom(
         KvException.notApplied(
-            ErrorCode.UNAVAILABLE, endpoint + " is going away and takes no more calls"));
+            ErrorCode.UNAVAILABLE, endpoint + " is shutting down and accepts no more calls"));
     closed.complete(null);
     leaveIfIdle();
   }

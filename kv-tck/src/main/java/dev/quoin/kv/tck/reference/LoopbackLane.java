@@ -5,10 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One direction of a connection: runs its tasks one at a time, in their order, on whatever thread
- * the scheduler has. Thread-safe.
- */
+/** One direction of a connection: a serial executor on top of the scheduler. Thread-safe. */
 final class LoopbackLane {
   private final Scheduler scheduler;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -18,7 +15,7 @@ final class LoopbackLane {
     this.scheduler = scheduler;
   }
 
-  /** Runs a task after those before it; the task handles its own failures. */
+  /** Runs a task after all earlier ones. The task must not throw. */
   void execute(Runnable task) {
     synchronized (tasks) {
       tasks.add(task);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** A node that listens. */
+/** A server port that accepts client connections. */
 final class LoopbackListener implements Listener, LoopbackPort {
   private final LoopbackTransport network;
   private final ListenOptions options;
@@ -20,7 +20,7 @@ final class LoopbackListener implements Listener, LoopbackPort {
   private final Endpoint endpoint;
   private final Set<LoopbackConnection> connections = new LinkedHashSet<>();
 
-  /** Completed when nobody is connected any more; waited for by {@link #drain} only. */
+  /** Completes with true when a drain has ended all connections, or with false on its timeout. */
   private final CompletableFuture<Boolean> empty = new CompletableFuture<>();
 
   private boolean draining;
@@ -52,17 +52,17 @@ final class LoopbackListener implements Listener, LoopbackPort {
     }
   }
 
-  /** Takes a connection, or throws UNAVAILABLE. */
+  /** Accepts a connection, or throws UNAVAILABLE. */
   void join(LoopbackConnection connection) {
     synchronized (connections) {
       if (draining) {
         throw KvException.notApplied(
-            ErrorCode.UNAVAILABLE, endpoint + " is going away and takes no more connections");
+            ErrorCode.UNAVAILABLE, endpoint + " is shutting down and accepts no more connections");
       }
       if (connections.size() >= options.maxConnections()) {
         throw KvException.notApplied(
             ErrorCode.UNAVAILABLE,
-            endpoint + " takes no more than " + options.maxConnections() + " connections");
+            endpoint + " has reached its limit of " + options.maxConnections() + " connections");
       }
       connections.add(connection);
     }
@@ -93,8 +93,8 @@ final class LoopbackListener implements Listener, LoopbackPort {
 
   @Override
   public boolean drain(Duration timeout) {
-    List<LoopbackConnection> told = stop();
-    told.forEach(LoopbackConnection::drain);
+    List<LoopbackConnection> active = stop();
+    active.forEach(LoopbackConnection::drain);
     if (connections() == 0) {
       empty.complete(true);
     }

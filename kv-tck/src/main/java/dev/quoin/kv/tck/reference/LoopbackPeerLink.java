@@ -4,9 +4,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;
 
-/** A link to another node; connected when it finds a listener of its cluster. */
+/**
+ * A link to another node. It counts as connected while a peer listener is bound to the endpoint.
+ */
 final class LoopbackPeerLink implements PeerLink {
-  /** How much may wait for a handler that is slow before messages are dropped. */
+  /** The backlog for a slow handler above which messages are dropped. */
   private static final long MAX_WAITING_BYTES = 64L << 20;
 
   private static final int MAX_WAITING_MESSAGES = 100_000;
@@ -34,7 +36,7 @@ final class LoopbackPeerLink implements PeerLink {
         || waitingMessages >= MAX_WAITING_MESSAGES
         || waitingBytes + payload.length() > MAX_WAITING_BYTES
         || !(network.at(endpoint) instanceof LoopbackPeerListener node)
-        || !node.takes(this, clusterId, payload)) {
+        || !node.accepts(this, clusterId, payload)) {
       return false;
     }
     waitingMessages++;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A node that listens to other nodes. */
+/** A port that receives messages from other nodes. */
 final class LoopbackPeerListener implements Listener, LoopbackPort {
   private static final System.Logger LOG = System.getLogger(LoopbackPeerListener.class.getName());
 
@@ -33,8 +33,8 @@ final class LoopbackPeerListener implements Listener, LoopbackPort {
     return new LoopbackPeerListener(network, options, handler);
   }
 
-  /** Returns whether a message of this link is taken; the link then counts as connected. */
-  synchronized boolean takes(LoopbackPeerLink link, String clusterId, Bytes payload) {
+  /** Returns whether this message is accepted, and if so counts the link as connected. */
+  synchronized boolean accepts(LoopbackPeerLink link, String clusterId, Bytes payload) {
     if (closed
         || payload.length() > options.maxFrameBytes()
         || !(options.clusterId().isEmpty() || options.clusterId().equals(clusterId))
@@ -54,7 +54,7 @@ final class LoopbackPeerListener implements Listener, LoopbackPort {
     try {
       handler.received(node, group, payload);
     } catch (RuntimeException | Error e) {
-      LOG.log(System.Logger.Level.WARNING, "the handler of a message of " + node + " failed", e);
+      LOG.log(System.Logger.Level.WARNING, "the peer handler failed on a message from " + node, e);
     }
   }
 
@@ -72,7 +72,7 @@ final class LoopbackPeerListener implements Listener, LoopbackPort {
     return links.size();
   }
 
-  /** Closes: messages have no answers to wait for. */
+  /** Closes immediately, because peer messages have no responses to wait for. */
   @Override
   public boolean drain(Duration timeout) {
     close();

@@ -9,7 +9,7 @@ import dev.quoin.kv.spi.transport.PeerTransport;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What speaks and listens to nodes. */
+/** The peer side of a {@link LoopbackTransport}. */
 final class LoopbackPeers implements PeerTransport {
   private final LoopbackTransport network;
   private final List<LoopbackPeerListener> listeners = new CopyOnWriteArrayList<>();

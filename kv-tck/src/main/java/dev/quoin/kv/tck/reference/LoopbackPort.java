@@ -1,7 +1,7 @@
 package dev.quoin.kv.tck.reference;
 
-/** Who has a port of a {@link LoopbackTransport}. */
+/** The owner of a port in a {@link LoopbackTransport}. */
 sealed interface LoopbackPort permits LoopbackListener, LoopbackPeerListener, LoopbackPort.Silent {
-  /** Takes connections and never says a word. */
+  /** A port that accepts connections but never responds. */
   final class Silent implements LoopbackPort {}
 }

@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wire without a wire: servers, clients and peers of one process that reach each other by handing
- * over the records themselves, on ports of their own that no other process sees. Thread-safe.
+ * An in-process network. Its servers, clients and peers pass message objects to each other without
+ * serialization, on virtual ports that exist only in this instance. Thread-safe.
  *
- * <p>It has no threads. What a transport does on its threads is done by the platform's scheduler,
- * and what is due by the platform's time, so that a test can own both.
+ * <p>It starts no threads. All work runs on the platform's scheduler and all timeouts use the
+ * platform's clock, so a test can control both.
  *
  * <pre>{@code
  * LoopbackTransport network = LoopbackTransport.in(Platform.system());
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class LoopbackTransport {
-  /** The name of this wire. */
+  /** The name of this transport. */
   public static final String NAME = "loopback";
 
   private static final Set<String> HOSTS = Set.of("localhost", "127.0.0.1", "::1");
@@ -44,27 +44,27 @@ public final class LoopbackTransport {
     this.platform = platform;
   }
 
-  /** Returns a network of its own, on which nobody listens yet. */
+  /** Returns a new, isolated network without listeners. */
   public static LoopbackTransport in(Platform platform) {
     return new LoopbackTransport(platform);
   }
 
-  /** Returns the answering end. */
+  /** Returns a server transport on this network. */
   public ServerTransport server() {
     return new Server();
   }
 
-  /** Returns a new calling end, to be closed by the caller. */
+  /** Returns a new client transport, which the caller must close. */
   public ClientTransport client() {
     return new LoopbackClient(this);
   }
 
-  /** Returns a new end that speaks and listens to nodes, to be closed by the caller. */
+  /** Returns a new peer transport, which the caller must close. */
   public PeerTransport peer() {
     return new LoopbackPeers(this);
   }
 
-  /** Returns where somebody takes connections and never says a word. */
+  /** Returns a new endpoint that accepts connections but never responds. */
   public Endpoint silent() {
     return bind(new Endpoint("localhost", 0), new LoopbackPort.Silent());
   }
@@ -73,12 +73,12 @@ public final class LoopbackTransport {
     return platform;
   }
 
-  /** Gives a port to whoever listens; returns where, with the port that was chosen. */
+  /** Binds a port, choosing a free one for port 0, and returns the bound endpoint. */
   Endpoint bind(Endpoint wanted, LoopbackPort owner) {
     if (!HOSTS.contains(wanted.host())) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "endpoint: " + wanted + " is not of this network (expected: one of " + HOSTS + ")");
+          "cannot listen at " + wanted + "; the host must be one of " + HOSTS);
     }
     int port = wanted.port();
     if (port == 0) {
@@ -87,7 +87,7 @@ public final class LoopbackTransport {
       } while (ports.putIfAbsent(port, owner) != null);
     } else if (ports.putIfAbsent(port, owner) != null) {
       throw KvException.notApplied(
-          ErrorCode.IN_USE, "endpoint: " + wanted + " is taken (expected: a port that is free)");
+          ErrorCode.IN_USE, "cannot listen at " + wanted + ": the port is in use");
     }
     return new Endpoint(wanted.host(), port);
   }
@@ -96,7 +96,7 @@ public final class LoopbackTransport {
     ports.remove(endpoint.port(), owner);
   }
 
-  /** Returns who listens there, or null if nobody does. */
+  /** Returns the owner of an endpoint, or null if it is not bound. */
   @Nullable LoopbackPort at(Endpoint endpoint) {
     return HOSTS.contains(endpoint.host()) ? ports.get(endpoint.port()) : null;
   }

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A scheduler that runs what was handed to it when a test says so. Thread-safe. */
+/** A scheduler that runs its tasks only when the test calls {@link #runAll}. Thread-safe. */
 public final class ManualScheduler implements Scheduler {
   private final List<Runnable> due = new ArrayList<>();
 
-  /** Makes one that has nothing to do. */
+  /** Creates a scheduler without tasks. */
   public ManualScheduler() {}
 
   @Override
@@ -27,7 +27,7 @@ public final class ManualScheduler implements Scheduler {
     due.remove(task);
   }
 
-  /** Runs everything that is due now, however long its delay. */
+  /** Runs the tasks scheduled so far on the calling thread, ignoring their delays. */
   public void runAll() {
     List<Runnable> now;
     synchronized (this) {

@@ -8,7 +8,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A batch as the list of its changes. */
+/** A batch that keeps its changes in a list. */
 final class ReferenceBatch implements WriteBatch {
   private final ReferenceEngine owner;
   private final List<Change> changes = new ArrayList<>();

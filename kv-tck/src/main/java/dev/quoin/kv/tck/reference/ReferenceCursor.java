@@ -11,7 +11,7 @@ import java.util.Map.Entry;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** A walk through frozen entries. */
+/** A cursor over frozen entries. */
 final class ReferenceCursor implements Cursor {
   private final Runnable openCheck;
   private final Iterator<Entry<Bytes, Bytes>> rest;
@@ -20,9 +20,9 @@ final class ReferenceCursor implements Cursor {
   private volatile boolean closed;
 
   /**
-   * Makes a cursor.
+   * Creates a cursor.
    *
-   * @param openCheck throws CLOSED if that from which the cursor reads was closed
+   * @param openCheck throws CLOSED if the cursor's snapshot or engine has been closed
    */
   ReferenceCursor(Runnable openCheck, NavigableMap<Bytes, Bytes> entries, ScanRange range) {
     this.openCheck = openCheck;
@@ -66,7 +66,8 @@ final class ReferenceCursor implements Cursor {
   private Entry<Bytes, Bytes> current() {
     Entry<Bytes, Bytes> entry = current;
     if (entry == null) {
-      throw new IllegalStateException("cursor is at no entry: the last next() was not true");
+      throw new IllegalStateException(
+          "the cursor is not at an entry; next() must return true first");
     }
     return entry;
   }

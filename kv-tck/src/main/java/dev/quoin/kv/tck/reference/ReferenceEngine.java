@@ -28,17 +28,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The executable contract: sorted maps under one lock, and a journal of batches. It is written to
- * be obviously right, so it holds everything in memory, reads its whole journal when it is opened,
- * copies a table that is written after a snapshot, and lets readers wait for writers. It is for
- * tests, not for data.
+ * The reference implementation of a storage engine: sorted maps under one lock, and a journal of
+ * batches. It is for tests only, and favors obvious correctness over speed: it keeps all data in
+ * memory, replays the whole journal on open, copies a table on the first write after a snapshot,
+ * and blocks readers during writes.
  *
- * <p>What the contract leaves open it does in the simplest way: NONE is as good as BUFFERED, a
- * snapshot still sees a table that was dropped later, and a batch is refused as soon as it has
- * grown too large.
+ * <p>Where the contract allows a choice, it takes the simplest: NONE behaves like BUFFERED, a
+ * snapshot still sees a table that was dropped later, and a batch rejects the write that makes it
+ * too large.
  */
 public final class ReferenceEngine implements StorageEngine {
-  /** The name of this kind of engine. */
+  /** The name of this engine type. */
   public static final String NAME = "reference";
 
   private static final int FORMAT = 1;
@@ -70,7 +70,7 @@ public final class ReferenceEngine implements StorageEngine {
     this.tables = tables;
   }
 
-  /** Opens or makes a reference engine. */
+  /** Opens the reference engine in a directory, creating it if necessary. */
   public static ReferenceEngine open(Path path, Platform platform, StorageListener listener) {
     FileStore files = platform.files();
     EngineDirectory directory = EngineDirectory.open(files, path, NAME, FORMAT);
@@ -152,7 +152,7 @@ public final class ReferenceEngine implements StorageEngine {
   @Override
   public void write(WriteBatch batch, Durability durability) {
     if (!(batch instanceof ReferenceBatch ours) || ours.owner() != this) {
-      throw invalid("batch: " + batch + " (expected: one that was made by this engine)");
+      throw invalid("batch " + batch + " was not created by this engine");
     }
     apply(ours.changes(), durability);
   }
@@ -236,7 +236,7 @@ public final class ReferenceEngine implements StorageEngine {
           Path parent = target.toAbsolutePath().getParent();
           if (files.exists(target) || parent == null || !files.exists(parent)) {
             throw invalid(
-                "checkpoint: " + target + " (expected: a new directory in one that exists)");
+                "cannot create checkpoint " + target + "; it must not exist, and its parent must");
           }
           try {
             files.createDirectories(target);
@@ -309,7 +309,7 @@ public final class ReferenceEngine implements StorageEngine {
 
   int number(Table table) {
     if (!(table instanceof ReferenceTable ours) || ours.owner() != this) {
-      throw invalid("table: " + table.name() + " (expected: one of this engine)");
+      throw invalid("table " + table.name() + " does not belong to this engine");
     }
     return ours.number();
   }

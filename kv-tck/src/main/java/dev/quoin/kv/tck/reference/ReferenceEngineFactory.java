@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Opens reference engines. It is not offered to {@link java.util.ServiceLoader}: nobody's data
- * should end up in one.
+ * Opens reference engines. It is deliberately not registered with {@link java.util.ServiceLoader},
+ * so that production code cannot select it by accident.
  */
 public final class ReferenceEngineFactory implements StorageEngineFactory {
   @Override
@@ -24,7 +24,8 @@ public final class ReferenceEngineFactory implements StorageEngineFactory {
       Path directory, Platform platform, StorageListener listener, Map<String, String> settings) {
     if (!settings.isEmpty()) {
       throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT, "settings: " + settings + " (expected: none)");
+          ErrorCode.INVALID_ARGUMENT,
+          "the reference engine takes no settings, but got " + settings);
     }
     return ReferenceEngine.open(directory, platform, listener);
   }

@@ -9,7 +9,7 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.Table;
 import org.jspecify.annotations.Nullable;
 
-/** Frozen contents. */
+/** A snapshot backed by frozen {@link Contents}. */
 final class ReferenceSnapshot implements Snapshot {
   private final ReferenceEngine owner;
   private final Contents contents;

@@ -2,7 +2,7 @@ package dev.quoin.kv.tck.reference;
 
 import dev.quoin.kv.spi.storage.Table;
 
-/** A table by its number, which is never given to another one. */
+/** A table handle. Table numbers are never reused. */
 final class ReferenceTable implements Table {
   private final ReferenceEngine owner;
   private final String name;

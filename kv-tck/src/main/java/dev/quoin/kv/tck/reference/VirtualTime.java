@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes when a test says so, and the work that is due, run by the test's thread. The
- * randomness is that of a seed. Thread-safe.
+ * A clock and scheduler whose time advances only when the test asks for it. Tasks run on the thread
+ * that advances the time, and random numbers come from a seed. Thread-safe.
  */
 public final class VirtualTime implements Clock, Scheduler {
   private record Due(long nanos, long order, Runnable task) {}
@@ -22,12 +22,12 @@ public final class VirtualTime implements Clock, Scheduler {
   private long now = 1_000;
   private long scheduled;
 
-  /** Makes one in which nothing is due. */
+  /** Creates an instance without tasks, whose platform draws random numbers from {@code seed}. */
   public VirtualTime(long seed) {
     random = new SplittableRandom(seed);
   }
 
-  /** Returns the world that lives in this time, with the files of the real one. */
+  /** Returns a platform with this clock, this scheduler and the real file system. */
   public Platform platform() {
     return new Platform(this, this, this::nextLong, Platform.system().files());
   }
@@ -62,12 +62,12 @@ public final class VirtualTime implements Clock, Scheduler {
     queue.remove(due);
   }
 
-  /** Runs what is due now, and what that brings about. */
+  /** Runs the tasks that are due now, including those that they schedule without a delay. */
   public void run() {
     advance(Duration.ZERO);
   }
 
-  /** Lets time pass, and runs what falls due meanwhile at its moment. */
+  /** Advances the clock by {@code time}, running each task at the moment it becomes due. */
   public void advance(Duration time) {
     long end = nanos() + time.toNanos();
     for (Due due = next(end); due != null; due = next(end)) {
@@ -75,7 +75,7 @@ public final class VirtualTime implements Clock, Scheduler {
     }
   }
 
-  /** Lets time pass until the next task is due, and runs that; false if there is none. */
+  /** Advances the clock to the next task and runs it. Returns false if no task is scheduled. */
   public boolean runNext() {
     Due due = next(Long.MAX_VALUE);
     if (due != null) {
@@ -84,10 +84,10 @@ public final class VirtualTime implements Clock, Scheduler {
     return due != null;
   }
 
-  /** Lets time pass, and runs tasks, until there are none. */
+  /** Advances the clock and runs tasks until none is left. */
   public void runAll() {
     while (runNext()) {
-      // until nothing is left
+      // runNext does the work
     }
   }
 
@@ -101,7 +101,7 @@ public final class VirtualTime implements Clock, Scheduler {
     return queue.pollFirst();
   }
 
-  /** Returns how many tasks wait for their time. */
+  /** Returns the number of scheduled tasks. */
   public synchronized int waiting() {
     return queue.size();
   }

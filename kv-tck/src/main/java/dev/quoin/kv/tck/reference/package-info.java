@@ -1,7 +1,6 @@
 /**
- * Contracts as programs: the smallest engine and the smallest transport that keep all of theirs,
- * for tests that need a correct one and for readers who want to know what a sentence of a contract
- * means.
+ * Reference implementations: a minimal engine and a minimal transport that satisfy their contracts.
+ * They serve as test doubles and as executable documentation of the contracts.
  *
  * <p>Start at {@link dev.quoin.kv.tck.reference.ReferenceEngine} and {@link
  * dev.quoin.kv.tck.reference.LoopbackTransport}. Depends on {@code kv-spi} only.

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 
-/** What was done to nodes, so that it can be undone. Not thread-safe. */
+/** Injects faults into nodes and remembers them for {@link #undo}. Not thread-safe. */
 final class Faults {
   private final ReplicatedStore store;
   private final Deque<Map.Entry<Fault, String>> done = new ArrayDeque<>();
@@ -14,7 +14,7 @@ final class Faults {
     this.store = store;
   }
 
-  void inflict(Fault fault, String node) {
+  void inject(Fault fault, String node) {
     switch (fault) {
       case KILL -> store.kill(node);
       case CUT -> store.cut(node);
@@ -23,7 +23,7 @@ final class Faults {
     done.push(Map.entry(fault, node));
   }
 
-  /** Undoes everything, the last first. */
+  /** Reverts all faults, the most recent first. */
   void undo() {
     while (!done.isEmpty()) {
       Map.Entry<Fault, String> last = done.pop();

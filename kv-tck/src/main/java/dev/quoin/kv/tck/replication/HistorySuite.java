@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whatever happens to nodes, there is an order that explains what all clients were told. */
+/** Tests that the results of concurrent clients stay consistent under node faults. */
 abstract class HistorySuite extends ReplicationSuite {
   private static final int PAIRS = 5;
   private static final int CLIENTS = 5;
@@ -32,7 +32,7 @@ abstract class HistorySuite extends ReplicationSuite {
     super(subject);
   }
 
-  /** Returns keys of which two and two are of one route, in their order. */
+  /** Returns sorted keys, in pairs that share a route. */
   private List<Bytes> keys() {
     List<Bytes> keys = new ArrayList<>();
     for (int pair = 0; pair < PAIRS; pair++) {
@@ -59,9 +59,9 @@ abstract class HistorySuite extends ReplicationSuite {
   }
 
   @Test
-  void answersCanBeTrueWhileAllIsWell() throws Exception {
+  void historyIsConsistentWithoutFaults() throws Exception {
     List<Bytes> keys = keys();
-    try (Workload work = begin(keys, new SplittableRandom(Seeds.next("a history")))) {
+    try (Workload work = begin(keys, new SplittableRandom(Seeds.next("history without faults")))) {
       for (int i = 0; i < 10; i++) {
         work.awaitProgress();
       }
@@ -71,18 +71,18 @@ abstract class HistorySuite extends ReplicationSuite {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
-  void answersCanBeTrueWhateverBecomesOfANode(Fault fault) throws Exception {
+  void historyIsConsistentUnderNodeFaults(Fault fault) throws Exception {
     List<String> victims = victims(fault);
     if (victims.isEmpty()) {
       return;
     }
-    SplittableRandom random = new SplittableRandom(Seeds.next("a history, " + fault));
+    SplittableRandom random = new SplittableRandom(Seeds.next("history with fault " + fault));
     List<Bytes> keys = keys();
     int rounds = Seeds.rounds(2);
     try (Workload work = begin(keys, random)) {
       work.awaitProgress();
       for (int round = 0; round < rounds; round++) {
-        faults.inflict(fault, victims.get(random.nextInt(victims.size())));
+        faults.inject(fault, victims.get(random.nextInt(victims.size())));
         work.awaitProgress();
         faults.undo();
         work.awaitProgress();
@@ -93,32 +93,31 @@ abstract class HistorySuite extends ReplicationSuite {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
-  void whatCannotBeDoneToANodeIsRefused(Fault fault) {
+  void unsupportedFaultsAreRefused(Fault fault) {
     if (!store.faults().contains(fault)) {
-      Throwable refusal = catchThrowable(() -> faults.inflict(fault, store.nodes().get(0)));
+      Throwable refusal = catchThrowable(() -> faults.inject(fault, store.nodes().get(0)));
       assertThat(refusal).isInstanceOf(KvException.class);
       assertThat(((KvException) refusal).code()).isEqualTo(ErrorCode.UNSUPPORTED);
     }
   }
 
-  /** Reads everything once more, at all nodes, and checks what was told. */
+  /** Reads every key once more, checks the history, and checks that the replicas converge. */
   private void checkAll(List<Bytes> keys) throws Exception {
     RecordedKeyspace last = new RecordedKeyspace(connect(), history, "last");
     for (Bytes key : keys) {
-      answer(
-          "a read of " + key, () -> Optional.ofNullable(last.get(key, Consistency.LINEARIZABLE)));
+      retry("a read of " + key, () -> Optional.ofNullable(last.get(key, Consistency.LINEARIZABLE)));
     }
     history.check();
     checkReplicas(keys);
   }
 
-  /** Every node's own copy comes to be the same. What is in doubt may still happen meanwhile. */
+  /** Waits until every replica has the latest data, which in-doubt writes may still change. */
   private void checkReplicas(List<Bytes> keys) throws Exception {
     Keyspace truth = connect();
     for (String node : store.nodes()) {
       Keyspace own = connect(node);
-      awaitAnswer(
-          "the copy of " + node + " to be as those of the others",
+      awaitDespiteFaults(
+          "the replicas on " + node + " to converge",
           () ->
               own.getAll(keys, ReadOptions.of(Consistency.EVENTUAL))
                   .equals(truth.getAll(keys, ReadOptions.of(Consistency.LINEARIZABLE))));

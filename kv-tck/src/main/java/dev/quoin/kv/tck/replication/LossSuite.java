@@ -14,12 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** No write is lost that was acknowledged. */
+/** Tests that no acknowledged write is lost. */
 abstract class LossSuite extends ReplicationSuite {
   private static final int KEYS = 40;
 
-  /** What was acknowledged. */
-  private final Map<Bytes, Bytes> owed = new ConcurrentHashMap<>();
+  /** The acknowledged writes. */
+  private final Map<Bytes, Bytes> acknowledged = new ConcurrentHashMap<>();
 
   LossSuite(ReplicationTck subject) {
     super(subject);
@@ -28,34 +28,34 @@ abstract class LossSuite extends ReplicationSuite {
   private void write(Keyspace keyspace, String name) throws Exception {
     for (int i = 0; i < KEYS; i++) {
       Bytes key = key(name + "-" + i);
-      persist(keyspace, key, Bytes.utf8("v-" + name));
-      owed.put(key, Bytes.utf8("v-" + name));
+      putWithRetries(keyspace, key, Bytes.utf8("v-" + name));
+      acknowledged.put(key, Bytes.utf8("v-" + name));
     }
   }
 
-  private void checkOwed(Keyspace keyspace) throws Exception {
+  private void checkAcknowledged(Keyspace keyspace) throws Exception {
     Map<Bytes, Bytes> found = new TreeMap<>();
-    answer("a read of all keys", () -> keyspace.getAll(owed.keySet()))
+    retry("a read of all keys", () -> keyspace.getAll(acknowledged.keySet()))
         .forEach((key, entry) -> found.put(key, entry.value()));
-    assertThat(found).isEqualTo(new TreeMap<>(owed));
+    assertThat(found).isEqualTo(new TreeMap<>(acknowledged));
   }
 
-  /** Each node in turn is away while the others write, and has to be relied on afterwards. */
+  /** Each node in turn misses some writes, and is then needed for a majority. */
   @Test
-  void anyMinorityMayBeLostOneAfterTheOther() throws Exception {
+  void writesSurviveKillingEachNodeInTurn() throws Exception {
     Keyspace keyspace = connect();
     write(keyspace, "before");
     for (String node : victims(Fault.KILL)) {
-      faults.inflict(Fault.KILL, node);
-      checkOwed(keyspace);
+      faults.inject(Fault.KILL, node);
+      checkAcknowledged(keyspace);
       write(keyspace, "without-" + node);
       faults.undo();
     }
-    checkOwed(keyspace);
+    checkAcknowledged(keyspace);
   }
 
   @Test
-  void allNodesMayStopAtOnceInTheMiddleOfWrites() throws Exception {
+  void writesSurviveKillingAllNodesAtOnce() throws Exception {
     write(connect(), "before");
     if (store.faults().contains(Fault.KILL)) {
       AtomicBoolean stopped = new AtomicBoolean();
@@ -65,13 +65,13 @@ abstract class LossSuite extends ReplicationSuite {
         String name = "during-" + i;
         writers.start(() -> writeUntil(stopped, keyspace, name));
       }
-      awaitAnswer("some writes", () -> owed.size() > 3 * KEYS);
-      store.nodes().forEach(node -> faults.inflict(Fault.KILL, node));
+      awaitDespiteFaults("the first writes to succeed", () -> acknowledged.size() > 3 * KEYS);
+      store.nodes().forEach(node -> faults.inject(Fault.KILL, node));
       stopped.set(true);
       writers.join();
       faults.undo();
     }
-    checkOwed(connect());
+    checkAcknowledged(connect());
   }
 
   private void writeUntil(AtomicBoolean stopped, Keyspace keyspace, String name) {
@@ -79,7 +79,7 @@ abstract class LossSuite extends ReplicationSuite {
       Bytes key = key(name + "-" + i);
       try {
         keyspace.put(key, Bytes.utf8(name));
-        owed.put(key, Bytes.utf8(name));
+        acknowledged.put(key, Bytes.utf8(name));
       } catch (KvException e) {
         expected(e);
       }

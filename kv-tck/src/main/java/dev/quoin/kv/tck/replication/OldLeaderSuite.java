@@ -15,9 +15,9 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who has lost touch with the others does not answer as if it had not. */
+/** Tests that a cut-off or paused leader serves no stale linearizable reads. */
 abstract class OldLeaderSuite extends ReplicationSuite {
-  /** So many that every node leads some of them, wherever they are. */
+  /** Enough keys that every node leads the shard of at least one. */
   private static final int KEYS = 30;
 
   private static final Bytes OLD = Bytes.utf8("old");
@@ -27,7 +27,7 @@ abstract class OldLeaderSuite extends ReplicationSuite {
     super(subject);
   }
 
-  /** The reads of a node that was held still are there before it can hear of anything else. */
+  /** The reads queue up at a paused node, so it sees them before it learns of a new leader. */
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PAUSE"})
   void neverServesAStaleLinearizableRead(Fault fault) throws Exception {
@@ -38,14 +38,14 @@ abstract class OldLeaderSuite extends ReplicationSuite {
       for (int i = 0; i < KEYS; i++) {
         Bytes key = key(node + "-" + i);
         keys.add(key);
-        persist(others, key, OLD);
-        awaitAnswer("a read at " + node, () -> alone.get(key).isPresent());
+        putWithRetries(others, key, OLD);
+        awaitDespiteFaults("a read at " + node, () -> alone.get(key).isPresent());
       }
-      faults.inflict(fault, node);
+      faults.inject(fault, node);
       CountDownLatch begun = new CountDownLatch(KEYS);
       Workers readers = new Workers();
       for (Bytes key : keys) {
-        persist(others, key, NEW);
+        putWithRetries(others, key, NEW);
         readers.start(() -> readNew(alone, key, begun));
       }
       readers.await(begun);
@@ -57,7 +57,7 @@ abstract class OldLeaderSuite extends ReplicationSuite {
     }
   }
 
-  /** Reads what is new, or fails as a read may. */
+  /** Asserts that a read returns the new value or fails with an allowed error. */
   private static void readNew(Keyspace keyspace, Bytes key, CountDownLatch begun) {
     begun.countDown();
     try {

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A write happens once, however often it had to be sent. */
+/** Tests that a write is applied at most once, however often the client retries it. */
 abstract class OnceSuite extends ReplicationSuite {
   private static final int CLIENTS = 4;
 
@@ -28,8 +28,8 @@ abstract class OnceSuite extends ReplicationSuite {
     super(subject);
   }
 
-  /** Has nodes fail while clients write, so that answers are lost. */
-  private void disturb(Workers clients) throws Exception {
+  /** Injects node faults while clients write, so that responses are lost. */
+  private void injectFaults(Workers clients) throws Exception {
     SplittableRandom random = new SplittableRandom(Seeds.next("retries"));
     int rounds = Seeds.rounds(1);
     try {
@@ -37,7 +37,7 @@ abstract class OnceSuite extends ReplicationSuite {
         for (Fault fault : Fault.values()) {
           awaitWrites(clients);
           if (!victims(fault).isEmpty()) {
-            faults.inflict(fault, victims(fault).get(random.nextInt(store.nodes().size())));
+            faults.inject(fault, victims(fault).get(random.nextInt(store.nodes().size())));
             awaitWrites(clients);
             faults.undo();
           }
@@ -51,12 +51,13 @@ abstract class OnceSuite extends ReplicationSuite {
 
   private void awaitWrites(Workers clients) throws Exception {
     int before = writes.get();
-    awaitAnswer("more writes", () -> clients.hasFailed() || writes.get() > before + 100);
+    awaitDespiteFaults(
+        "more writes to succeed", () -> clients.hasFailed() || writes.get() > before + 100);
   }
 
-  /** Nobody else writes these keys: whoever is told that one was there has written it himself. */
+  /** Each key is put only once, so a conflict means that a retry was applied again. */
   @Test
-  void aPutIfAbsentNeverMeetsItself() throws Exception {
+  void aRetriedPutIfAbsentNeverConflictsWithItself() throws Exception {
     Workers clients = new Workers();
     for (int i = 0; i < CLIENTS; i++) {
       Keyspace keyspace = connect();
@@ -67,7 +68,7 @@ abstract class OnceSuite extends ReplicationSuite {
               Bytes key = key(client + "-" + number);
               try {
                 assertThat(keyspace.putIfAbsent(key, Bytes.EMPTY))
-                    .as("version of %s, which was put once", key)
+                    .as("result of the only putIfAbsent of %s", key)
                     .isPresent();
                 writes.incrementAndGet();
               } catch (KvException e) {
@@ -76,16 +77,14 @@ abstract class OnceSuite extends ReplicationSuite {
             }
           });
     }
-    disturb(clients);
+    injectFaults(clients);
   }
 
-  /**
-   * Each increment names its own attempt, and must have read the one before it: none goes unseen.
-   */
+  /** Each increment stores its attempt ID and reads the previous one, so every write is seen. */
   @Test
-  void aCounterCountsWhatWasAcknowledged() throws Exception {
+  void acknowledgedIncrementsAreAppliedExactlyOnce() throws Exception {
     Bytes key = key("counter");
-    persist(connect(), key, new Count(0, "nobody").toBytes());
+    putWithRetries(connect(), key, new Count(0, "nobody").toBytes());
     Set<String> seen = ConcurrentHashMap.newKeySet();
     Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     Set<String> denied = ConcurrentHashMap.newKeySet();
@@ -117,21 +116,21 @@ abstract class OnceSuite extends ReplicationSuite {
             }
           });
     }
-    disturb(clients);
+    injectFaults(clients);
     Keyspace keyspace = connect();
-    Count last = answer("a read", () -> Count.of(keyspace.get(key).orElseThrow()));
+    Count last = retry("a read of the counter", () -> Count.of(keyspace.get(key).orElseThrow()));
     seen.add(last.attempt);
     seen.remove("nobody");
-    assertThat(seen).as("what happened").containsAll(acknowledged);
-    assertThat(denied).as("what was told not to have happened").noneMatch(seen::contains);
-    assertThat(last.value).as("the count").isEqualTo(seen.size());
+    assertThat(seen).as("increments that were applied").containsAll(acknowledged);
+    assertThat(denied).as("increments that were reported as not applied").noneMatch(seen::contains);
+    assertThat(last.value).as("final value of the counter").isEqualTo(seen.size());
   }
 
   /**
-   * What the counter's key holds.
+   * The value of the counter's key.
    *
-   * @param value how often it was incremented
-   * @param attempt the one that made it this
+   * @param value the number of increments
+   * @param attempt the ID of the attempt that wrote this value
    */
   private record Count(int value, String attempt) {
     static Count of(Entry entry) {

@@ -18,8 +18,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that makes random calls on a few keys, one after the other. The keys of the list that
- * are next to each other in pairs are of one route.
+ * A client that makes random calls on a few keys, one at a time. The key list consists of pairs
+ * that share a route.
  */
 final class RandomClient {
   private static final List<Consistency> LEVELS =
@@ -34,7 +34,7 @@ final class RandomClient {
   private final List<Bytes> keys;
   private final SplittableRandom random;
 
-  /** The last version this client knows of each key. */
+  /** The last version of each key that this client has seen. */
   private final Map<Bytes, Version> versions = new HashMap<>();
 
   private int values;
@@ -46,16 +46,16 @@ final class RandomClient {
     this.random = random;
   }
 
-  /** Makes a call. Returns the key that was written, if one was, or null. */
+  /** Makes one call. Returns the key if the call was a successful write, otherwise null. */
   @Nullable Bytes step() {
     int pair = random.nextInt(keys.size() / 2);
     List<Bytes> both = keys.subList(2 * pair, 2 * pair + 2);
     Bytes key = both.get(random.nextInt(2));
-    int verb = random.nextInt(20);
+    int choice = random.nextInt(20);
     try {
-      return verb < 9 ? read(verb, key, both) : write(verb, key, both);
+      return choice < 9 ? read(choice, key, both) : write(choice, key, both);
     } catch (KvException e) {
-      if (verb < 9) {
+      if (choice < 9) {
         ReplicationSuite.expectedOfRead(e);
       } else {
         ReplicationSuite.expected(e);
@@ -64,11 +64,11 @@ final class RandomClient {
     }
   }
 
-  private @Nullable Bytes read(int verb, Bytes key, List<Bytes> both) {
+  private @Nullable Bytes read(int choice, Bytes key, List<Bytes> both) {
     Consistency consistency = LEVELS.get(random.nextInt(LEVELS.size()));
-    if (verb == 0) {
+    if (choice == 0) {
       keyspace.getAll(both, consistency).forEach((each, entry) -> learn(each, entry.version()));
-    } else if (verb == 1) {
+    } else if (choice == 1) {
       KeyRange range = KeyRange.of(keys.get(0), KeyRange.after(keys.get(keys.size() - 1)));
       keyspace.scan(Scan.range(range), keys, consistency);
     } else {
@@ -78,22 +78,22 @@ final class RandomClient {
     return null;
   }
 
-  private @Nullable Bytes write(int verb, Bytes key, List<Bytes> both) {
+  private @Nullable Bytes write(int choice, Bytes key, List<Bytes> both) {
     Bytes value = Bytes.utf8(name + "-" + ++values);
     Version known = versions.get(key);
-    if (verb < 11) {
+    if (choice < 11) {
       return keyspace.delete(key, DeleteOptions.ALWAYS) == null ? null : key;
     }
-    if (verb == 11) {
+    if (choice == 11) {
       Version version =
           keyspace.batch(Batch.builder().put(both.get(0), value).put(both.get(1), value).build());
       both.forEach(each -> learn(each, version));
       return key;
     }
     PutOptions options =
-        verb < 14
+        choice < 14
             ? PutOptions.ifAbsent()
-            : verb < 17 && known != null ? PutOptions.ifVersion(known) : PutOptions.ALWAYS;
+            : choice < 17 && known != null ? PutOptions.ifVersion(known) : PutOptions.ALWAYS;
     Version version = keyspace.put(key, value, options);
     learn(key, version);
     return version == null ? null : key;

@@ -5,63 +5,61 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A running store of several nodes that {@link ReplicationTck} may do harm to. It has an empty
- * keyspace {@link #KEYSPACE}, in which the tag of a key is its route: what stands between the first
- * <code>{</code> and the next <code>}</code>, else the whole key.
+ * A running replicated store into which {@link ReplicationTck} injects faults. It must have an
+ * empty keyspace {@link #KEYSPACE} that routes keys by tag: the text between the first <code>{
+ * </code> and the next <code>}</code>, or else the whole key.
  *
- * <p>What it cannot do it refuses with UNSUPPORTED. Faults are called by one thread at a time and
- * may block; clients are used by many.
+ * <p>Unsupported faults must fail with {@code UNSUPPORTED}. The fault methods are called by one
+ * thread at a time and may block. Clients are used by many threads.
  */
 public interface ReplicatedStore extends AutoCloseable {
-  /** The keyspace that is used. */
+  /** The keyspace that the kit uses. */
   String KEYSPACE = "tck";
 
-  /** What can be done to a node. */
+  /** A fault that can be injected into a node. */
   enum Fault {
-    /** It is killed, and started again later. */
+    /** The node is killed, and restarted later. */
     KILL,
-    /** It is cut off from the others. */
+    /** The node is partitioned from the other nodes. */
     CUT,
-    /** It is held still. */
+    /** The node is paused, and resumed later. */
     PAUSE
   }
 
-  /** Returns what can be done to nodes; the rest must be refused. */
+  /** Returns the faults that this store supports. It must reject the others. */
   Set<Fault> faults();
 
-  /** Returns the names of the nodes; a minority of them may be ill without anybody noticing. */
+  /** Returns the names of the nodes. The store must stay available while a minority is faulty. */
   List<String> nodes();
 
-  /** Returns a client, with a session of its own, that knows all nodes; the caller closes it. */
+  /** Returns a new client, with its own session, that knows all nodes. The caller closes it. */
   Kv client();
 
-  /** Returns a client that knows one node only; the caller closes it. */
+  /** Returns a new client that connects only to this node. The caller closes it. */
   Kv client(String node);
 
-  /** Ends a node as {@code kill -9} does: it says goodbye to nobody. */
+  /** Stops a node abruptly, as {@code kill -9} does. */
   void kill(String node);
 
-  /** Starts a node that was killed, with the disk it had. */
+  /** Restarts a killed node with its existing data. */
   void restart(String node);
 
-  /** Has no message pass between a node and the others, in either direction. Clients reach it. */
+  /** Drops all messages between a node and the other nodes. Clients can still reach the node. */
   void cut(String node);
 
-  /** Ends a cut. */
+  /** Ends the partition that {@link #cut} started. */
   void heal(String node);
 
-  /** Holds a node still, as {@code kill -STOP} does, while time goes on. */
+  /** Pauses a node, as {@code kill -STOP} does, while time keeps passing. */
   void pause(String node);
 
-  /** Lets a node go on that was held. */
+  /** Resumes a paused node. */
   void resume(String node);
 
-  /**
-   * Returns how the nodes are doing, a line for each, for whoever must find out what went wrong.
-   */
+  /** Returns the state of each node as text. The kit prints it when a test fails. */
   String describe();
 
-  /** Ends everything. */
+  /** Stops all nodes. */
   @Override
   void close();
 }

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/** What the suites of {@link ReplicationTck} have in common. */
+/** The base class of the suites of {@link ReplicationTck}. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class ReplicationSuite {
-  /** How long a call may take that is made while nodes are ill. */
+  /** The timeout of client calls. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** What clients may be told while nodes are ill; anything else is a defect. */
+  /** The error codes that faults may cause. Any other code is a bug. */
   private static final Set<ErrorCode> EXPECTED =
       EnumSet.of(
           ErrorCode.UNAVAILABLE,
@@ -49,18 +49,18 @@ abstract class ReplicationSuite {
   ReplicatedStore store;
   Faults faults;
 
-  /** Tells how the nodes are while they are as they were when the test failed. */
+  /** Prints the state of the nodes when a test fails, before the faults are reverted. */
   @RegisterExtension
-  final TestExecutionExceptionHandler telling =
+  final TestExecutionExceptionHandler failureReporter =
       (context, failure) -> {
         System.out.println("[tck] " + context.getDisplayName() + " failed:\n" + store.describe());
         throw failure;
       };
 
-  /** Begins the keys of this test. */
+  /** The prefix of this test's keys. */
   String prefix;
 
-  @SuppressWarnings("NullAway.Init") // begin
+  @SuppressWarnings("NullAway.Init") // initialized in begin
   ReplicationSuite(ReplicationTck subject) {
     this.subject = subject;
   }
@@ -83,35 +83,35 @@ abstract class ReplicationSuite {
     return client.keyspace(ReplicatedStore.KEYSPACE).withTimeout(TIMEOUT);
   }
 
-  /** Returns the keyspace through a client, with a session, of its own. */
+  /** Returns the keyspace of a new client with its own session. */
   final Keyspace connect() {
     return of(store.client());
   }
 
-  /** Returns the keyspace through a client that knows one node. */
+  /** Returns the keyspace of a new client that connects only to this node. */
   final Keyspace connect(String node) {
     return of(store.client(node));
   }
 
-  /** Returns a key of this test; each is of a route of its own. */
+  /** Returns a key that is unique to this test. Keys without a tag have separate routes. */
   final Bytes key(String name) {
     return Bytes.utf8(prefix + name);
   }
 
-  /** Puts a value until somebody says it is there. */
-  static Version persist(Keyspace keyspace, Bytes key, Bytes value) throws Exception {
-    return answer("a write of " + key, () -> keyspace.put(key, value));
+  /** Retries a put until it is acknowledged. */
+  static Version putWithRetries(Keyspace keyspace, Bytes key, Bytes value) throws Exception {
+    return retry("a write of " + key, () -> keyspace.put(key, value));
   }
 
-  /** Makes a call again and again, until it is answered. */
-  static <T> T answer(String what, Callable<T> call) throws Exception {
+  /** Retries a call until it succeeds. */
+  static <T> T retry(String what, Callable<T> call) throws Exception {
     List<T> answers = new ArrayList<>();
-    awaitAnswer(what, () -> answers.add(call.call()));
+    awaitDespiteFaults(what, () -> answers.add(call.call()));
     return answers.get(0);
   }
 
-  /** Waits for a condition, taking what one may be told while nodes are ill for a no. */
-  static void awaitAnswer(String what, Awaits.Condition condition) throws Exception {
+  /** Waits for a condition, treating the errors that faults may cause as false. */
+  static void awaitDespiteFaults(String what, Awaits.Condition condition) throws Exception {
     Awaits.until(
         what,
         () -> {
@@ -124,14 +124,15 @@ abstract class ReplicationSuite {
         });
   }
 
-  /** Fails unless this is what one may be told while nodes are ill. */
+  /** Asserts that this is an error that faults may cause. */
   static void expected(KvException failure) {
     if (!EXPECTED.contains(failure.code())) {
-      throw new AssertionError("a client was told " + failure.code() + ": " + failure, failure);
+      throw new AssertionError(
+          "a call failed with unexpected code " + failure.code() + ": " + failure, failure);
     }
   }
 
-  /** As {@link #expected}, of a read: it has never done anything. */
+  /** Like {@link #expected}, for a read, whose outcome must also be NOT_APPLIED. */
   static void expectedOfRead(KvException failure) {
     expected(failure);
     assertThat(failure.outcome())
@@ -139,7 +140,7 @@ abstract class ReplicationSuite {
         .isEqualTo(Outcome.NOT_APPLIED);
   }
 
-  /** Returns the nodes to which this can be done while the others go on; empty if it cannot be. */
+  /** Returns all nodes, or none if the fault is unsupported or the store has fewer than three. */
   final List<String> victims(Fault fault) {
     return store.faults().contains(fault) && store.nodes().size() > 2 ? store.nodes() : List.of();
   }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a replicated store promises, whatever becomes of its nodes, as tests. A store proves itself
- * by
+ * The conformance kit for replicated stores, which tests their guarantees under node faults. To
+ * test a store, subclass it:
  *
  * <pre>{@code
  * class MyStoreTest extends ReplicationTck {
@@ -19,22 +19,23 @@ import org.junit.jupiter.api.io.TempDir;
  * }
  * }</pre>
  *
- * <p>All tests go to one store, each with keys of its own; what was done to a node is undone after
- * each. A store that cannot be done harm in some way, or that has one node, is held to the same
- * promises and must refuse the harm. Random tests print their seed; {@code -Dquoin.tck.seed=…}
- * repeats one as far as threads allow, {@code -Dquoin.tck.rounds=…} makes them run longer.
+ * <p>All tests share one store but use separate keys, and faults are reverted after each test. A
+ * store that has one node or lacks some fault must give the same guarantees, and must reject the
+ * faults that it does not support. Randomized tests print their seed; {@code -Dquoin.tck.seed=…}
+ * repeats the random choices but not the thread scheduling, and {@code -Dquoin.tck.rounds=…} sets
+ * the number of rounds.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ReplicationTck {
   private @Nullable ReplicatedStore store;
 
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected ReplicationTck() {}
 
   /**
-   * Starts a store that holds nothing; the kit closes it.
+   * Starts an empty store. The kit calls this once, and closes the store after the last test.
    *
-   * @param directory empty, and removed afterwards, for a store that needs one
+   * @param directory an empty temporary directory that the store may use
    */
   protected abstract ReplicatedStore open(Path directory);
 

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Keys of one route are written and read together, keys of several are not. */
+/** Tests that batches are atomic within a route and rejected across routes. */
 abstract class RouteSuite extends ReplicationSuite {
   private static final List<Consistency> LEVELS =
       List.of(Consistency.LINEARIZABLE, Consistency.SEQUENTIAL, Consistency.EVENTUAL);
@@ -51,9 +51,9 @@ abstract class RouteSuite extends ReplicationSuite {
     assertThat(keyspace.getAll(keys)).containsOnlyKeys(keys.subList(0, 2));
   }
 
-  /** At every level, and whatever becomes of the nodes. */
+  /** Reads at every consistency level, under every fault. */
   @Test
-  void nobodySeesHalfABatch() throws Exception {
+  void readsNeverSeeAPartialBatch() throws Exception {
     List<Bytes> keys = List.of(key("{t}1"), key("{t}2"), key("{t}3"));
     AtomicBoolean ended = new AtomicBoolean();
     AtomicInteger written = new AtomicInteger();
@@ -80,7 +80,7 @@ abstract class RouteSuite extends ReplicationSuite {
       for (Fault fault : Fault.values()) {
         awaitCalls(clients, written, read);
         if (!victims(fault).isEmpty()) {
-          faults.inflict(fault, victims(fault).get(random.nextInt(store.nodes().size())));
+          faults.inject(fault, victims(fault).get(random.nextInt(store.nodes().size())));
           awaitCalls(clients, written, read);
           faults.undo();
         }
@@ -94,7 +94,8 @@ abstract class RouteSuite extends ReplicationSuite {
   private static void awaitCalls(Workers clients, AtomicInteger... counts) throws Exception {
     for (AtomicInteger count : counts) {
       int before = count.get();
-      awaitAnswer("more calls", () -> clients.hasFailed() || count.get() > before + 50);
+      awaitDespiteFaults(
+          "more calls to succeed", () -> clients.hasFailed() || count.get() > before + 50);
     }
   }
 
@@ -115,7 +116,7 @@ abstract class RouteSuite extends ReplicationSuite {
 
   private static void assertWhole(Collection<Entry> entries, Consistency level) {
     assertThat(entries)
-        .as("entries of one batch, %s", level)
+        .as("entries of one batch, read at level %s", level)
         .satisfiesAnyOf(
             none -> assertThat(none).isEmpty(),
             all -> {

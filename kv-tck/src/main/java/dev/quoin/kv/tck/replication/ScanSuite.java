@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** A range is one, however many shards and nodes it is spread over. */
+/** Tests that scans are ordered and complete across shards and nodes. */
 abstract class ScanSuite extends ReplicationSuite {
   private static final int KEYS = 200;
 
@@ -22,13 +22,13 @@ abstract class ScanSuite extends ReplicationSuite {
     super(subject);
   }
 
-  /** Goes on with a page that failed, as an application does. */
+  /** Returns the keys of a scan, retrying each failed page as an application would. */
   private static List<Bytes> keysOf(Keyspace keyspace, Scan scan) throws Exception {
     List<Bytes> keys = new ArrayList<>();
     Scan next = scan;
     while (next != null) {
       Scan now = next;
-      Page page = answer("a page", () -> keyspace.scan(now));
+      Page page = retry("the next page of a scan", () -> keyspace.scan(now));
       page.entries().forEach(entry -> keys.add(entry.key()));
       next = page.next();
     }
@@ -36,30 +36,32 @@ abstract class ScanSuite extends ReplicationSuite {
   }
 
   @Test
-  void scansAreInOrderAndCompleteWhoeverIsAway() throws Exception {
+  void scansAreOrderedAndCompleteWithAnyNodeDown() throws Exception {
     Keyspace keyspace = connect();
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       keys.add(key(String.format(Locale.ROOT, "%03d", i)));
-      persist(keyspace, keys.get(i), Bytes.utf8("a value"));
+      putWithRetries(keyspace, keys.get(i), Bytes.utf8("a value"));
     }
     List<Bytes> backwards = new ArrayList<>(keys);
     Collections.reverse(backwards);
     KeyRange all = KeyRange.prefix(key(""));
     Scan scan = Scan.range(all).pageBytes(500);
-    List<String> turns = new ArrayList<>(List.of("nobody"));
+    List<String> turns = new ArrayList<>(List.of("no node"));
     turns.addAll(victims(Fault.KILL));
-    for (String away : turns) {
-      if (!away.equals("nobody")) {
-        faults.inflict(Fault.KILL, away);
+    for (String down : turns) {
+      if (!down.equals("no node")) {
+        faults.inject(Fault.KILL, down);
       }
-      assertThat(keysOf(keyspace, scan)).as("without %s", away).isEqualTo(keys);
-      assertThat(keysOf(keyspace, scan.reversed())).as("without %s", away).isEqualTo(backwards);
-      assertThat(answer("a count", () -> keyspace.count(all))).isEqualTo(KEYS);
+      assertThat(keysOf(keyspace, scan)).as("scan with %s down", down).isEqualTo(keys);
+      assertThat(keysOf(keyspace, scan.reversed()))
+          .as("reverse scan with %s down", down)
+          .isEqualTo(backwards);
+      assertThat(retry("count to succeed", () -> keyspace.count(all))).isEqualTo(KEYS);
       faults.undo();
     }
     assertThat(keysOf(keyspace, scan.limit(77))).isEqualTo(keys.subList(0, 77));
-    answer("a removal", () -> keyspace.deleteRange(all));
+    retry("deleteRange to succeed", () -> keyspace.deleteRange(all));
     assertThat(keysOf(keyspace, scan)).isEmpty();
   }
 }

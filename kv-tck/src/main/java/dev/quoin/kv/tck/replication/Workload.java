@@ -9,12 +9,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/**
- * Clients at work until they are closed, each on a thread of its own. What they fail with fails the
- * test.
- */
+/** Runs each client on its own thread until closed. An exception in a client fails the test. */
 final class Workload implements AutoCloseable {
-  /** A call costs so little on some stores that nothing would be under way otherwise. */
+  /** The pause between calls. Without it, the clients of a very fast store rarely interleave. */
   private static final long PAUSE_NANOS = 20_000;
 
   private final Workers workers = new Workers();
@@ -38,12 +35,12 @@ final class Workload implements AutoCloseable {
     }
   }
 
-  /** Returns once each key was written again, several times. */
+  /** Waits until every key has been written three more times. */
   void awaitProgress() throws Exception {
     Map<Bytes, Integer> before = new HashMap<>();
     written.forEach((key, count) -> before.put(key, count.get()));
     Awaits.until(
-        "progress on every key",
+        "new writes to every key",
         () ->
             workers.hasFailed()
                 || written.entrySet().stream()

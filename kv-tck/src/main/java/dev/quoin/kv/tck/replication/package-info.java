@@ -1,6 +1,5 @@
 /**
- * What a replicated store promises while its nodes die, pause and lose sight of each other, as
- * tests.
+ * The conformance kit for replicated stores, which kills, pauses and partitions their nodes.
  *
  * <p>Start at {@link dev.quoin.kv.tck.replication.ReplicationTck}. May use {@code dev.quoin.kv},
  * {@code tck.history}, JUnit and AssertJ.

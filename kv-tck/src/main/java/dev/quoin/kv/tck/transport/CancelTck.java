@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What happens when a caller gives up. */
+/** Tests the cancellation of calls. */
 abstract class CancelTck extends TransportSuite {
   CancelTck(TransportTck kit) {
     super(kit);
   }
 
   @Test
-  void aCancelledReadIsToldSoOnceAndTheNodeToo() throws Exception {
+  void aCancelledReadFailsOnceAndNotifiesTheServer() throws Exception {
     cancelled(read(1), Outcome.NOT_APPLIED);
   }
 
@@ -32,14 +32,16 @@ abstract class CancelTck extends TransportSuite {
   }
 
   private void cancelled(Request request, Outcome outcome) throws Exception {
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), request, heard);
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), request, probe);
     TestNode.Arrival arrival = node.next();
-    assertThat(arrival.responder().isCancelled()).as("cancelled before it was").isFalse();
+    assertThat(arrival.responder().isCancelled())
+        .as("isCancelled() before the call is cancelled")
+        .isFalse();
     call.cancel();
     call.cancel();
-    assertFailed(heard.failure(), ErrorCode.CANCELLED, outcome);
-    Awaits.until("nobody waits any more", arrival.responder()::isCancelled);
+    assertFailed(probe.failure(), ErrorCode.CANCELLED, outcome);
+    Awaits.until("the server to see the cancellation", arrival.responder()::isCancelled);
     assertThat(connection.callsUnderWay()).isZero();
     arrival.answer(TestNode.echoOf(request));
     arrival.responder().fail(KvException.notApplied(ErrorCode.INTERNAL, "late"));
@@ -50,22 +52,22 @@ abstract class CancelTck extends TransportSuite {
   @Test
   void cancellingACallThatHasEndedDoesNothing() throws Exception {
     node.echoes();
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), write(1), heard);
-    assertThat(heard.answer()).isEqualTo(TestNode.echoOf(write(1)));
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), write(1), probe);
+    assertThat(probe.answer()).isEqualTo(TestNode.echoOf(write(1)));
     call.cancel();
     call.request(1);
     roundTrips(connection);
-    assertThat(heard.faults()).isEmpty();
+    assertThat(probe.faults()).isEmpty();
   }
 
   @Test
   void cancellingOneLeavesTheOthersAlone() throws Exception {
-    List<Heard> heard = new ArrayList<>();
+    List<CallProbe> probe = new ArrayList<>();
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
-      heard.add(newHeard());
-      calls.add(connection.call(within(LONG), read(i), heard.get(i)));
+      probe.add(newProbe());
+      calls.add(connection.call(within(LONG), read(i), probe.get(i)));
     }
     List<TestNode.Arrival> arrivals = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
@@ -79,22 +81,22 @@ abstract class CancelTck extends TransportSuite {
     }
     for (int i = 0; i < 200; i++) {
       if (i % 2 == 0) {
-        assertFailed(heard.get(i).failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+        assertFailed(probe.get(i).failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
       } else {
-        assertThat(heard.get(i).answer()).isEqualTo(TestNode.echoOf(read(i)));
+        assertThat(probe.get(i).answer()).isEqualTo(TestNode.echoOf(read(i)));
       }
     }
-    Awaits.until("no calls under way", () -> connection.callsUnderWay() == 0);
+    Awaits.until("all in-flight calls to end", () -> connection.callsUnderWay() == 0);
   }
 
   @Test
-  void aCallCancelledAtOnceEndsOnceHoweverFarItCame() throws Exception {
+  void anImmediatelyCancelledCallCompletesExactlyOnce() throws Exception {
     node.echoes();
     for (int i = 0; i < 300; i++) {
-      Heard heard = newHeard();
-      connection.call(within(LONG), write(i), heard).cancel();
-      heard.awaitEnd();
-      KvException failure = heard.failureIfAny();
+      CallProbe probe = newProbe();
+      connection.call(within(LONG), write(i), probe).cancel();
+      probe.awaitEnd();
+      KvException failure = probe.failureIfAny();
       if (failure != null) {
         assertThat(failure.code()).as("%s", failure).isEqualTo(ErrorCode.CANCELLED);
       }
@@ -105,27 +107,27 @@ abstract class CancelTck extends TransportSuite {
 
   @Test
   void aListenerMayCancelItsOwnCall() throws Exception {
-    Heard heard = newHeard();
+    CallProbe probe = newProbe();
     CompletableFuture<Call> call = new CompletableFuture<>();
     AnswerListener quitter =
         new AnswerListener() {
           @Override
           public void answered(Response response, boolean last) {
-            heard.answered(response, last);
+            probe.answered(response, last);
             call.join().cancel();
           }
 
           @Override
           public void failed(KvException failure) {
-            heard.failed(failure);
+            probe.failed(failure);
           }
         };
     call.complete(connection.call(within(LONG), scan(), quitter));
     call.join().request(10);
     TestNode.Arrival arrival = node.next();
     arrival.responder().answer(new Response.Page(List.of(), true), false);
-    assertFailed(heard.failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
-    Awaits.until("nobody waits any more", arrival.responder()::isCancelled);
+    assertFailed(probe.failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+    Awaits.until("the server to see the cancellation", arrival.responder()::isCancelled);
     assertUsable(connection);
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Listening and connecting, and the sentences that tell what is wrong when it does not work. */
+/** Tests listening and connecting, including the error messages. */
 abstract class ConnectTck extends TransportSuite {
   private static final Duration SHORT = Duration.ofMillis(500);
 
@@ -27,13 +27,13 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void bothEndsOfAWireHaveOneName() {
+  void clientAndServerHaveTheSameName() {
     assertThat(kit.server().name()).matches("[a-z0-9-]+");
     assertThat(client.name()).isEqualTo(kit.server().name());
   }
 
   @Test
-  void whereOneListensIsToldWithItsPort() throws Exception {
+  void aListenerReportsItsBoundPort() throws Exception {
     assertThat(listener.endpoint().port()).isPositive();
     assertThat(connection.endpoint()).isEqualTo(listener.endpoint());
     assertUsable(connection);
@@ -41,19 +41,19 @@ abstract class ConnectTck extends TransportSuite {
 
   @Test
   void connectionsAreCounted() throws Exception {
-    Awaits.until("one connection", () -> listener.connections() == 1);
+    Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
     List<Connection> more = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       more.add(connect(client, listener.endpoint()));
     }
-    Awaits.until("six connections", () -> listener.connections() == 6);
+    Awaits.until("the listener to count six connections", () -> listener.connections() == 6);
     more.forEach(Connection::close);
-    Awaits.until("one connection is left", () -> listener.connections() == 1);
+    Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
     assertUsable(connection);
   }
 
   @Test
-  void manyMayConnectAtOnce() throws Exception {
+  void manyConnectionsMayOpenAtOnce() throws Exception {
     List<CompletableFuture<Connection>> connecting = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       connecting.add(client.connect(listener.endpoint(), LONG));
@@ -66,7 +66,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void whereNobodyListensIsToldAtOnce() throws Exception {
+  void connectingToAClosedPortFailsWithUnavailable() throws Exception {
     Endpoint gone = listener.endpoint();
     listener.close();
     KvException refusal = refusal(client.connect(gone, LONG));
@@ -75,7 +75,7 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void aHostThatNobodyKnowsIsTold() throws Exception {
+  void connectingToAnUnknownHostFailsWithUnavailable() throws Exception {
     Endpoint nowhere = new Endpoint("no-such-host.invalid", 7400);
     KvException refusal = refusal(client.connect(nowhere, LONG));
     assertThat(refusal.code()).isEqualTo(ErrorCode.UNAVAILABLE);
@@ -83,19 +83,19 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void whoeverTakesConnectionsAndSaysNothingIsGivenUp() throws Exception {
+  void connectingToASilentServerTimesOut() throws Exception {
     SilentEndpoint silent = closing(kit.silent());
     long began = System.nanoTime();
     KvException refusal = refusal(client.connect(silent.endpoint(), SHORT));
     assertThat(refusal.code()).isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.UNAVAILABLE);
     assertThat(refusal.getMessage()).contains(silent.endpoint().toString());
     assertThat(System.nanoTime() - began)
-        .as("nanoseconds until the refusal")
+        .as("nanoseconds until connect() failed")
         .isLessThan(Duration.ofSeconds(10).toNanos());
   }
 
   @Test
-  void closingTheClientEndsConnecting() throws Exception {
+  void closingTheClientFailsPendingConnects() throws Exception {
     SilentEndpoint silent = closing(kit.silent());
     var closing = newClient();
     var connecting = closing.connect(silent.endpoint(), LONG);
@@ -104,22 +104,22 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void whoeverSpeaksSomethingElseIsToldInOneSentence() throws Exception {
-    assumeTrue(kit.isOnSockets(), "there is nobody else on this wire");
+  void connectingToAnotherProtocolFailsWithAShortMessage() throws Exception {
+    assumeTrue(kit.isOnSockets(), "the transport does not use sockets");
     byte[] alert = {0x15, 3, 1, 0, 2, 2, 70};
-    for (byte[] words :
+    for (byte[] bytes :
         List.of(
-            Stranger.ascii("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"),
-            Stranger.ascii("-ERR unknown command\r\n"),
-            Stranger.ascii("SSH-2.0-OpenSSH_9.6\r\n"),
+            RawSocket.ascii("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"),
+            RawSocket.ascii("-ERR unknown command\r\n"),
+            RawSocket.ascii("SSH-2.0-OpenSSH_9.6\r\n"),
             alert)) {
-      try (Stranger.Server stranger = new Stranger.Server(words)) {
-        KvException refusal = refusal(client.connect(stranger.endpoint(), Duration.ofSeconds(10)));
+      try (RawSocket.Server socket = new RawSocket.Server(bytes)) {
+        KvException refusal = refusal(client.connect(socket.endpoint(), Duration.ofSeconds(10)));
         assertThat(refusal.code())
             .as("%s", refusal)
             .isIn(ErrorCode.UNSUPPORTED, ErrorCode.UNAVAILABLE);
         assertThat(refusal.getMessage())
-            .contains(stranger.endpoint().toString())
+            .contains(socket.endpoint().toString())
             .hasSizeLessThan(400);
       }
     }
@@ -127,10 +127,10 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void whoeverHangsUpAtOnceIsUnavailable() throws Exception {
-    assumeTrue(kit.isOnSockets(), "there is nobody else on this wire");
-    try (Stranger.Server stranger = new Stranger.Server(new byte[0])) {
-      KvException refusal = refusal(client.connect(stranger.endpoint(), Duration.ofSeconds(10)));
+  void connectingToAServerThatClosesImmediatelyFails() throws Exception {
+    assumeTrue(kit.isOnSockets(), "the transport does not use sockets");
+    try (RawSocket.Server socket = new RawSocket.Server(new byte[0])) {
+      KvException refusal = refusal(client.connect(socket.endpoint(), Duration.ofSeconds(10)));
       assertThat(refusal.code())
           .as("%s", refusal)
           .isIn(ErrorCode.UNSUPPORTED, ErrorCode.UNAVAILABLE);
@@ -138,14 +138,14 @@ abstract class ConnectTck extends TransportSuite {
   }
 
   @Test
-  void aPortThatIsTakenIsInUse() {
+  void listeningOnABoundPortFailsWithInUse() {
     KvException refusal = listenRefusal(listener.endpoint());
     assertThat(refusal.code()).isEqualTo(ErrorCode.IN_USE);
     assertThat(refusal.getMessage()).contains(String.valueOf(listener.endpoint().port()));
   }
 
   @Test
-  void anAddressThatIsNotHereIsRefused() {
+  void listeningOnANonLocalAddressIsRefused() {
     KvException refusal = listenRefusal(new Endpoint("192.0.2.1", 0));
     assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(refusal.getMessage()).contains("192.0.2.1");
@@ -155,9 +155,9 @@ abstract class ConnectTck extends TransportSuite {
     KvException refusal =
         catchThrowableOfType(
             KvException.class, () -> listen(ListenOptions.at(at), node).endpoint());
-    assertThat(refusal).as("refusal to listen at %s", at).isNotNull();
+    assertThat(refusal).as("exception from listening at %s", at).isNotNull();
     assertThat(refusal.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-    assertSentence(refusal);
+    assertOneLineMessage(refusal);
     return refusal;
   }
 
@@ -172,9 +172,9 @@ abstract class ConnectTck extends TransportSuite {
     assertUsable(connect(client, listener.endpoint()));
   }
 
-  /** Whether the one too many is refused or ended right away is the wire's; it is of no use. */
+  /** The transport may either reject an excess connection or accept and then close it. */
   @Test
-  void noMoreConnectionsAreTakenThanTheNodeWants() throws Exception {
+  void theConnectionLimitIsEnforced() throws Exception {
     Listener narrow = listen(options().maxConnections(2), node);
     node.echoes();
     Connection first = connect(client, narrow.endpoint());
@@ -182,18 +182,18 @@ abstract class ConnectTck extends TransportSuite {
     assertUsable(first);
     assertUsable(second);
     for (int i = 0; i < 3; i++) {
-      assertOfNoUse(client.connect(narrow.endpoint(), LONG));
+      assertUnusable(client.connect(narrow.endpoint(), LONG));
     }
     assertThat(narrow.connections()).isEqualTo(2);
     assertUsable(first);
     assertUsable(second);
     first.close();
-    Awaits.until("one connection is left", () -> narrow.connections() == 1);
+    Awaits.until("the listener to count one connection", () -> narrow.connections() == 1);
     assertUsable(connect(client, narrow.endpoint()));
   }
 
-  private void assertOfNoUse(CompletableFuture<Connection> connecting) throws Exception {
-    Awaits.until("the end of connecting", connecting::isDone);
+  private void assertUnusable(CompletableFuture<Connection> connecting) throws Exception {
+    Awaits.until("connect() to complete", connecting::isDone);
     if (connecting.isCompletedExceptionally()) {
       assertThat(refusal(connecting).code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED);
       return;
@@ -201,6 +201,6 @@ abstract class ConnectTck extends TransportSuite {
     Connection taken = closing(connecting.get());
     KvException failure = call(taken, within(LONG), write(1)).failure();
     assertThat(failure.code()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED);
-    Awaits.until("the connection is known to be broken", () -> !taken.isOpen());
+    Awaits.until("the client to see the connection as closed", () -> !taken.isOpen());
   }
 }

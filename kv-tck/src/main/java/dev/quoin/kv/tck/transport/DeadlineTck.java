@@ -15,18 +15,18 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens when the time of a call is up. */
+/** Tests the deadlines of calls. */
 abstract class DeadlineTck extends TransportSuite {
   private static final Duration SHORT = Duration.ofMillis(400);
 
-  /** By how much a call may fail too early, as clocks and units of wires are coarse. */
+  /** How early a call may time out, to allow for coarse clocks and protocol time units. */
   private static final long COARSE_NANOS = Duration.ofMillis(20).toNanos();
 
   DeadlineTck(TransportTck kit) {
     super(kit);
   }
 
-  /** So that a deadline is not spent on what a first call is slow with. */
+  /** Makes a first call, so that its start-up cost does not count against a deadline. */
   @BeforeEach
   void warmUp() throws Exception {
     assertUsable(connection);
@@ -34,25 +34,25 @@ abstract class DeadlineTck extends TransportSuite {
   }
 
   @Test
-  void aReadWithoutAnAnswerFailsAtItsDeadline() throws Exception {
+  void aReadWithoutAResponseFailsAtItsDeadline() throws Exception {
     failsAtItsDeadline(read(1), Outcome.NOT_APPLIED);
   }
 
   @Test
-  void aWriteWithoutAnAnswerIsInDoubtAtItsDeadline() throws Exception {
+  void aWriteWithoutAResponseIsInDoubtAtItsDeadline() throws Exception {
     failsAtItsDeadline(write(1), Outcome.IN_DOUBT);
   }
 
   private void failsAtItsDeadline(Request request, Outcome outcome) throws Exception {
     long began = kit.clock().nanos();
-    Heard heard = call(connection, within(SHORT), request);
+    CallProbe probe = call(connection, within(SHORT), request);
     TestNode.Arrival arrival = node.next();
-    assertFailed(heard.failure(), ErrorCode.DEADLINE_EXCEEDED, outcome);
+    assertFailed(probe.failure(), ErrorCode.DEADLINE_EXCEEDED, outcome);
     assertThat(kit.clock().nanos() - began)
         .as("nanoseconds until the failure")
         .isGreaterThanOrEqualTo(SHORT.toNanos() - COARSE_NANOS)
         .isLessThan(Duration.ofSeconds(10).toNanos());
-    Awaits.until("nobody waits any more", arrival.responder()::isCancelled);
+    Awaits.until("the server to see the call as cancelled", arrival.responder()::isCancelled);
     assertThat(connection.callsUnderWay()).isZero();
 
     arrival.answer(TestNode.echoOf(request));
@@ -61,21 +61,23 @@ abstract class DeadlineTck extends TransportSuite {
   }
 
   @Test
-  void aDeadlineThatHasPassedFailsAndNothingArrives() throws Exception {
+  void aCallPastItsDeadlineFailsWithoutReachingTheServer() throws Exception {
     for (Duration late : List.of(Duration.ZERO, Duration.ofNanos(-1), Duration.ofSeconds(-5))) {
       KvException failure = call(connection, within(late), write(1)).failure();
       assertFailed(failure, ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
-    Heard last = call(read(2));
+    CallProbe last = call(read(2));
     TestNode.Arrival arrival = node.next();
-    assertThat(numberOf(arrival.request())).as("the only request that arrives").isEqualTo(2);
+    assertThat(numberOf(arrival.request()))
+        .as("number of the first request that reached the server")
+        .isEqualTo(2);
     arrival.answer(TestNode.echoOf(read(2)));
     last.answer();
     assertThat(node.kept()).isZero();
   }
 
   @Test
-  void aNodeThatDoesNotEvenListenDoesNotHoldUpTheDeadline() throws Exception {
+  void callsTimeOutWhileTheHandlerIsBlocked() throws Exception {
     CountDownLatch stuck = new CountDownLatch(1);
     closing(stuck::countDown);
     node.does(
@@ -86,11 +88,11 @@ abstract class DeadlineTck extends TransportSuite {
             Thread.currentThread().interrupt();
           }
         });
-    List<Heard> reads = new ArrayList<>();
+    List<CallProbe> reads = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       reads.add(call(connection, within(SHORT), read(i)));
     }
-    for (Heard read : reads) {
+    for (CallProbe read : reads) {
       assertFailed(read.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
     stuck.countDown();
@@ -98,16 +100,18 @@ abstract class DeadlineTck extends TransportSuite {
 
   @Test
   void eachOfManyCallsFailsAtItsOwnDeadline() throws Exception {
-    List<Heard> silent = new ArrayList<>();
-    List<Heard> patient = new ArrayList<>();
+    List<CallProbe> silent = new ArrayList<>();
+    List<CallProbe> patient = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       silent.add(call(connection, within(Duration.ofMillis(100 + i)), read(i)));
       patient.add(call(write(i)));
     }
-    for (Heard call : silent) {
+    for (CallProbe call : silent) {
       assertFailed(call.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
-    Awaits.until("the silent calls are gone", () -> connection.callsUnderWay() == 300);
+    Awaits.until(
+        "the timed-out calls to leave the in-flight count",
+        () -> connection.callsUnderWay() == 300);
     for (int i = 0; i < 600; i++) {
       TestNode.Arrival arrival = node.next();
       arrival.answer(TestNode.echoOf(arrival.request()));
@@ -118,27 +122,27 @@ abstract class DeadlineTck extends TransportSuite {
   }
 
   @Test
-  void aCallThatWasAnsweredIsToldNothingAtItsDeadline() throws Exception {
+  void aCompletedCallGetsNoCallbackAtItsDeadline() throws Exception {
     node.echoes();
-    Heard answered = call(connection, within(Duration.ofMillis(500)), read(1));
+    CallProbe answered = call(connection, within(Duration.ofMillis(500)), read(1));
     assertThat(answered.answer()).isEqualTo(TestNode.echoOf(read(1)));
     node.keeps();
-    Heard later = call(connection, within(Duration.ofMillis(700)), read(2));
+    CallProbe later = call(connection, within(Duration.ofMillis(700)), read(2));
     later.failure();
     assertThat(answered.faults()).isEmpty();
   }
 
   @Test
   void aStreamEndsAtItsDeadline() throws Exception {
-    Heard heard = newHeard();
-    connection.call(within(SHORT), scan(), heard).request(10);
+    CallProbe probe = newProbe();
+    connection.call(within(SHORT), scan(), probe).request(10);
     TestNode.Arrival arrival = node.next();
     Response.Page page = new Response.Page(List.of(), true);
     arrival.responder().answer(page, false);
     arrival.responder().answer(page, false);
-    assertFailed(heard.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
-    assertThat(heard.count()).as("pages before the deadline").isEqualTo(2);
-    Awaits.until("nobody waits any more", arrival.responder()::isCancelled);
+    assertFailed(probe.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
+    assertThat(probe.count()).as("pages before the deadline").isEqualTo(2);
+    Awaits.until("the server to see the call as cancelled", arrival.responder()::isCancelled);
     arrival.responder().answer(page, true);
     assertUsable(connection);
   }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node that goes away in good order. */
+/** Tests the graceful shutdown of a listener. */
 abstract class DrainTck extends TransportSuite {
   DrainTck(TransportTck kit) {
     super(kit);
@@ -40,112 +40,114 @@ abstract class DrainTck extends TransportSuite {
   }
 
   private static boolean end(CompletableFuture<Boolean> draining) throws Exception {
-    Awaits.until("the end of draining", draining::isDone);
+    Awaits.until("drain() to return", draining::isDone);
     return draining.get();
   }
 
   @Test
-  void aNodeWithNothingToDoIsGoneAtOnce() throws Exception {
+  void anIdleServerDrainsImmediately() throws Exception {
     assertUsable(connection);
-    assertThat(end(draining(LONG))).as("all was answered").isTrue();
+    assertThat(end(draining(LONG))).as("result of drain()").isTrue();
     assertThat(listener.connections()).isZero();
-    Awaits.until("the connection takes no more calls", () -> !connection.isOpen());
+    Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     assertThat(refusal(client.connect(listener.endpoint(), LONG)).code())
         .isEqualTo(ErrorCode.UNAVAILABLE);
     listener.close();
   }
 
   @Test
-  void whatIsUnderWayIsAnsweredAndNothingElseTaken() throws Exception {
-    Heard read = call(read(1));
-    Heard write = call(write(2));
+  void inFlightCallsCompleteAndNewCallsAreRefused() throws Exception {
+    CallProbe read = call(read(1));
+    CallProbe write = call(write(2));
     TestNode.Arrival first = node.next();
     TestNode.Arrival second = node.next();
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until("the connection takes no more calls", () -> !connection.isOpen());
-    Awaits.until("that is told", connection.closed()::isDone);
-    assertThat(connection.closed().get()).as("what broke a connection that drains").isNull();
+    Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
+    Awaits.until("closed() to complete", connection.closed()::isDone);
+    assertThat(connection.closed().get()).as("result of closed() during a drain").isNull();
     assertFailed(call(read(3)).failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(call(write(4)).failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertThat(refusal(client.connect(listener.endpoint(), LONG)).code())
         .isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(draining).as("draining, with two calls under way").isNotDone();
+    assertThat(draining).as("drain() with two calls in flight").isNotDone();
     assertThat(connection.callsUnderWay()).isEqualTo(2);
     assertThat(first.responder().isCancelled()).isFalse();
     first.answer(TestNode.echoOf(read(1)));
     assertThat(read.answer()).isEqualTo(TestNode.echoOf(read(1)));
     second.answer(TestNode.echoOf(write(2)));
     assertThat(write.answer()).isEqualTo(TestNode.echoOf(write(2)));
-    assertThat(end(draining)).as("all was answered").isTrue();
-    assertThat(node.kept()).as("requests that arrived").isZero();
+    assertThat(end(draining)).as("result of drain()").isTrue();
+    assertThat(node.kept()).as("new requests that reached the server").isZero();
     assertThat(listener.connections()).isZero();
   }
 
   @Test
-  void aStreamUnderWayComesToItsEnd() throws Exception {
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), scan(), heard);
+  void anInFlightStreamCompletes() throws Exception {
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), scan(), probe);
     Responder responder = node.next().responder();
     responder.answer(PageSource.page(1, true, Bytes.EMPTY), false);
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until("the connection takes no more calls", () -> !connection.isOpen());
+    Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     for (int page = 2; page <= 10; page++) {
-      heard.awaitAnswers(page - 1);
+      probe.awaitAnswers(page - 1);
       call.request(1);
       responder.answer(PageSource.page(page, page < 10, Bytes.EMPTY), page == 10);
     }
-    List<Response> pages = heard.all();
+    List<Response> pages = probe.all();
     assertThat(pages).hasSize(10);
-    assertThat(end(draining)).as("all was answered").isTrue();
+    assertThat(end(draining)).as("result of drain()").isTrue();
   }
 
   @Test
-  void timeoutEnds() throws Exception {
-    Heard read = call(read(1));
-    Heard write = call(write(2));
+  void inFlightCallsFailWhenTheDrainTimesOut() throws Exception {
+    CallProbe read = call(read(1));
+    CallProbe write = call(write(2));
     TestNode.Arrival readArrival = node.next();
     TestNode.Arrival writeArrival = node.next();
-    assertThat(end(draining(Duration.ofMillis(300)))).as("all was answered").isFalse();
+    assertThat(end(draining(Duration.ofMillis(300))))
+        .as("result of drain() after its timeout")
+        .isFalse();
     assertFailed(read.failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    Awaits.until("nobody waits for the read", readArrival.responder()::isCancelled);
-    Awaits.until("nobody waits for the write", writeArrival.responder()::isCancelled);
+    Awaits.until("the server to see the read as cancelled", readArrival.responder()::isCancelled);
+    Awaits.until("the server to see the write as cancelled", writeArrival.responder()::isCancelled);
     assertThat(listener.connections()).isZero();
   }
 
   @Test
-  void whatFailsOrIsGivenUpDoesNotHoldUpTheEnd() throws Exception {
-    Heard failing = call(write(1));
+  void failedAndCancelledCallsDoNotDelayTheDrain() throws Exception {
+    CallProbe failing = call(write(1));
     TestNode.Arrival arrival = node.next();
-    Heard cancelled = newHeard();
+    CallProbe cancelled = newProbe();
     Call call = connection.call(within(LONG), write(2), cancelled);
     node.next();
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until("the connection takes no more calls", () -> !connection.isOpen());
+    Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     arrival.responder().fail(KvException.notApplied(ErrorCode.NO_SPACE, "full"));
     assertFailed(failing.failure(), ErrorCode.NO_SPACE, Outcome.NOT_APPLIED);
     call.cancel();
     assertFailed(cancelled.failure(), ErrorCode.CANCELLED, Outcome.IN_DOUBT);
-    assertThat(end(draining)).as("all was answered").isTrue();
+    assertThat(end(draining)).as("result of drain()").isTrue();
   }
 
   @Test
   void closingADrainingConnectionEndsItsCalls() throws Exception {
-    Heard write = call(write(1));
+    CallProbe write = call(write(1));
     node.next();
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until("the connection takes no more calls", () -> !connection.isOpen());
+    Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     connection.close();
     assertFailed(write.failure(), ErrorCode.CLOSED, Outcome.IN_DOUBT);
-    assertThat(end(draining)).as("all was answered or given up").isTrue();
+    assertThat(end(draining)).as("result of drain()").isTrue();
   }
 
   @Test
-  void closingADrainingNodeEndsEverything() throws Exception {
-    Heard write = call(write(1));
+  void closingADrainingServerEndsAllCalls() throws Exception {
+    CallProbe write = call(write(1));
     node.next();
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until("the connection takes no more calls", () -> !connection.isOpen());
+    Awaits.until("the connection to reject new calls", () -> !connection.isOpen());
     listener.close();
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     end(draining);
@@ -155,10 +157,11 @@ abstract class DrainTck extends TransportSuite {
   @Test
   void allConnectionsAreDrained() throws Exception {
     Connection second = connect(newClient(), listener.endpoint());
-    Heard write = call(second, within(LONG), write(1));
+    CallProbe write = call(second, within(LONG), write(1));
     TestNode.Arrival arrival = node.next();
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until("no more calls", () -> !connection.isOpen() && !second.isOpen());
+    Awaits.until(
+        "both connections to reject new calls", () -> !connection.isOpen() && !second.isOpen());
     arrival.answer(TestNode.echoOf(write(1)));
     assertThat(write.answer()).isEqualTo(TestNode.echoOf(write(1)));
     assertThat(end(draining)).isTrue();

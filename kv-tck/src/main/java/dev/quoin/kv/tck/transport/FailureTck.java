@@ -11,33 +11,33 @@ import dev.quoin.kv.spi.transport.AnswerListener;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Failures of the node, of its handler and of the caller's listener. */
+/** Tests error responses, and exceptions in the handler and in the client's listener. */
 abstract class FailureTck extends TransportSuite {
   FailureTck(TransportTck kit) {
     super(kit);
   }
 
   @Test
-  void everyCodeAndOutcomeTravelsWithItsMessage() throws Exception {
+  void everyCodeAndOutcomeReachesTheClientWithItsMessage() throws Exception {
     for (Request request : List.of(read(1), write(1), new Request.Ping())) {
       for (ErrorCode code : ErrorCode.values()) {
         for (Outcome outcome : Outcome.values()) {
           String message = "limit: -1 (expected: >= 0), " + code + " " + outcome;
-          travels(request, new KvException(code, outcome, message));
+          assertDelivered(request, new KvException(code, outcome, message));
         }
       }
     }
   }
 
   @Test
-  void anyMessageTravels() throws Exception {
+  void anyMessageTextReachesTheClient() throws Exception {
     for (String message :
         List.of("", " ", "ключ 🗝️ \u0001 %41 \"'", "two\nlines\r\n", "é".repeat(300))) {
-      travels(write(1), new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, message));
+      assertDelivered(write(1), new KvException(ErrorCode.IO_ERROR, Outcome.IN_DOUBT, message));
     }
   }
 
-  private void travels(Request request, KvException sent) throws Exception {
+  private void assertDelivered(Request request, KvException sent) throws Exception {
     node.does((context, ignored, responder) -> responder.fail(sent));
     KvException came = call(request).failure();
     assertThat(came.code()).as("code of %s", sent).isEqualTo(sent.code());
@@ -45,9 +45,9 @@ abstract class FailureTck extends TransportSuite {
     assertThat(came).hasMessage(sent.getMessage());
   }
 
-  /** A wire may cut a message that is longer than any should be. */
+  /** A transport may truncate an excessively long message. */
   @Test
-  void theRestOfAFailureTravelsHoweverLongItsMessageIs() throws Exception {
+  void aVeryLongMessageKeepsItsCodeOutcomeAndPrefix() throws Exception {
     String beginning = "key: 0x00ff ".repeat(10);
     KvException sent =
         new KvException(ErrorCode.NO_SPACE, Outcome.PARTIAL, beginning + "ß".repeat(100_000));
@@ -61,17 +61,17 @@ abstract class FailureTck extends TransportSuite {
 
   @Test
   void aHandlerThatThrowsFailsThatCallOnly() throws Exception {
-    Heard before = call(read(0));
+    CallProbe before = call(read(0));
     TestNode.Arrival waiting = node.next();
     node.does(
         (context, request, responder) -> {
-          throw new IllegalStateException("broken on purpose");
+          throw new IllegalStateException("thrown by the test");
         });
     assertFailed(call(read(1)).failure(), ErrorCode.INTERNAL, Outcome.NOT_APPLIED);
     assertFailed(call(write(1)).failure(), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
     node.does(
         (context, request, responder) -> {
-          throw new AssertionError("broken on purpose");
+          throw new AssertionError("thrown by the test");
         });
     assertFailed(call(write(2)).failure(), ErrorCode.INTERNAL, Outcome.IN_DOUBT);
     waiting.answer(TestNode.echoOf(read(0)));
@@ -80,19 +80,19 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void aHandlerThatThrowsAfterItsAnswerHasAnswered() throws Exception {
+  void anExceptionAfterTheResponseDoesNotFailTheCall() throws Exception {
     node.does(
         (context, request, responder) -> {
           TestNode.echo(context, request, responder);
-          throw new IllegalStateException("broken on purpose");
+          throw new IllegalStateException("thrown by the test");
         });
     assertThat(call(write(1)).answer()).isEqualTo(TestNode.echoOf(write(1)));
     assertUsable(connection);
   }
 
   @Test
-  void whatIsSaidAfterTheEndGoesNowhere() throws Exception {
-    KvException failure = KvException.notApplied(ErrorCode.NOT_FOUND, "the end");
+  void responsesAfterTheLastOneAreDiscarded() throws Exception {
+    KvException failure = KvException.notApplied(ErrorCode.NOT_FOUND, "first failure");
     Response first = TestNode.echoOf(read(1));
     node.does(
         (context, request, responder) -> {
@@ -101,15 +101,15 @@ abstract class FailureTck extends TransportSuite {
           responder.fail(failure);
           responder.answer(Response.Found.NOTHING, false);
         });
-    Heard answered = call(read(1));
+    CallProbe answered = call(read(1));
     assertThat(answered.answer()).isEqualTo(first);
     node.does(
         (context, request, responder) -> {
           responder.fail(failure);
           responder.answer(first, true);
-          responder.fail(KvException.notApplied(ErrorCode.INTERNAL, "after the end"));
+          responder.fail(KvException.notApplied(ErrorCode.INTERNAL, "late failure"));
         });
-    Heard failed = call(read(1));
+    CallProbe failed = call(read(1));
     assertFailed(failed.failure(), ErrorCode.NOT_FOUND, Outcome.NOT_APPLIED);
     assertUsable(connection);
     roundTrips(connection);
@@ -118,7 +118,7 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void aFailureInThePlaceOfAnAnswerIsToldAsAFailure() throws Exception {
+  void aFailedResponseIsDeliveredAsAFailure() throws Exception {
     node.does(
         (context, request, responder) ->
             responder.answer(
@@ -130,20 +130,20 @@ abstract class FailureTck extends TransportSuite {
   }
 
   @Test
-  void aListenerThatThrowsEndsNothingButItsCall() throws Exception {
+  void aListenerThatThrowsAffectsOnlyItsOwnCall() throws Exception {
     AnswerListener broken =
         new AnswerListener() {
           @Override
           public void answered(Response response, boolean last) {
-            throw new IllegalStateException("broken on purpose");
+            throw new IllegalStateException("thrown by the test");
           }
 
           @Override
           public void failed(KvException failure) {
-            throw new IllegalStateException("broken on purpose");
+            throw new IllegalStateException("thrown by the test");
           }
         };
-    Heard before = call(read(0));
+    CallProbe before = call(read(0));
     TestNode.Arrival waiting = node.next();
     node.echoes();
     connection.call(within(LONG), read(1), broken);
@@ -156,6 +156,7 @@ abstract class FailureTck extends TransportSuite {
     waiting.answer(TestNode.echoOf(read(0)));
     assertThat(before.answer()).isEqualTo(TestNode.echoOf(read(0)));
     assertUsable(connection);
-    dev.quoin.kv.tck.Awaits.until("no calls under way", () -> connection.callsUnderWay() == 0);
+    dev.quoin.kv.tck.Awaits.until(
+        "all in-flight calls to end", () -> connection.callsUnderWay() == 0);
   }
 }

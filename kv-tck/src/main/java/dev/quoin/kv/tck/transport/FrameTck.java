@@ -20,10 +20,10 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Requests and answers up to the largest, and what happens to a request beyond it. */
+/** Tests requests and responses up to the frame size limit, and requests that exceed it. */
 abstract class FrameTck extends TransportSuite {
-  /** What a frame may need beside the value. */
-  private static final int ROOM = 4 << 10;
+  /** The allowance for the rest of a frame besides the value. */
+  private static final int OVERHEAD_BYTES = 4 << 10;
 
   private static final int SMALL_FRAME = 64 << 10;
 
@@ -37,46 +37,48 @@ abstract class FrameTck extends TransportSuite {
   }
 
   @Test
-  void valuesOfAllSizesComeThroughBothWays() throws Exception {
+  void valuesOfAllSizesArriveIntactInBothDirections() throws Exception {
     List<Integer> sizes = new ArrayList<>(List.of(0, 1, 10));
-    for (int size = 1 << 6; size < kit.largestFrameBytes() - ROOM; size <<= 2) {
+    for (int size = 1 << 6; size < kit.largestFrameBytes() - OVERHEAD_BYTES; size <<= 2) {
       sizes.addAll(List.of(size - 1, size, size + 1));
     }
-    sizes.add(kit.largestFrameBytes() - ROOM);
+    sizes.add(kit.largestFrameBytes() - OVERHEAD_BYTES);
     for (int size : sizes) {
-      comesThroughBothWays(size);
+      assertRoundTrip(size);
     }
   }
 
-  private void comesThroughBothWays(int size) throws Exception {
+  private void assertRoundTrip(int size) throws Exception {
     Bytes value = noise(size);
-    Heard written = call(put(value));
+    CallProbe written = call(put(value));
     TestNode.Arrival arrival = node.next();
     assertThat(((Request.Put) arrival.request()).value().equals(value))
-        .as("a value of %s bytes arrived as it was sent", size)
+        .as("a value of %s bytes reached the server intact", size)
         .isTrue();
     arrival.answer(new Response.Written(new Version(1, 1)));
     written.answer();
 
-    Heard read = call(read(1));
+    CallProbe read = call(read(1));
     node.next().answer(new Response.Found(new Entry(key(1), value, new Version(1, 1))));
     Entry entry = Objects.requireNonNull(((Response.Found) read.answer()).entry());
     assertThat(entry.value().equals(value))
-        .as("a value of %s bytes came back as it was answered", size)
+        .as("a value of %s bytes reached the client intact", size)
         .isTrue();
   }
 
   @Test
-  void manyLargeOnesUnderWayDoNotMixUp() throws Exception {
-    int size = Math.min(kit.largestFrameBytes() - ROOM, 1 << 20);
-    List<Heard> calls = new ArrayList<>();
+  void concurrentLargeRequestsArriveIntact() throws Exception {
+    int size = Math.min(kit.largestFrameBytes() - OVERHEAD_BYTES, 1 << 20);
+    List<CallProbe> calls = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
       calls.add(call(put(noise(size + i - 16))));
     }
     for (int i = 0; i < 16; i++) {
       TestNode.Arrival arrival = node.next();
       Bytes value = ((Request.Put) arrival.request()).value();
-      assertThat(value.equals(noise(value.length()))).as("a value is whole").isTrue();
+      assertThat(value.equals(noise(value.length())))
+          .as("the value reached the server intact")
+          .isTrue();
       arrival.answer(new Response.Written(new Version(value.length(), 0)));
     }
     for (int i = 0; i < 16; i++) {
@@ -86,29 +88,29 @@ abstract class FrameTck extends TransportSuite {
   }
 
   @Test
-  void aRequestThatIsTooLargeIsRefusedAndTheNodeGoesOn() throws Exception {
+  void anOversizedRequestIsRefusedAndTheServerStaysUsable() throws Exception {
     Connection other = connect(newClient(), listener.endpoint());
     refuses(connection, kit.largestFrameBytes() + 1);
     assertUsable(other);
   }
 
   @Test
-  void theLimitIsTheNodesOwn() throws Exception {
+  void eachListenerEnforcesItsOwnFrameLimit() throws Exception {
     var small = listen(super.options().maxFrameBytes(SMALL_FRAME), node);
     Connection narrow = connect(client, small.endpoint());
-    Heard fits = call(narrow, within(LONG), put(noise(SMALL_FRAME - ROOM)));
+    CallProbe fits = call(narrow, within(LONG), put(noise(SMALL_FRAME - OVERHEAD_BYTES)));
     node.next().answer(new Response.Written(new Version(1, 1)));
     fits.answer();
     refuses(narrow, SMALL_FRAME + 1);
-    refuses(connect(client, small.endpoint()), kit.largestFrameBytes() - ROOM);
+    refuses(connect(client, small.endpoint()), kit.largestFrameBytes() - OVERHEAD_BYTES);
     assertUsable(connect(client, small.endpoint()));
   }
 
-  /** Either the call alone is refused, or the connection ends with it; nothing has arrived. */
+  /** Asserts that a put fails without reaching the handler. The connection may close as well. */
   private void refuses(Connection on, int size) throws Exception {
     KvException refusal = call(on, within(LONG), put(noise(size))).failure();
     assertFailed(refusal, ErrorCode.TOO_LARGE, Outcome.NOT_APPLIED);
-    assertThat(node.kept()).as("requests that arrived").isZero();
+    assertThat(node.kept()).as("requests that reached the server").isZero();
     if (on.isOpen()) {
       assertUsable(on);
       node.keeps();

@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What is closed leaves nothing behind: no thread, no connection, no call. */
+/** Tests that closing a transport leaks no threads, connections or calls. */
 abstract class LeakTck extends TransportSuite {
-  /** Threads that belong to the process, or to tests, and not to a transport. */
-  private static final int NOISE = 4;
+  /** The allowance for new threads that belong to the JVM or to tests rather than the transport. */
+  private static final int UNRELATED_THREADS = 4;
 
   LeakTck(TransportTck kit) {
     super(kit);
@@ -28,7 +28,9 @@ abstract class LeakTck extends TransportSuite {
   }
 
   private static void assertFewSince(Set<Thread> before) throws Exception {
-    Awaits.until("the threads of what was closed end", () -> since(before).size() <= NOISE);
+    Awaits.until(
+        "the threads of the closed transports to exit",
+        () -> since(before).size() <= UNRELATED_THREADS);
   }
 
   private static Set<Thread> since(Set<Thread> before) {
@@ -49,7 +51,7 @@ abstract class LeakTck extends TransportSuite {
       closing.close();
     }
     assertFewSince(before);
-    Awaits.until("our connection is left", () -> listener.connections() == 1);
+    Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
   }
 
   @Test
@@ -86,7 +88,7 @@ abstract class LeakTck extends TransportSuite {
   }
 
   @Test
-  void connectionsThatAreClosedAreForgotten() throws Exception {
+  void closedConnectionsAreReleased() throws Exception {
     for (int round = 0; round < 5; round++) {
       List<Connection> connections = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
@@ -96,27 +98,27 @@ abstract class LeakTck extends TransportSuite {
       }
       assertThat(listener.connections()).isEqualTo(21);
       connections.forEach(Connection::close);
-      Awaits.until("our connection is left", () -> listener.connections() == 1);
+      Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
     }
   }
 
   @Test
-  void callsThatHaveEndedAreForgotten() throws Exception {
+  void completedCallsAreReleased() throws Exception {
     node.echoes();
     for (int i = 0; i < 2_000; i++) {
       call(write(i)).answer();
     }
-    Awaits.until("no calls under way", () -> connection.callsUnderWay() == 0);
+    Awaits.until("all in-flight calls to end", () -> connection.callsUnderWay() == 0);
     listener.close();
-    Awaits.until("no connections", () -> listener.connections() == 0);
+    Awaits.until("the listener to count no connections", () -> listener.connections() == 0);
   }
 
   @Test
-  void aClosedClientLetsGoOfItsConnections() throws Exception {
+  void aClosedClientClosesItsConnections() throws Exception {
     for (int i = 0; i < 20; i++) {
       assertUsable(connect(client, listener.endpoint()));
     }
     client.close();
-    Awaits.until("no connections", () -> listener.connections() == 0);
+    Awaits.until("the listener to count no connections", () -> listener.connections() == 0);
   }
 }

@@ -23,13 +23,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a network may do to a connection: slice it, slow it down, silence it, cut it. */
+/** Tests connections through a proxy that fragments, stalls or cuts them. */
 abstract class NetworkTck extends TransportSuite {
   private static final Duration STALL = Duration.ofSeconds(2);
   private static final Duration SHORT = Duration.ofMillis(500);
   private static final int PAGE_BYTES = 64 << 10;
 
-  /** What a wire may have handed over to the system, for a caller that reads nothing. */
+  /** How much the transport and the OS may buffer for a client that reads nothing. */
   private static final int READ_AHEAD_BYTES = 24 << 20;
 
   private final Proxy.Way way = new Proxy.Way();
@@ -47,25 +47,25 @@ abstract class NetworkTck extends TransportSuite {
 
   @BeforeEach
   void connectThroughProxy() throws Exception {
-    assumeTrue(kit.isOnSockets(), "there is no network to this wire");
+    assumeTrue(kit.isOnSockets(), "the transport does not use sockets");
     proxy = closing(new Proxy(listener.endpoint(), way));
     proxied = connect(client, proxy.endpoint());
     assertUsable(proxied);
     node.keeps();
   }
 
-  private Heard through(Request request) {
+  private CallProbe through(Request request) {
     return call(proxied, within(LONG), request);
   }
 
   private void assertGone() throws Exception {
-    Awaits.until("the connection is known to be broken", () -> !proxied.isOpen());
-    Awaits.until("the node has forgotten it", () -> listener.connections() == 1);
+    Awaits.until("the client to see the connection as closed", () -> !proxied.isOpen());
+    Awaits.until("the server to drop the connection", () -> listener.connections() == 1);
     assertUsable(connection);
   }
 
   @Test
-  void bytesThatComeOneByOneAreUnderstood() throws Exception {
+  void messagesDeliveredByteByByteAreDecoded() throws Exception {
     way.towardsNode().slice(1);
     way.towardsCaller().slice(1);
     node.echoes();
@@ -73,8 +73,8 @@ abstract class NetworkTck extends TransportSuite {
     for (int i = 0; i < 20; i++) {
       Request put =
           new Request.Put("default", key(i), Bytes.utf8("v".repeat(i * 100)), PutOptions.ALWAYS);
-      Heard onOne = call(proxied, within(LONG), put);
-      Heard onOther = call(another, within(LONG), read(i));
+      CallProbe onOne = call(proxied, within(LONG), put);
+      CallProbe onOther = call(another, within(LONG), read(i));
       assertThat(onOne.answer()).isEqualTo(TestNode.echoOf(put));
       assertThat(onOther.answer()).isEqualTo(TestNode.echoOf(read(i)));
     }
@@ -82,35 +82,35 @@ abstract class NetworkTck extends TransportSuite {
 
   @Test
   void aConnectionThatIsCutFailsItsCalls() throws Exception {
-    Heard read = through(read(1));
-    Heard write = through(write(2));
+    CallProbe read = through(read(1));
+    CallProbe write = through(write(2));
     TestNode.Arrival readArrival = node.next();
     TestNode.Arrival writeArrival = node.next();
     proxy.cut();
     assertFailed(read.failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    Awaits.until("nobody waits for the read", readArrival.responder()::isCancelled);
-    Awaits.until("nobody waits for the write", writeArrival.responder()::isCancelled);
+    Awaits.until("the server to see the read as cancelled", readArrival.responder()::isCancelled);
+    Awaits.until("the server to see the write as cancelled", writeArrival.responder()::isCancelled);
     assertGone();
   }
 
   @Test
-  void aRequestThatIsCutNeverArrives() throws Exception {
+  void aTruncatedRequestNeverReachesTheHandler() throws Exception {
     way.towardsNode().cutAfter(100_000);
     Request.Put large =
         new Request.Put("default", key(1), UnsafeBytes.wrap(new byte[1 << 20]), PutOptions.ALWAYS);
     KvException failure = through(large).failure();
     assertThat(failure.code()).as("%s", failure).isEqualTo(ErrorCode.UNAVAILABLE);
     assertGone();
-    assertThat(node.kept()).as("requests that arrived").isZero();
+    assertThat(node.kept()).as("requests that reached the server").isZero();
   }
 
   @Test
-  void aSilentNetworkDoesNotHoldUpDeadlinesAndMayComeBack() throws Exception {
+  void stalledResponsesTimeOutAndTheConnectionRecovers() throws Exception {
     way.towardsCaller().hold();
-    Heard write = call(proxied, within(SHORT), write(1));
-    Heard read = call(proxied, within(SHORT), read(2));
-    Heard patient = through(write(3));
+    CallProbe write = call(proxied, within(SHORT), write(1));
+    CallProbe read = call(proxied, within(SHORT), read(2));
+    CallProbe patient = through(write(3));
     for (int i = 0; i < 3; i++) {
       TestNode.Arrival arrival = node.next();
       arrival.answer(TestNode.echoOf(arrival.request()));
@@ -124,10 +124,10 @@ abstract class NetworkTck extends TransportSuite {
   }
 
   @Test
-  void requestsThatDoNotGetThroughTimeOutAndOthersFollow() throws Exception {
+  void stalledRequestsTimeOutAndTheConnectionRecovers() throws Exception {
     way.towardsNode().hold();
-    Heard read = call(proxied, within(SHORT), read(1));
-    Heard cancelled = newHeard();
+    CallProbe read = call(proxied, within(SHORT), read(1));
+    CallProbe cancelled = newProbe();
     Call call = proxied.call(within(LONG), read(2), cancelled);
     assertFailed(read.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     call.cancel();
@@ -137,7 +137,7 @@ abstract class NetworkTck extends TransportSuite {
   }
 
   @Test
-  void whoeverReadsNothingIsGivenUpAndCostsNoMoreThanALimit() throws Exception {
+  void aClientThatStopsReadingGetsBoundedBufferingAndIsDisconnected() throws Exception {
     BlockingQueue<PageSource> sources = new LinkedBlockingQueue<>();
     BlockingQueue<TestNode.Arrival> scans = new LinkedBlockingQueue<>();
     Bytes page = UnsafeBytes.wrap(new byte[PAGE_BYTES]);
@@ -153,28 +153,28 @@ abstract class NetworkTck extends TransportSuite {
           }
         });
     way.towardsCaller().hold();
-    Heard heard = newHeard();
-    proxied.call(within(LONG), scan(), heard).request(Integer.MAX_VALUE);
+    CallProbe probe = newProbe();
+    proxied.call(within(LONG), scan(), probe).request(Integer.MAX_VALUE);
     PageSource source = sources.poll(Awaits.patienceSeconds(), TimeUnit.SECONDS);
-    assertThat(source).as("a scan that arrives").isNotNull();
-    Awaits.until("the node stops", source::isStalled);
+    assertThat(source).as("scan request received by the server").isNotNull();
+    Awaits.until("backpressure to stop the server", source::isStalled);
     assertThat(source.sent() * (long) PAGE_BYTES)
-        .as("bytes that a node sent to a caller that read none")
+        .as("bytes sent to a client that reads nothing")
         .isLessThanOrEqualTo(READ_AHEAD_BYTES);
     assertUsable(connection);
     node.keeps();
-    Awaits.until("the caller is given up", scans.remove().responder()::isCancelled);
-    Awaits.until("the node has forgotten it", () -> listener.connections() == 1);
+    Awaits.until("the server to cancel the stalled scan", scans.remove().responder()::isCancelled);
+    Awaits.until("the server to drop the connection", () -> listener.connections() == 1);
     way.towardsCaller().resume();
-    KvException failure = heard.failure();
+    KvException failure = probe.failure();
     assertThat(failure.code()).as("%s", failure).isEqualTo(ErrorCode.UNAVAILABLE);
     assertGone();
   }
 
-  /** Whether a call under way is still answered is the wire's; it ends, and nobody is left. */
+  /** The in-flight call may succeed or fail, but it must complete and the connection must close. */
   @Test
-  void aCallerThatSaysNoMoreIsLetGo() throws Exception {
-    Heard read = through(read(1));
+  void aHalfClosedConnectionIsClosed() throws Exception {
+    CallProbe read = through(read(1));
     TestNode.Arrival arrival = node.next();
     proxy.halfClose();
     arrival.answer(TestNode.echoOf(read(1)));

@@ -8,7 +8,7 @@ import dev.quoin.kv.spi.transport.Responder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a scan as a node should: a page whenever the responder is ready for one. */
+/** Responds to a scan with backpressure: it sends a page whenever the responder is ready. */
 final class PageSource {
   private final Responder responder;
   private final int pages;
@@ -22,7 +22,7 @@ final class PageSource {
     this.value = value;
   }
 
-  /** Begins; goes on by itself whenever it can. */
+  /** Starts sending, and continues each time the responder becomes ready. */
   void start() {
     responder.onReady(this::proceed);
     proceed();
@@ -40,12 +40,12 @@ final class PageSource {
     return sent;
   }
 
-  /** Returns whether there are pages left that may not be sent now. */
+  /** Returns whether pages remain that cannot be sent now. */
   synchronized boolean isStalled() {
     return stalled;
   }
 
-  /** Returns the page of a number, with one entry of which the number is the version. */
+  /** Returns a page with one entry, whose version is the page number. */
   static Response.Page page(int number, boolean more, Bytes value) {
     return new Response.Page(List.of(new Entry(Bytes.EMPTY, value, new Version(number, 0))), more);
   }

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Peers when there is too much to do. */
+/** Tests peer links under overload. */
 abstract class PeerLoadTck extends PeerSuite {
   private static final Bytes BULK = UnsafeBytes.wrap(new byte[64 << 10]);
 
-  /** How much is offered to a link that does not get rid of it: 1 GiB, of one and the same page. */
+  /** The number of messages offered to a stalled link: 1 GiB in total, sharing one buffer. */
   private static final int OFFERED = 16_384;
 
   PeerLoadTck(TransportTck kit) {
@@ -39,16 +39,17 @@ abstract class PeerLoadTck extends PeerSuite {
         return sent;
       }
     }
-    throw new AssertionError("took " + OFFERED + " messages of 64 KiB that nobody read");
+    throw new AssertionError(
+        "the link buffered " + OFFERED + " unread messages of 64 KiB without dropping any");
   }
 
   @Test
-  void tooMuchThatWaitsIsDroppedAndToldSo() throws Exception {
+  void sendReturnsFalseWhenTheBacklogIsFull() throws Exception {
     CountDownLatch stuck = new CountDownLatch(1);
     CountDownLatch blocked = new CountDownLatch(1);
     closing(stuck::countDown);
     Listener slow =
-        hear(
+        listenForPeers(
             there,
             peerOptions(),
             (from, group, payload) -> {
@@ -60,40 +61,42 @@ abstract class PeerLoadTck extends PeerSuite {
             });
     PeerLink link = link(slow.endpoint());
     greet(link);
-    sendSurely(link, 13, key(13));
+    sendWithRetries(link, 13, key(13));
     blocked.await();
     int taken = sendUntilDropped(link);
     stuck.countDown();
     assertThat(next().group()).isEqualTo(13);
-    sendSurely(link, 10, key(10));
+    sendWithRetries(link, 10, key(10));
     int came = 0;
     for (Message message = next(); message.group() != 10; message = next()) {
       came++;
     }
-    assertThat(came).as("messages that came, of those that were taken").isEqualTo(taken);
+    assertThat(came)
+        .as("messages received, compared with those that send() accepted")
+        .isEqualTo(taken);
   }
 
   @Test
-  void aNodeThatIsNotThereCostsNoMoreThanALimit() {
-    Endpoint gone = hearing.endpoint();
-    hearing.close();
+  void theBacklogForAnUnreachableNodeIsBounded() {
+    Endpoint gone = peerListener.endpoint();
+    peerListener.close();
     sendUntilDropped(link(gone));
   }
 
   @Test
-  void bulkDoesNotHoldUpHeartbeats() throws Exception {
+  void bulkTrafficDoesNotBlockHeartbeats() throws Exception {
     PeerLink heartbeats = connected();
     PeerLink bulk = connected();
     Workers workers = new Workers();
     workers.start(
         () -> {
           for (int i = 0; i < 500; i++) {
-            sendSurely(bulk, 9, BULK);
+            sendWithRetries(bulk, 9, BULK);
           }
         });
     int heavy = 0;
     for (int beat = 0; beat < 100; beat++) {
-      assertThat(heartbeats.send(1, key(beat))).as("heartbeat taken").isTrue();
+      assertThat(heartbeats.send(1, key(beat))).as("send() accepted the heartbeat").isTrue();
       Message message = next();
       for (; message.group() == 9; message = next()) {
         heavy++;
@@ -107,7 +110,7 @@ abstract class PeerLoadTck extends PeerSuite {
   }
 
   @Test
-  void handlersOfClientsThatBlockDoNotHoldUpPeers() throws Exception {
+  void blockedRequestHandlersDoNotBlockPeerMessages() throws Exception {
     PeerLink link = connected();
     CountDownLatch stuck = new CountDownLatch(1);
     closing(stuck::countDown);
@@ -118,7 +121,7 @@ abstract class PeerLoadTck extends PeerSuite {
           await(stuck);
           TestNode.echo(context, request, responder);
         });
-    // Connected first: to block a thread of the transport is to hold up its new connections too.
+    // Connect first, because a blocked transport thread also delays new connections.
     List<Connection> connections = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
       connections.add(connect(client, listener.endpoint()));
@@ -128,7 +131,7 @@ abstract class PeerLoadTck extends PeerSuite {
     }
     blocked.await();
     for (int i = 0; i < 100; i++) {
-      sendSurely(link, 1, key(i));
+      sendWithRetries(link, 1, key(i));
       assertThat(next()).isEqualTo(new Message(SELF, 1, key(i)));
     }
     stuck.countDown();
@@ -143,7 +146,7 @@ abstract class PeerLoadTck extends PeerSuite {
       workers.start(
           () -> {
             for (int i = 0; i < 1_000; i++) {
-              sendSurely(link, group, key(i));
+              sendWithRetries(link, group, key(i));
             }
           });
     }
@@ -151,7 +154,9 @@ abstract class PeerLoadTck extends PeerSuite {
     for (int i = 0; i < 4_000; i++) {
       Message message = next();
       int group = Math.toIntExact(message.group());
-      assertThat(message.payload()).as("the next of its thread").isEqualTo(key(seen[group]++));
+      assertThat(message.payload())
+          .as("next message of the sending thread")
+          .isEqualTo(key(seen[group]++));
     }
     workers.join();
   }

@@ -17,21 +17,21 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 
-/** What the suites about peers have in common: a node that listens and one that speaks to it. */
+/** The base class of the peer suites. Each test gets a sending and a listening node. */
 abstract class PeerSuite extends TransportSuite {
   static final String CLUSTER = "cluster-1";
   static final String SELF = "node-ä";
 
   private static final long GREETING = Long.MIN_VALUE + 1;
 
-  /** What a peer was told. */
+  /** A message that a peer received. */
   record Message(String node, long group, Bytes payload) {}
 
   final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
 
   PeerTransport here;
   PeerTransport there;
-  Listener hearing;
+  Listener peerListener;
 
   PeerSuite(TransportTck kit) {
     super(kit);
@@ -41,16 +41,16 @@ abstract class PeerSuite extends TransportSuite {
   void openPeers() {
     here = newPeer();
     there = newPeer();
-    hearing = hear(there, peerOptions(), this::keep);
+    peerListener = listenForPeers(there, peerOptions(), this::keep);
   }
 
   private PeerTransport newPeer() {
     Optional<PeerTransport> peer = kit.newPeer();
-    assumeTrue(peer.isPresent(), "this wire has no peers");
+    assumeTrue(peer.isPresent(), "the transport has no peer transport");
     return closing(peer.orElseThrow());
   }
 
-  /** Keeps a message for the test. */
+  /** Queues a received message for the test. */
   void keep(String node, long group, Bytes payload) {
     messages.add(new Message(node, group, payload));
   }
@@ -59,7 +59,7 @@ abstract class PeerSuite extends TransportSuite {
     return ListenOptions.at(kit.anyPort()).clusterId(CLUSTER);
   }
 
-  final Listener hear(PeerTransport with, ListenOptions options, PeerHandler handler) {
+  final Listener listenForPeers(PeerTransport with, ListenOptions options, PeerHandler handler) {
     return closing(with.listen(options, handler));
   }
 
@@ -67,24 +67,24 @@ abstract class PeerSuite extends TransportSuite {
     return closing(here.link(to, CLUSTER, SELF));
   }
 
-  /** Returns a link over which a message has come, and after which none is on its way. */
+  /** Returns a link that has delivered a message and has none in flight. */
   final PeerLink connected() throws Exception {
-    PeerLink link = link(hearing.endpoint());
+    PeerLink link = link(peerListener.endpoint());
     greet(link);
     return link;
   }
 
-  /** Sends greetings until the last of them has come; takes them off the queue. */
+  /** Sends greetings until the link works, and removes them all from the queue. */
   final void greet(PeerLink link) throws Exception {
     Awaits.until(
-        "a first message comes",
+        "the first message to arrive",
         () -> {
           link.send(GREETING, Bytes.utf8("hello"));
           Message first = messages.poll(50, TimeUnit.MILLISECONDS);
           return first != null;
         });
     Bytes last = Bytes.utf8("last hello");
-    sendSurely(link, GREETING, last);
+    sendWithRetries(link, GREETING, last);
     Message message;
     do {
       message = next();
@@ -92,14 +92,14 @@ abstract class PeerSuite extends TransportSuite {
     } while (!message.payload().equals(last));
   }
 
-  /** Sends a message, as often as it is dropped. */
-  static void sendSurely(PeerLink link, long group, Bytes payload) throws Exception {
-    Awaits.until("a message is taken", () -> link.send(group, payload));
+  /** Retries a message until the link accepts it. */
+  static void sendWithRetries(PeerLink link, long group, Bytes payload) throws Exception {
+    Awaits.until("send() to accept a message", () -> link.send(group, payload));
   }
 
   final Message next() throws InterruptedException {
     Message next = messages.poll(Awaits.patienceSeconds(), TimeUnit.SECONDS);
-    assertThat(next).as("a message that comes").isNotNull();
+    assertThat(next).as("next message received by the peer").isNotNull();
     return next;
   }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Many calls on one connection at once. */
+/** Tests many concurrent calls on one connection. */
 abstract class PipelineTck extends TransportSuite {
   private static final int MANY = 1_000;
 
@@ -54,7 +54,9 @@ abstract class PipelineTck extends TransportSuite {
       TestNode.Arrival arrival = node.next();
       long number = numberOf(arrival.request());
       long before = last.getOrDefault(number / MANY, -1L);
-      assertThat(number % MANY).as("the next request of a thread").isEqualTo(before + 1);
+      assertThat(number % MANY)
+          .as("sequence number of a thread's next request")
+          .isEqualTo(before + 1);
       last.put(number / MANY, before + 1);
       arrival.answer(TestNode.echoOf(arrival.request()));
     }
@@ -62,8 +64,8 @@ abstract class PipelineTck extends TransportSuite {
   }
 
   @Test
-  void aThousandCallsUnderWayAreAnsweredInAnyOrder() throws Exception {
-    List<Heard> calls = new ArrayList<>();
+  void aThousandInFlightCallsMayCompleteInAnyOrder() throws Exception {
+    List<CallProbe> calls = new ArrayList<>();
     for (int i = 0; i < MANY; i++) {
       calls.add(call(read(i)));
     }
@@ -71,20 +73,20 @@ abstract class PipelineTck extends TransportSuite {
     for (int i = 0; i < MANY; i++) {
       arrivals.add(node.next());
     }
-    assertThat(connection.callsUnderWay()).as("calls under way").isEqualTo(MANY);
-    Collections.shuffle(arrivals, new Random(Seeds.next("aThousandCallsUnderWay")));
+    assertThat(connection.callsUnderWay()).as("in-flight calls").isEqualTo(MANY);
+    Collections.shuffle(arrivals, new Random(Seeds.next("response order")));
     for (TestNode.Arrival arrival : arrivals) {
       arrival.answer(TestNode.echoOf(arrival.request()));
     }
     for (int i = 0; i < MANY; i++) {
       assertThat(calls.get(i).answer()).isEqualTo(TestNode.echoOf(read(i)));
     }
-    Awaits.until("no calls under way", () -> connection.callsUnderWay() == 0);
+    Awaits.until("all in-flight calls to end", () -> connection.callsUnderWay() == 0);
   }
 
   @Test
-  void aCallThatWaitsDoesNotHoldUpLaterOnes() throws Exception {
-    Heard slow = call(write(1));
+  void aSlowCallDoesNotBlockLaterOnes() throws Exception {
+    CallProbe slow = call(write(1));
     TestNode.Arrival waiting = node.next();
     assertUsable(connection);
     assertThat(slow.hasEnded()).isFalse();
@@ -93,7 +95,7 @@ abstract class PipelineTck extends TransportSuite {
   }
 
   @Test
-  void manyThreadsOnManyConnectionsGetTheirOwnAnswers() throws Exception {
+  void manyThreadsOnManyConnectionsGetTheirOwnResponses() throws Exception {
     node.echoes();
     List<Connection> connections = new ArrayList<>(List.of(connection));
     for (int i = 0; i < 3; i++) {
@@ -116,12 +118,12 @@ abstract class PipelineTck extends TransportSuite {
   }
 
   @Test
-  void answersMayComeFromAnyThread() throws Exception {
+  void responsesMayBeSentFromAnyThread() throws Exception {
     Workers workers = new Workers();
     node.does(
         (context, request, responder) ->
             workers.start(() -> TestNode.echo(context, request, responder)));
-    List<Heard> calls = new ArrayList<>();
+    List<CallProbe> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       calls.add(call(write(i)));
     }
@@ -132,12 +134,14 @@ abstract class PipelineTck extends TransportSuite {
   }
 
   @Test
-  void aCallIsNotAnsweredWithinItsOwnFrame() throws Exception {
+  void aResponseIsNotDeliveredOnTheCallingThread() throws Exception {
     node.echoes();
     for (int i = 0; i < 100; i++) {
-      Heard heard = call(read(i));
-      heard.answer();
-      assertThat(heard.endedBy()).as("who told the answer").isNotSameAs(Thread.currentThread());
+      CallProbe probe = call(read(i));
+      probe.answer();
+      assertThat(probe.endedBy())
+          .as("thread that delivered the response")
+          .isNotSameAs(Thread.currentThread());
     }
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What nodes say of a cluster, with something unusual in every field. */
+/** Generates random cluster metadata with edge-case field values. */
 final class RandomClusters {
   private static final List<ReplicaStatus.Role> ROLES = List.of(ReplicaStatus.Role.values());
 
@@ -41,7 +41,7 @@ final class RandomClusters {
         records.random().nextBoolean());
   }
 
-  /** Returns a map in which everything refers to something that is there. */
+  /** Returns a shard map without dangling references. */
   ShardMap map() {
     List<String> nodes = names("n", 4);
     List<String> pools = names("pool.", 3);

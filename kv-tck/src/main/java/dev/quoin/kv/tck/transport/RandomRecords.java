@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Requests and contexts with something unusual in every field. */
+/** Generates random requests and contexts with edge-case field values. */
 final class RandomRecords {
   private static final List<String> TEXTS =
       List.of(
@@ -66,7 +66,7 @@ final class RandomRecords {
     return random;
   }
 
-  /** Returns one request of each kind. */
+  /** Returns random requests of all the types that the kit covers. */
   List<Request> requests() {
     return List.of(
         new Request.Ping(),
@@ -97,7 +97,7 @@ final class RandomRecords {
         new Request.FinishUpgrade());
   }
 
-  /** Returns a context with this deadline; what belongs to a session is there with one only. */
+  /** Returns a context with this deadline. The session fields are set only if it has a session. */
   RequestContext context(long deadlineNanos) {
     boolean session = random.nextBoolean();
     return new RequestContext(
@@ -112,7 +112,7 @@ final class RandomRecords {
         random.nextInt(RequestContext.MAX_HOPS + 1));
   }
 
-  /** Returns a rule of any kind. */
+  /** Returns a route rule of a random type. */
   RouteRule rule() {
     return switch (random.nextInt(4)) {
       case 0 -> RouteRule.whole();
@@ -167,7 +167,7 @@ final class RandomRecords {
     return new Request.Put(text(), bytes(), bytes(), options.expires(expiry()));
   }
 
-  /** Returns an expiry in whole milliseconds, as wires count them. */
+  /** Returns an expiry in whole milliseconds, the resolution that transports preserve. */
   private Expiry expiry() {
     return switch (random.nextInt(4)) {
       case 0 -> Expiry.NEVER;
@@ -229,7 +229,7 @@ final class RandomRecords {
     return level == 0 ? ReadOptions.DEFAULT : ReadOptions.of(LEVELS.get(level - 1));
   }
 
-  /** Returns a version, of which both parts are unsigned. */
+  /** Returns a version. Both of its parts are unsigned and may use all bits. */
   Version version() {
     return new Version(anyLong(), random.nextBoolean() ? random.nextInt() : random.nextInt(300));
   }
@@ -254,7 +254,7 @@ final class RandomRecords {
         : Bytes.copyOf(array, 0, length);
   }
 
-  /** Returns a number that is not negative. */
+  /** Returns a non-negative number. */
   long positive() {
     return random.nextInt(4) == 0 ? random.nextLong() >>> 1 : LONGS[random.nextInt(LONGS.length)];
   }

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Every record comes out at the other end as it went in, with every field. */
+/** Tests that every field of every request, response and context survives the transport. */
 abstract class RecordTck extends TransportSuite {
   private static final int ROUNDS = 60;
 
@@ -25,9 +25,9 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void everyRequestAndEveryAnswerComesThroughWhole() throws Exception {
-    RandomRecords records = new RandomRecords(Seeds.next("everyRequestAndEveryAnswer"));
-    RandomAnswers answers = new RandomAnswers(records);
+  void everyRequestAndResponseArrivesIntact() throws Exception {
+    RandomRecords records = new RandomRecords(Seeds.next("requests and responses"));
+    RandomResponses answers = new RandomResponses(records);
     for (int round = 0; round < Seeds.rounds(ROUNDS); round++) {
       for (Request request : records.requests()) {
         echo(request, answers.answers(request));
@@ -36,21 +36,21 @@ abstract class RecordTck extends TransportSuite {
   }
 
   private void echo(Request request, List<Response> answers) throws Exception {
-    Heard heard = newHeard();
-    var call = connection.call(within(LONG), request, heard);
+    CallProbe probe = newProbe();
+    var call = connection.call(within(LONG), request, probe);
     call.request(answers.size());
     TestNode.Arrival arrival = node.next();
     assertThat(comparable(arrival.request())).isEqualTo(comparable(request));
     for (int i = 0; i < answers.size(); i++) {
       arrival.responder().answer(answers.get(i), i == answers.size() - 1);
     }
-    assertThat(heard.all().stream().map(RecordTck::comparable).toList())
-        .as("answers of %s", request)
+    assertThat(probe.all().stream().map(RecordTck::comparable).toList())
+        .as("responses to %s", request)
         .isEqualTo(answers.stream().map(RecordTck::comparable).toList());
   }
 
   @Test
-  void keysAndNamesOfAnyLengthComeThrough() throws Exception {
+  void keysAndNamesOfAnyLengthArriveIntact() throws Exception {
     for (int length : new int[] {0, 1, 127, 128, 480, 16_383, 16_384, 65_535, 65_536, 70_000}) {
       byte[] key = new byte[length];
       Arrays.fill(key, (byte) 0xFF);
@@ -62,8 +62,8 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void theContextComesThroughWhole() throws Exception {
-    RandomRecords records = new RandomRecords(Seeds.next("theContextComesThroughWhole"));
+  void theContextArrivesIntact() throws Exception {
+    RandomRecords records = new RandomRecords(Seeds.next("theContextArrivesIntact"));
     for (int round = 0; round < Seeds.rounds(200); round++) {
       long deadline = kit.clock().nanos() + LONG.toNanos();
       check(records.context(deadline), round % 2 == 0 ? write(round) : read(round));
@@ -71,7 +71,7 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void eachFieldOfTheContextComesThroughAlone() throws Exception {
+  void eachContextFieldArrivesWhenSetAlone() throws Exception {
     long deadline = kit.clock().nanos() + LONG.toNanos();
     RequestContext none = RequestContext.until(deadline);
     String trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -95,11 +95,11 @@ abstract class RecordTck extends TransportSuite {
   }
 
   private void check(RequestContext context, Request request) throws Exception {
-    Heard heard = call(connection, context, request);
+    CallProbe probe = call(connection, context, request);
     TestNode.Arrival arrival = node.next();
     assertThat(withoutDeadline(arrival.context())).isEqualTo(withoutDeadline(context));
     arrival.answer(TestNode.echoOf(request));
-    assertThat(heard.answer()).isEqualTo(TestNode.echoOf(request));
+    assertThat(probe.answer()).isEqualTo(TestNode.echoOf(request));
   }
 
   private static RequestContext withoutDeadline(RequestContext context) {
@@ -107,21 +107,21 @@ abstract class RecordTck extends TransportSuite {
   }
 
   @Test
-  void theTimeThatRemainsShrinksAndNeverGrows() throws Exception {
+  void theRemainingTimeNeverGrowsInTransit() throws Exception {
     for (Duration time : List.of(Duration.ofSeconds(20), LONG, Duration.ofDays(365))) {
-      Heard heard = call(connection, within(time), read(1));
+      CallProbe probe = call(connection, within(time), read(1));
       TestNode.Arrival arrival = node.next();
       long remaining = arrival.context().remainingNanos(kit.clock().nanos());
       assertThat(remaining)
-          .as("what remains of %s", time)
+          .as("nanoseconds left on the server of a timeout of %s", time)
           .isLessThanOrEqualTo(time.toNanos())
           .isGreaterThan(time.minusSeconds(15).toNanos());
       arrival.answer(TestNode.echoOf(read(1)));
-      heard.answer();
+      probe.answer();
     }
   }
 
-  /** Returns what tells this request from others; not all that is in requests has an equals. */
+  /** Returns a value to compare in place of the request, because batches and scans lack equals. */
   private static Object comparable(Request request) {
     if (RequestType.of(request) == RequestType.BATCH) {
       Request.Batch batch = (Request.Batch) request;
@@ -143,7 +143,7 @@ abstract class RecordTck extends TransportSuite {
     return request;
   }
 
-  /** Returns the same for an answer, with the order of facts. */
+  /** Returns a value to compare in place of the response, including the order of its facts. */
   private static Object comparable(Response response) {
     return response instanceof Response.Described described
         ? List.copyOf(described.facts().entrySet())

@@ -8,15 +8,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /**
- * Where connections are taken and nothing is ever said.
+ * An endpoint that accepts connections but never responds.
  *
- * @param endpoint where
- * @param resource what is closed when the test has ended
+ * @param endpoint the address to connect to
+ * @param resource the resource to close after the test
  */
 public record SilentEndpoint(Endpoint endpoint, Closeable resource) implements Closeable {
   private static final int BACKLOG = 50;
 
-  /** Returns one whose connections the operating system takes and nobody ever looks at. */
+  /** Returns a socket whose connections the OS completes but the application never accepts. */
   static SilentEndpoint ofSocket() {
     try {
       InetAddress here = InetAddress.getLoopbackAddress();

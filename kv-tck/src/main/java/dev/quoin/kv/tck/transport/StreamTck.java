@@ -21,12 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Streams of answers: no faster than they are read, and ended early by either side. */
+/** Tests response streams: flow control, and early termination by either side. */
 abstract class StreamTck extends TransportSuite {
   private static final int PAGE_BYTES = 64 << 10;
   private static final int MANY_PAGES = 1_024;
 
-  /** What a wire may have read ahead, in the buffers of both ends and of the system between. */
+  /** How much a transport may buffer in the client, the server and the OS together. */
   private static final int READ_AHEAD_BYTES = 24 << 20;
 
   private final BlockingQueue<PageSource> sources = new LinkedBlockingQueue<>();
@@ -35,7 +35,7 @@ abstract class StreamTck extends TransportSuite {
     super(kit);
   }
 
-  /** Has scans answered with this many pages, and all else echoed. */
+  /** Makes the server respond to scans with this many pages, and echo other requests. */
   private void serves(int pages, Bytes value) {
     node.does(
         (context, request, responder) -> {
@@ -49,7 +49,7 @@ abstract class StreamTck extends TransportSuite {
         });
   }
 
-  /** Has scans handed to the test, and all else echoed. */
+  /** Makes the server queue scans for the test, and echo other requests. */
   private void keepsScans() {
     node.does(
         (context, request, responder) -> {
@@ -63,7 +63,7 @@ abstract class StreamTck extends TransportSuite {
 
   private PageSource source() throws InterruptedException {
     PageSource source = sources.poll(Awaits.patienceSeconds(), TimeUnit.SECONDS);
-    assertThat(source).as("a scan that arrives").isNotNull();
+    assertThat(source).as("scan request received by the server").isNotNull();
     return source;
   }
 
@@ -76,184 +76,188 @@ abstract class StreamTck extends TransportSuite {
   }
 
   @Test
-  void pagesComeOneByOneInTheirOrder() throws Exception {
+  void pagesRequestedOneByOneArriveInOrder() throws Exception {
     serves(200, Bytes.utf8("v"));
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), scan(), heard);
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), scan(), probe);
     for (int page = 1; page < 200; page++) {
-      heard.awaitAnswers(page);
+      probe.awaitAnswers(page);
       call.request(1);
     }
-    assertPages(heard.all(), 200);
+    assertPages(probe.all(), 200);
   }
 
   @Test
-  void allPagesComeWhereAllAreLetCome() throws Exception {
+  void allPagesArriveWithUnboundedDemand() throws Exception {
     for (int pages : new int[] {1, 2, 3, 100}) {
       serves(pages, Bytes.utf8("v"));
-      Heard heard = newHeard();
-      Call call = connection.call(within(LONG), scan(), heard);
+      CallProbe probe = newProbe();
+      Call call = connection.call(within(LONG), scan(), probe);
       call.request(Integer.MAX_VALUE);
       call.request(Integer.MAX_VALUE);
-      assertPages(heard.all(), pages);
+      assertPages(probe.all(), pages);
     }
   }
 
   @Test
-  void noMoreComesThanWasLetEvenFromANodeInAHurry() throws Exception {
+  void deliveryRespectsDemandEvenIfTheServerIgnoresIt() throws Exception {
     keepsScans();
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), scan(), heard);
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), scan(), probe);
     Responder responder = node.next().responder();
     for (int page = 1; page <= 10; page++) {
       responder.answer(PageSource.page(page, page < 10, Bytes.EMPTY), page == 10);
     }
-    int let = 1;
+    int requested = 1;
     for (int more : new int[] {1, 3, 2}) {
-      heard.awaitAnswers(let);
+      probe.awaitAnswers(requested);
       roundTrips(connection);
-      assertThat(heard.count()).as("answers of the %s that were let come", let).isEqualTo(let);
+      assertThat(probe.count())
+          .as("responses delivered after requesting %s", requested)
+          .isEqualTo(requested);
       call.request(more);
-      let += more;
+      requested += more;
     }
     call.request(100);
-    assertPages(heard.all(), 10);
+    assertPages(probe.all(), 10);
   }
 
   @Test
-  void aSlowReaderStopsTheNode() throws Exception {
+  void aSlowReaderAppliesBackpressure() throws Exception {
     serves(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), scan(), heard);
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), scan(), probe);
     PageSource source = source();
-    heard.awaitAnswers(1);
-    Awaits.until("the node stops", source::isStalled);
+    probe.awaitAnswers(1);
+    Awaits.until("backpressure to stop the server", source::isStalled);
     roundTrips(connection);
     assertThat(source.sent() * (long) PAGE_BYTES)
-        .as("bytes that a node sent to a caller that took one page")
+        .as("bytes sent to a client that requested one page")
         .isLessThanOrEqualTo(READ_AHEAD_BYTES);
-    assertThat(heard.count()).as("answers").isEqualTo(1);
+    assertThat(probe.count()).as("responses").isEqualTo(1);
     assertUsable(connect(client, listener.endpoint()));
-    for (int let = 1; let < MANY_PAGES; let += 31) {
-      heard.awaitAnswers(let);
+    for (int requested = 1; requested < MANY_PAGES; requested += 31) {
+      probe.awaitAnswers(requested);
       call.request(31);
     }
-    assertPages(heard.all(), MANY_PAGES);
+    assertPages(probe.all(), MANY_PAGES);
   }
 
   @Test
   void manyStreamsOnOneConnectionEachKeepTheirOrder() throws Exception {
     serves(50, Bytes.utf8("v"));
-    List<Heard> heard = new ArrayList<>();
+    List<CallProbe> probe = new ArrayList<>();
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      heard.add(newHeard());
-      calls.add(connection.call(within(LONG), scan(), heard.get(i)));
+      probe.add(newProbe());
+      calls.add(connection.call(within(LONG), scan(), probe.get(i)));
     }
     for (int page = 1; page < 50; page++) {
       for (int i = 0; i < 20; i++) {
-        heard.get(i).awaitAnswers(page);
+        probe.get(i).awaitAnswers(page);
         calls.get(i).request(1);
       }
     }
-    for (Heard each : heard) {
+    for (CallProbe each : probe) {
       assertPages(each.all(), 50);
     }
   }
 
   @Test
-  void aNodeMayTakeItsTimeBetweenAnswers() throws Exception {
+  void theServerMayPauseBetweenResponses() throws Exception {
     keepsScans();
-    Heard heard = newHeard();
-    connection.call(within(LONG), scan(), heard).request(20);
+    CallProbe probe = newProbe();
+    connection.call(within(LONG), scan(), probe).request(20);
     Responder responder = node.next().responder();
     for (int page = 1; page <= 20; page++) {
       responder.answer(PageSource.page(page, page < 20, Bytes.EMPTY), page == 20);
-      heard.awaitAnswers(page);
+      probe.awaitAnswers(page);
       roundTrips(connection);
     }
-    assertPages(heard.all(), 20);
+    assertPages(probe.all(), 20);
   }
 
   @Test
   void aStreamThatIsCancelledStops() throws Exception {
     serves(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), scan(), heard);
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), scan(), probe);
     call.request(2);
-    heard.awaitAnswers(3);
+    probe.awaitAnswers(3);
     call.cancel();
-    assertFailed(heard.failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+    assertFailed(probe.failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
     call.request(100);
     roundTrips(connection);
-    assertThat(heard.count()).as("answers").isEqualTo(3);
+    assertThat(probe.count()).as("responses").isEqualTo(3);
     assertThat(connection.callsUnderWay()).isZero();
   }
 
   @Test
-  void theNodeIsToldWhenAStreamIsCancelled() throws Exception {
+  void theServerSeesWhenAStreamIsCancelled() throws Exception {
     keepsScans();
-    Heard heard = newHeard();
-    Call call = connection.call(within(LONG), scan(), heard);
+    CallProbe probe = newProbe();
+    Call call = connection.call(within(LONG), scan(), probe);
     Responder responder = node.next().responder();
     responder.answer(PageSource.page(1, true, Bytes.EMPTY), false);
-    heard.awaitAnswers(1);
+    probe.awaitAnswers(1);
     call.cancel();
-    Awaits.until("nobody waits any more", responder::isCancelled);
+    Awaits.until("the server to see the cancellation", responder::isCancelled);
     responder.answer(PageSource.page(2, false, Bytes.EMPTY), true);
     roundTrips(connection);
-    assertFailed(heard.failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
+    assertFailed(probe.failure(), ErrorCode.CANCELLED, Outcome.NOT_APPLIED);
   }
 
   @Test
-  void aStreamThatWaitsForRoomIsWokenWhenItIsCancelled() throws Exception {
+  void onReadyRunsWhenABlockedStreamIsCancelled() throws Exception {
     keepsScans();
-    Call call = connection.call(within(LONG), scan(), newHeard());
+    Call call = connection.call(within(LONG), scan(), newProbe());
     assertWokenBy(call::cancel);
   }
 
   @Test
-  void aStreamThatWaitsForRoomIsWokenWhenItsCallerGoesAway() throws Exception {
+  void onReadyRunsWhenABlockedStreamLosesItsConnection() throws Exception {
     keepsScans();
     Connection other = connect(client, listener.endpoint());
-    other.call(within(LONG), scan(), newHeard());
+    other.call(within(LONG), scan(), newProbe());
     assertWokenBy(other::close);
   }
 
   private void assertWokenBy(Runnable end) throws Exception {
     Responder responder = node.next().responder();
-    AtomicBoolean wokenForNothing = new AtomicBoolean();
+    AtomicBoolean wokenByCancellation = new AtomicBoolean();
     responder.onReady(
         () -> {
           if (responder.isCancelled() && !responder.isReady()) {
-            wokenForNothing.set(true);
+            wokenByCancellation.set(true);
           }
         });
     responder.answer(PageSource.page(1, true, Bytes.EMPTY), false);
-    assertThat(responder.isReady()).as("room for a page nobody asked for").isFalse();
+    assertThat(responder.isReady())
+        .as("isReady() while the client has requested no further page")
+        .isFalse();
     end.run();
-    Awaits.until("the stream is told that nobody waits any more", wokenForNothing::get);
+    Awaits.until("onReady to signal the cancellation", wokenByCancellation::get);
   }
 
   @Test
   void aStreamMayFailInTheMiddle() throws Exception {
     keepsScans();
-    Heard heard = newHeard();
-    connection.call(within(LONG), scan(), heard).request(10);
+    CallProbe probe = newProbe();
+    connection.call(within(LONG), scan(), probe).request(10);
     Responder responder = node.next().responder();
     for (int page = 1; page <= 3; page++) {
       responder.answer(PageSource.page(page, true, Bytes.EMPTY), false);
     }
-    responder.fail(KvException.notApplied(ErrorCode.DAMAGED, "page 4 does not hold"));
-    KvException failure = heard.failure();
+    responder.fail(KvException.notApplied(ErrorCode.DAMAGED, "page 4 is damaged"));
+    KvException failure = probe.failure();
     assertFailed(failure, ErrorCode.DAMAGED, Outcome.NOT_APPLIED);
-    assertThat(failure).hasMessage("page 4 does not hold");
-    assertThat(heard.count()).as("pages before the failure").isEqualTo(3);
+    assertThat(failure).hasMessage("page 4 is damaged");
+    assertThat(probe.count()).as("pages before the failure").isEqualTo(3);
     assertUsable(connection);
   }
 
   @Test
-  void aStreamMayFailBeforeItsFirstAnswer() throws Exception {
+  void aStreamMayFailBeforeItsFirstResponse() throws Exception {
     node.does(
         (context, request, responder) ->
             responder.fail(KvException.notApplied(ErrorCode.NOT_FOUND, "no such keyspace")));
@@ -265,12 +269,12 @@ abstract class StreamTck extends TransportSuite {
   void aStreamEndsWithItsConnection() throws Exception {
     serves(MANY_PAGES, UnsafeBytes.wrap(new byte[PAGE_BYTES]));
     Connection other = connect(client, listener.endpoint());
-    Heard heard = newHeard();
-    other.call(within(LONG), scan(), heard).request(2);
-    heard.awaitAnswers(3);
+    CallProbe probe = newProbe();
+    other.call(within(LONG), scan(), probe).request(2);
+    probe.awaitAnswers(3);
     other.close();
-    assertFailed(heard.failure(), ErrorCode.CLOSED, Outcome.NOT_APPLIED);
-    Heard lost = newHeard();
+    assertFailed(probe.failure(), ErrorCode.CLOSED, Outcome.NOT_APPLIED);
+    CallProbe lost = newProbe();
     connection.call(within(LONG), scan(), lost).request(2);
     lost.awaitAnswers(3);
     listener.close();

@@ -16,14 +16,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A node that does what a test says: unless told otherwise it keeps requests for the test. */
+/** A request handler that the test scripts. By default it queues requests for the test. */
 final class TestNode implements RequestHandler {
   /**
-   * A request that has arrived.
+   * A request that has reached the server.
    *
-   * @param context what came with it
+   * @param context the context of the request
    * @param request the request
-   * @param responder the way back
+   * @param responder sends the response
    */
   record Arrival(RequestContext context, Request request, Responder responder) {
     void answer(Response response) {
@@ -39,17 +39,17 @@ final class TestNode implements RequestHandler {
     script.handle(context, request, responder);
   }
 
-  /** Has requests handled in another way from now on. */
+  /** Passes later requests to {@code other}. */
   void does(RequestHandler other) {
     script = other;
   }
 
-  /** Has requests kept from now on. */
+  /** Queues later requests for {@link #next}. */
   void keeps() {
     script = this::keep;
   }
 
-  /** Has requests answered at once from now on. */
+  /** Responds to later requests immediately with {@link #echo}. */
   void echoes() {
     script = TestNode::echo;
   }
@@ -58,19 +58,19 @@ final class TestNode implements RequestHandler {
     arrivals.add(new Arrival(context, request, responder));
   }
 
-  /** Waits for the next request that is kept. */
+  /** Waits for the next queued request. */
   Arrival next() throws InterruptedException {
     Arrival next = arrivals.poll(Awaits.patienceSeconds(), TimeUnit.SECONDS);
-    assertThat(next).as("a request that arrives").isNotNull();
+    assertThat(next).as("next request received by the server").isNotNull();
     return next;
   }
 
-  /** Returns how many requests are kept. */
+  /** Returns the number of queued requests. */
   int kept() {
     return arrivals.size();
   }
 
-  /** Answers with what a put or a get carries: gets find their key as the value. */
+  /** Sends a response derived from the request; for example, a get returns its key as the value. */
   static void echo(RequestContext context, Request request, Responder responder) {
     responder.answer(echoOf(request), true);
   }

@@ -33,12 +33,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What the suites of {@link TransportTck} have in common: a node that listens, a client connected
- * to it, and the demand that no call was told anything that the contract forbids.
+ * The base class of the suites of {@link TransportTck}. Each test gets a listener and a connected
+ * client, and fails if the callbacks of any call violate the contract.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class TransportSuite {
-  /** Long enough for anything that is to succeed. */
+  /** A timeout for calls that are expected to succeed. */
   static final Duration LONG = Duration.ofSeconds(60);
 
   final TransportTck kit;
@@ -49,7 +49,7 @@ abstract class TransportSuite {
   Connection connection;
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-  private final Queue<Heard> heard = new ConcurrentLinkedQueue<>();
+  private final Queue<CallProbe> probes = new ConcurrentLinkedQueue<>();
 
   TransportSuite(TransportTck kit) {
     this.kit = kit;
@@ -67,17 +67,17 @@ abstract class TransportSuite {
     while (!opened.isEmpty()) {
       opened.pop().close();
     }
-    for (Heard each : heard) {
-      assertThat(each.faults()).as("what calls were told").isEmpty();
+    for (CallProbe each : probes) {
+      assertThat(each.faults()).as("contract violations in the callbacks of a call").isEmpty();
     }
   }
 
-  /** Returns how {@link #listener} listens. */
+  /** Returns the options of {@link #listener}. */
   ListenOptions options() {
     return ListenOptions.at(kit.anyPort());
   }
 
-  /** Has something closed after the test, before what was opened earlier. */
+  /** Registers a resource to be closed after the test, in reverse order of registration. */
   final <T extends AutoCloseable> T closing(T resource) {
     opened.push(resource);
     return resource;
@@ -95,50 +95,50 @@ abstract class TransportSuite {
     return closing(from.connect(to, LONG).get(LONG.toSeconds(), TimeUnit.SECONDS));
   }
 
-  /** Waits for a connection that must not come about, and returns why. */
+  /** Waits for a connection attempt that must fail, and returns the failure. */
   final KvException refusal(CompletableFuture<Connection> connecting) throws Exception {
-    Awaits.until("the end of connecting", connecting::isDone);
+    Awaits.until("connect() to complete", connecting::isDone);
     try {
       closing(connecting.get());
     } catch (ExecutionException e) {
       Throwable cause = Futures.unwrap(requireNonNull(e.getCause()));
-      assertThat(cause).as("why there is no connection").isInstanceOf(KvException.class);
+      assertThat(cause).as("exception from connect()").isInstanceOf(KvException.class);
       KvException refusal = (KvException) cause;
       assertThat(refusal.outcome()).as("outcome of: %s", refusal).isEqualTo(Outcome.NOT_APPLIED);
-      assertSentence(refusal);
+      assertOneLineMessage(refusal);
       return refusal;
     }
-    throw new AssertionError("a connection came about (expected: a refusal)");
+    throw new AssertionError("connect() succeeded, but should have failed");
   }
 
-  /** The message is one line for people. */
-  static void assertSentence(KvException failure) {
+  /** Asserts that the failure has a non-blank, single-line message. */
+  static void assertOneLineMessage(KvException failure) {
     assertThat(failure.getMessage()).as("message").isNotBlank().doesNotContain("\n");
   }
 
   static void assertFailed(KvException failure, ErrorCode code, Outcome outcome) {
     assertThat(failure.code()).as("code of: %s", failure).isEqualTo(code);
     assertThat(failure.outcome()).as("outcome of: %s", failure).isEqualTo(outcome);
-    assertSentence(failure);
+    assertOneLineMessage(failure);
   }
 
-  /** Returns the context of a call that may take this long from now on. */
+  /** Returns a context whose deadline is {@code time} from now. */
   final RequestContext within(Duration time) {
     return RequestContext.until(kit.clock().nanos() + time.toNanos());
   }
 
-  final Heard newHeard() {
-    Heard fresh = new Heard();
-    heard.add(fresh);
+  final CallProbe newProbe() {
+    CallProbe fresh = new CallProbe();
+    probes.add(fresh);
     return fresh;
   }
 
-  final Heard call(Request request) {
+  final CallProbe call(Request request) {
     return call(connection, within(LONG), request);
   }
 
-  final Heard call(Connection on, RequestContext context, Request request) {
-    Heard fresh = newHeard();
+  final CallProbe call(Connection on, RequestContext context, Request request) {
+    CallProbe fresh = newProbe();
     on.call(context, request, fresh);
     return fresh;
   }
@@ -159,21 +159,21 @@ abstract class TransportSuite {
     return Bytes.utf8("key-" + number);
   }
 
-  /** Returns the number of the key of a read or write that was made here. */
+  /** Returns the number that was passed to {@link #read} or {@link #write}. */
   static long numberOf(Request request) {
     Bytes key = requireNonNull(request.key());
     return Long.parseLong(key.toUtf8().substring("key-".length()));
   }
 
-  /** A call is answered. */
+  /** Asserts that a call on this connection succeeds. Leaves the server in echo mode. */
   final void assertUsable(Connection on) throws Exception {
     node.echoes();
     Request request = read(7_777);
     Response answer = call(on, within(LONG), request).answer();
-    assertThat(answer).as("answer on %s", on.endpoint()).isEqualTo(TestNode.echoOf(request));
+    assertThat(answer).as("response from %s", on.endpoint()).isEqualTo(TestNode.echoOf(request));
   }
 
-  /** Says nothing until all that was sent on this connection before must have come through. */
+  /** Makes several round trips, so that earlier messages on this connection have time to arrive. */
   final void roundTrips(Connection on) throws Exception {
     for (int i = 0; i < 20; i++) {
       assertThat(call(on, within(LONG), new Request.Ping()).answer())

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The contract of {@code spi.transport} as tests. A wire proves itself by
+ * The conformance kit for {@code spi.transport}. To test a transport, subclass it:
  *
  * <pre>{@code
  * class MyTransportTest extends TransportTck {
@@ -21,45 +21,46 @@ import org.junit.jupiter.api.Nested;
  * }
  * }</pre>
  *
- * <p>Each suite is one subject, and the name of each test is the rule it checks. Where the contract
- * leaves something open, every answer it allows is taken. Requests are answered by the kind of
- * answer that belongs to them, so that a wire may have a type for each. Random tests print their
- * seed; {@code -Dquoin.tck.seed=…} repeats one, {@code -Dquoin.tck.rounds=…} makes them run longer.
+ * <p>Each nested suite covers one topic, and each test is named after the rule that it checks.
+ * Where the contract allows several behaviors, the kit accepts all of them. Responses always have
+ * the type that matches their request, so a protocol may define one response type per request.
+ * Randomized tests print their seed; {@code -Dquoin.tck.seed=…} repeats a run, and {@code
+ * -Dquoin.tck.rounds=…} sets the number of rounds.
  */
 public abstract class TransportTck {
-  /** For subclasses. */
+  /** Constructor for subclasses. */
   protected TransportTck() {}
 
-  /** Returns the answering end. May be the same each time: the kit closes listeners only. */
+  /** Returns the server transport. It may be a shared instance; the kit closes only listeners. */
   protected abstract ServerTransport server();
 
-  /** Returns a calling end of its own, which the kit closes. */
+  /** Returns a new client transport, which the kit closes. */
   protected abstract ClientTransport newClient();
 
-  /** Returns an end of its own for peers, which the kit closes; empty if the wire has none. */
+  /** Returns a new peer transport, which the kit closes, or empty to skip the peer tests. */
   protected abstract Optional<PeerTransport> newPeer();
 
-  /** Returns the clock that all of these were made with; it must go at the pace of real time. */
+  /** Returns the clock that the transports use. It must advance in real time. */
   protected Clock clock() {
     return Platform.system().clock();
   }
 
-  /** Returns the longest request to try. */
+  /** Returns the frame size limit to test with, in bytes. */
   protected int largestFrameBytes() {
     return ListenOptions.DEFAULT_MAX_FRAME_BYTES;
   }
 
-  /** Returns where the kit may listen, with port 0. */
+  /** Returns an endpoint with port 0 on which the kit may listen. */
   protected Endpoint anyPort() {
     return new Endpoint("127.0.0.1", 0);
   }
 
-  /** Returns whether the wire is made of TCP sockets, so that strangers can come to a port. */
+  /** Returns whether the transport uses TCP. If not, tests that need raw sockets are skipped. */
   protected boolean isOnSockets() {
     return true;
   }
 
-  /** Returns where connections are taken and nothing is ever said; the kit closes it. */
+  /** Returns an endpoint that accepts connections but never responds. The kit closes it. */
   protected SilentEndpoint silent() {
     return SilentEndpoint.ofSocket();
   }
@@ -114,15 +115,15 @@ public abstract class TransportTck {
   }
 
   @Nested
-  class Deaths extends DeathTck {
-    Deaths() {
+  class Disconnects extends DisconnectTck {
+    Disconnects() {
       super(TransportTck.this);
     }
   }
 
   @Nested
-  class Certainty extends CertaintyTck {
-    Certainty() {
+  class Outcomes extends OutcomeTck {
+    Outcomes() {
       super(TransportTck.this);
     }
   }
@@ -135,8 +136,8 @@ public abstract class TransportTck {
   }
 
   @Nested
-  class Strangers extends StrangerTck {
-    Strangers() {
+  class ForeignProtocols extends ForeignProtocolTck {
+    ForeignProtocols() {
       super(TransportTck.this);
     }
   }

@@ -1,8 +1,8 @@
 /**
- * The contract of {@code spi.transport} as tests, for anyone who brings a wire of his own.
+ * The conformance kit for implementations of {@code spi.transport}.
  *
- * <p>Start at {@link dev.quoin.kv.tck.transport.TransportTck}. May depend on {@code kv-spi} and
- * {@code kv-api}, on {@code dev.quoin.kv.tck}, on JUnit and on AssertJ; never on an implementation.
+ * <p>Start at {@link dev.quoin.kv.tck.transport.TransportTck}. May depend on {@code kv-spi}, {@code
+ * kv-api}, {@code dev.quoin.kv.tck}, JUnit and AssertJ, but never on an implementation.
  */
 @NullMarked
 package dev.quoin.kv.tck.transport;

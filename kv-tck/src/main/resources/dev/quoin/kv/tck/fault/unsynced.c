@@ -1,7 +1,7 @@
 /*
- * Preloaded into a process, notes what the process writes to the regular files of one directory and
- * when it syncs them, so that what a loss of power could take is known afterwards. Nothing is really
- * synced, which only costs time here. See UnsyncedWrites.java, which reads the journal.
+ * A preload library that journals the writes and syncs of a process in one directory, so that
+ * UnsyncedWrites.java can later roll back the data that a power loss could have lost. Syncs are only
+ * recorded and not performed, which saves time.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -16,7 +16,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-/* What was in the file before: `kept` bytes of it follow. For UNLINK, the name follows. */
+/* A journal record. It is followed by `kept` bytes: the overwritten data, or the path for UNLINK. */
 struct record {
   int64_t kind, inode, offset, length, size, kept;
 };
@@ -56,7 +56,7 @@ static void note(struct record what, const void *kept) {
   if (syscall(SYS_writev, journal, parts, what.kept ? 2 : 1) < 0) abort();
 }
 
-/* Keeps what `length` bytes from `offset` on are about to replace. */
+/* Journals the data that a write of `length` bytes at `offset` is about to overwrite. */
 static void keep(int fd, struct stat *file, off_t offset, off_t length) {
   int64_t kept = offset >= file->st_size ? 0 : file->st_size - offset < length ? file->st_size - offset : length;
   char *old = kept ? malloc(kept) : NULL;
@@ -71,7 +71,7 @@ static void keep(int fd, struct stat *file, off_t offset, off_t length) {
   free(old);
 }
 
-/* Runs a write with what it replaces noted before; a negative offset stands for the file's own. */
+/* Journals a write and then performs it. A negative offset means the current file position. */
 #define NOTED(fd, offset, length, call)                                              \
   struct stat file;                                                                  \
   if (!is_watched(fd, &file)) return call;                                           \
@@ -109,7 +109,7 @@ ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t offset) {
   return pwritev64(fd, parts, count, offset);
 }
 
-/* Cutting replaces the end of a file by nothing, extending it nothing by zeros. */
+/* A resize is journaled as a write to the range between the old and the new size. */
 int ftruncate64(int fd, off64_t size) {
   NOTED(fd, size < file.st_size ? size : file.st_size, labs(size - file.st_size), syscall(SYS_ftruncate, fd, size))
 }
@@ -127,7 +127,7 @@ int fsync(int fd) {
 int fdatasync(int fd) { return fsync(fd); }
 int sync_file_range(int fd, off64_t offset, off64_t length, unsigned flags) { return 0; }
 
-/* A removed file is kept aside, as its removal may be lost. */
+/* Moves the file aside instead of deleting it, because the deletion may be rolled back. */
 int unlink(const char *name) {
   char path[PATH_MAX], grave[PATH_MAX];
   struct stat file;
@@ -142,7 +142,7 @@ int unlink(const char *name) {
   return result;
 }
 
-/* The number of a file that is replaced may soon be that of another. */
+/* Journals the replacement of the target, because another file may reuse its inode number. */
 int rename(const char *from, const char *to) {
   char path[PATH_MAX];
   struct stat file;

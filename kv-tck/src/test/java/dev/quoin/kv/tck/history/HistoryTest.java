@@ -224,16 +224,17 @@ class HistoryTest {
         .isInstanceOf(AssertionError.class)
         .hasMessage(
             """
-            wrong on 1 keys, after 3 calls:
-            key k: no order of these calls explains the answers
+            consistency violated on 1 keys, after 3 calls:
+            key k: these calls are not linearizable
                   0.000 to     1.000 ms  t: put b → version 2.0
-                  2.000 to     3.500 ms  t: LINEARIZABLE get → a, version 1.0""");
+                  2.000 to     3.500 ms  t: LINEARIZABLE get → a, version 1.0\
+            """);
   }
 
   @Test
   void valuesMustTellPutsApart() {
     assertThatThrownBy(() -> story().put(1, 2, "a", 1).put(3, 4, "a", 2).violations())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("key k: a was put twice (expected: a value of its own for each put)");
+        .hasMessage("key k: value a was put twice; use a unique value for each put");
   }
 }

@@ -58,10 +58,12 @@ class TransactionHistoryTest {
   @Test
   void whatHappenedInPartOrTwiceOrThoughItFailedIsFound() {
     add("a", 1, 2, Map.of(), "x", "y");
-    assertThat(history.violation(Map.of("x", "a,"))).startsWith("it happened in [x] alone");
-    assertThat(history.violation(Map.of("x", "a,a,"))).startsWith("a is twice in x");
+    assertThat(history.violation(Map.of("x", "a,")))
+        .startsWith("a transaction was applied only to [x]");
+    assertThat(history.violation(Map.of("x", "a,a,"))).startsWith("a appears twice in list x");
     add("b", 3, 4, Fate.NOT_APPLIED, Map.of(), "x");
-    assertThat(history.violation(Map.of("x", "a,b,", "y", "a,"))).startsWith("it failed");
+    assertThat(history.violation(Map.of("x", "a,b,", "y", "a,")))
+        .startsWith("a failed transaction was applied");
   }
 
   @Test
@@ -69,6 +71,6 @@ class TransactionHistoryTest {
     add("a", 1, Operation.NEVER, Fate.IN_DOUBT, Map.of("x", ""), "x", "y");
     assertThat(history.violation(Map.of("x", "", "y", ""))).isEmpty();
     assertThat(history.violation(Map.of("x", "a,", "y", "a,"))).isEmpty();
-    assertThat(history.violation(Map.of("x", "", "y", "a,"))).contains("in [y] alone");
+    assertThat(history.violation(Map.of("x", "", "y", "a,"))).contains("applied only to [y]");
   }
 }

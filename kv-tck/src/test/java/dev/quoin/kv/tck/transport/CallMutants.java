@@ -32,7 +32,7 @@ final class CallMutants {
         WireMutant.handler(
             "two answers are swapped",
             pipelines,
-            "aThousandCallsUnderWayAreAnsweredInAnyOrder",
+            "aThousandInFlightCallsMayCompleteInAnyOrder",
             Swapping::new),
         WireMutant.connection(
             "a request is overtaken",
@@ -42,7 +42,7 @@ final class CallMutants {
         WireMutant.connection(
             "calls under way are not counted",
             pipelines,
-            "aThousandCallsUnderWayAreAnsweredInAnyOrder",
+            "aThousandInFlightCallsMayCompleteInAnyOrder",
             inner ->
                 new Forwarding.Connected(inner) {
                   @Override
@@ -53,17 +53,17 @@ final class CallMutants {
         WireMutant.calls(
             "a call waits for its answer and tells it then and there",
             pipelines,
-            "aCallIsNotAnsweredWithinItsOwnFrame",
+            "aResponseIsNotDeliveredOnTheCallingThread",
             CallMutants::waitForAnswer),
         WireMutant.calls(
             "deadlines are forgotten",
             deadlines,
-            "aReadWithoutAnAnswerFailsAtItsDeadline",
+            "aReadWithoutAResponseFailsAtItsDeadline",
             (inner, context, request, listener) -> inner.call(later(context), request, listener)),
         WireMutant.calls(
             "time that is up begins anew",
             deadlines,
-            "aDeadlineThatHasPassedFailsAndNothingArrives",
+            "aCallPastItsDeadlineFailsWithoutReachingTheServer",
             (inner, context, request, listener) ->
                 inner.call(
                     context.remainingNanos(Platform.system().clock().nanos()) > 0
@@ -74,22 +74,22 @@ final class CallMutants {
         WireMutant.hearing(
             "a write is never in doubt",
             deadlines,
-            "aWriteWithoutAnAnswerIsInDoubtAtItsDeadline",
+            "aWriteWithoutAResponseIsInDoubtAtItsDeadline",
             NeverInDoubt::new),
         WireMutant.responder(
             "the node is not told that time is up",
             deadlines,
-            "aReadWithoutAnAnswerFailsAtItsDeadline",
+            "aReadWithoutAResponseFailsAtItsDeadline",
             NotTold::new),
         WireMutant.responder(
             "the node is not told that a call was cancelled",
             cancellations,
-            "aCancelledReadIsToldSoOnceAndTheNodeToo",
+            "aCancelledReadFailsOnceAndNotifiesTheServer",
             NotTold::new),
         WireMutant.calls(
             "each cancel is told",
             cancellations,
-            "aCancelledReadIsToldSoOnceAndTheNodeToo",
+            "aCancelledReadFailsOnceAndNotifiesTheServer",
             (inner, context, request, listener) ->
                 new Forwarding.Calling(inner.call(context, request, listener)) {
                   @Override
@@ -109,8 +109,8 @@ final class CallMutants {
                 }),
         WireMutant.hearing(
             "a cancelled write is said not to have happened",
-            TransportTck.Certainty.class,
-            "whenCallsAreCancelled",
+            TransportTck.Outcomes.class,
+            "outcomesAreTrueWhenCallsAreCancelled",
             NeverInDoubt::new),
         WireMutant.connection(
             "cancelling one cancels all",
@@ -120,7 +120,7 @@ final class CallMutants {
         WireMutant.calls(
             "credit is ignored",
             streams,
-            "noMoreComesThanWasLetEvenFromANodeInAHurry",
+            "deliveryRespectsDemandEvenIfTheServerIgnoresIt",
             (inner, context, request, listener) -> {
               Call call = inner.call(context, request, listener);
               call.request(1_000);
@@ -129,7 +129,7 @@ final class CallMutants {
         WireMutant.responder(
             "more may always be sent",
             streams,
-            "aSlowReaderStopsTheNode",
+            "aSlowReaderAppliesBackpressure",
             inner ->
                 new Forwarding.Replying(inner) {
                   @Override
@@ -140,7 +140,7 @@ final class CallMutants {
         WireMutant.responder(
             "nobody says when more may be sent",
             streams,
-            "pagesComeOneByOneInTheirOrder",
+            "pagesRequestedOneByOneArriveInOrder",
             inner ->
                 new Forwarding.Replying(inner) {
                   @Override
@@ -149,7 +149,7 @@ final class CallMutants {
         WireMutant.responder(
             "a stream that waits for room is not told that nobody waits for it",
             streams,
-            "aStreamThatWaitsForRoomIsWokenWhenItIsCancelled",
+            "onReadyRunsWhenABlockedStreamIsCancelled",
             inner ->
                 new Forwarding.Replying(inner) {
                   @Override
@@ -174,11 +174,11 @@ final class CallMutants {
                   }
                 }),
         WireMutant.hearing(
-            "a page is lost", streams, "allPagesComeWhereAllAreLetCome", LosingOne::new),
+            "a page is lost", streams, "allPagesArriveWithUnboundedDemand", LosingOne::new),
         WireMutant.hearing(
             "the end of a stream is told twice",
             streams,
-            "allPagesComeWhereAllAreLetCome",
+            "allPagesArriveWithUnboundedDemand",
             inner ->
                 new Forwarding.Hearing(inner) {
                   @Override

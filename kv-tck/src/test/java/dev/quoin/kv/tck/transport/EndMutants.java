@@ -27,7 +27,7 @@ final class EndMutants {
 
   static List<WireMutant> all() {
     Class<?> failures = TransportTck.Failures.class;
-    Class<?> deaths = TransportTck.Deaths.class;
+    Class<?> deaths = TransportTck.Disconnects.class;
     Class<?> connecting = TransportTck.Connecting.class;
     Class<?> draining = TransportTck.Draining.class;
     Class<?> leaks = TransportTck.Leaks.class;
@@ -40,7 +40,7 @@ final class EndMutants {
         WireMutant.hearing(
             "an answer is told twice",
             failures,
-            "whatIsSaidAfterTheEndGoesNowhere",
+            "responsesAfterTheLastOneAreDiscarded",
             inner ->
                 new Forwarding.Hearing(inner) {
                   @Override
@@ -52,7 +52,7 @@ final class EndMutants {
         WireMutant.hearing(
             "a failure is told as an answer",
             failures,
-            "aFailureInThePlaceOfAnAnswerIsToldAsAFailure",
+            "aFailedResponseIsDeliveredAsAFailure",
             inner ->
                 new Forwarding.Hearing(inner) {
                   @Override
@@ -76,7 +76,7 @@ final class EndMutants {
         WireMutant.connection(
             "a broken connection looks open",
             deaths,
-            "anIdleConnectionNoticesThatTheNodeDied",
+            "anIdleConnectionDetectsThatTheServerStopped",
             inner ->
                 new Forwarding.Connected(inner) {
                   @Override
@@ -87,7 +87,7 @@ final class EndMutants {
         WireMutant.connection(
             "a connection that breaks was closed in good order",
             deaths,
-            "whenTheNodeDiesCallsUnderWayFail",
+            "inFlightCallsFailWhenTheServerStops",
             inner ->
                 new Forwarding.Connected(inner) {
                   @Override
@@ -116,7 +116,7 @@ final class EndMutants {
         WireMutant.client(
             "the system's own error is told",
             connecting,
-            "whereNobodyListensIsToldAtOnce",
+            "connectingToAClosedPortFailsWithUnavailable",
             inner ->
                 new Forwarding.Client(inner) {
                   @Override
@@ -131,7 +131,7 @@ final class EndMutants {
         WireMutant.client(
             "connecting may take for ever",
             connecting,
-            "whoeverTakesConnectionsAndSaysNothingIsGivenUp",
+            "connectingToASilentServerTimesOut",
             inner ->
                 new Forwarding.Client(inner) {
                   @Override
@@ -143,12 +143,12 @@ final class EndMutants {
         WireMutant.server(
             "another port is taken for one that is in use",
             connecting,
-            "aPortThatIsTakenIsInUse",
+            "listeningOnABoundPortFailsWithInUse",
             EndMutants::onAnyPort),
         WireMutant.server(
             "connections are not limited",
             connecting,
-            "noMoreConnectionsAreTakenThanTheNodeWants",
+            "theConnectionLimitIsEnforced",
             inner ->
                 new Forwarding.Server(inner) {
                   @Override
@@ -159,7 +159,7 @@ final class EndMutants {
         WireMutant.listening(
             "draining does not wait",
             draining,
-            "whatIsUnderWayIsAnsweredAndNothingElseTaken",
+            "inFlightCallsCompleteAndNewCallsAreRefused",
             inner ->
                 new Forwarding.Listening(inner) {
                   @Override
@@ -170,7 +170,7 @@ final class EndMutants {
         WireMutant.listening(
             "draining is always a success",
             draining,
-            "timeoutEnds",
+            "inFlightCallsFailWhenTheDrainTimesOut",
             inner ->
                 new Forwarding.Listening(inner) {
                   @Override
@@ -181,7 +181,7 @@ final class EndMutants {
         WireMutant.connection(
             "a connection that drains counts as broken",
             draining,
-            "whatIsUnderWayIsAnsweredAndNothingElseTaken",
+            "inFlightCallsCompleteAndNewCallsAreRefused",
             inner ->
                 new Forwarding.Connected(inner) {
                   @Override
@@ -194,7 +194,7 @@ final class EndMutants {
         WireMutant.listening(
             "connections that are gone are counted",
             leaks,
-            "connectionsThatAreClosedAreForgotten",
+            "closedConnectionsAreReleased",
             inner ->
                 new Forwarding.Listening(inner) {
                   private int most;
@@ -216,8 +216,8 @@ final class EndMutants {
   private static WireMutant dying(String defect, Deaf change) {
     return WireMutant.hearing(
         defect,
-        TransportTck.Deaths.class,
-        "whenTheNodeDiesCallsUnderWayFail",
+        TransportTck.Disconnects.class,
+        "inFlightCallsFailWhenTheServerStops",
         inner ->
             new Forwarding.Hearing(inner) {
               @Override

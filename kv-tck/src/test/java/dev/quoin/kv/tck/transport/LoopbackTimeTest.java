@@ -37,7 +37,7 @@ class LoopbackTimeTest {
   void nothingHappensUntilTheTestLetsIt() throws Exception {
     node.echoes();
     Connection connection = connect();
-    Heard heard = new Heard();
+    CallProbe heard = new CallProbe();
     connection.call(RequestContext.until(world.nanos() + 1), new Request.Ping(), heard);
     assertThat(heard.hasEnded()).isFalse();
     world.run();
@@ -48,7 +48,7 @@ class LoopbackTimeTest {
   @Test
   void aDeadlineIsDueWhenTheClockSaysSo() throws Exception {
     Connection connection = connect();
-    Heard heard = new Heard();
+    CallProbe heard = new CallProbe();
     connection.call(
         RequestContext.until(world.nanos() + Duration.ofHours(1).toNanos()),
         TransportSuite.write(1),

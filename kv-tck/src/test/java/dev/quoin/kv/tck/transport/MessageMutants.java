@@ -33,27 +33,27 @@ final class MessageMutants {
         WireMutant.handler(
             "the consistency of a read is dropped",
             records,
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             handler ->
                 (context, request, responder) ->
                     handler.handle(context, withoutConsistency(request), responder)),
         WireMutant.handler(
             "a put loses its expiry",
             records,
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             handler ->
                 (context, request, responder) ->
                     handler.handle(context, withoutExpiry(request), responder)),
         WireMutant.handler(
             "a transaction loses what it does otherwise",
             records,
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             handler ->
                 (context, request, responder) ->
                     handler.handle(context, withoutAlternative(request), responder)),
         responses(
             "which check of a transaction did not hold is dropped",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Transacted transacted
                     ? new Response.Transacted(
@@ -61,14 +61,14 @@ final class MessageMutants {
                     : response),
         responses(
             "a sum is taken for unsigned",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Updated updated
                     ? new Response.Updated(updated.version(), Math.abs(updated.number()))
                     : response),
         responses(
             "versions are taken for signed",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Written written
                     ? new Response.Written(
@@ -77,25 +77,25 @@ final class MessageMutants {
                     : response),
         responses(
             "facts lose their order",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Described described
                     ? new Response.Described(new TreeMap<>(described.facts()).descendingMap())
                     : response),
         responses(
             "an absent version is taken for version 0",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.ConditionFailed failed && failed.found() == null
                     ? new Response.ConditionFailed(new Version(0, 0))
                     : response),
         responses(
             "how far an answer has seen is dropped",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response -> response instanceof Response.Seen seen ? seen.response() : response),
         responses(
             "who leads instead is dropped",
-            "everyRequestAndEveryAnswerComesThroughWhole",
+            "everyRequestAndResponseArrivesIntact",
             response ->
                 response instanceof Response.Moved moved
                     ? new Response.Moved(moved.group(), null, moved.epoch())
@@ -103,56 +103,56 @@ final class MessageMutants {
         WireMutant.handler(
             "names are cut at 255",
             records,
-            "keysAndNamesOfAnyLengthComeThrough",
+            "keysAndNamesOfAnyLengthArriveIntact",
             handler ->
                 (context, request, responder) ->
                     handler.handle(context, withShortName(request), responder)),
         contexts(
             "an empty principal is nobody",
-            "eachFieldOfTheContextComesThroughAlone",
+            "eachContextFieldArrivesWhenSetAlone",
             context -> context(context, nullIfEmpty(context.principal()), context.hops())),
         contexts(
             "hops are not counted",
-            "theContextComesThroughWhole",
+            "theContextArrivesIntact",
             context -> context(context, context.principal(), 0)),
         contexts(
             "time begins anew at the node",
-            "theTimeThatRemainsShrinksAndNeverGrows",
+            "theRemainingTimeNeverGrowsInTransit",
             context -> RequestContext.until(context.deadlineNanos() + 60_000_000_000L)),
         WireMutant.server(
             "the limit of a request is not looked at",
             frames,
-            "aRequestThatIsTooLargeIsRefusedAndTheNodeGoesOn",
+            "anOversizedRequestIsRefusedAndTheServerStaysUsable",
             MessageMutants::unlimited),
         WireMutant.server(
             "all nodes have the same limit",
             frames,
-            "theLimitIsTheNodesOwn",
+            "eachListenerEnforcesItsOwnFrameLimit",
             MessageMutants::unlimited),
         failures(
             "a request that is too large is in doubt",
             frames,
-            "aRequestThatIsTooLargeIsRefusedAndTheNodeGoesOn",
+            "anOversizedRequestIsRefusedAndTheServerStaysUsable",
             failure -> new KvException(failure.code(), Outcome.IN_DOUBT, message(failure))),
         responses(
             "long values are cut",
             frames,
-            "valuesOfAllSizesComeThroughBothWays",
+            "valuesOfAllSizesArriveIntactInBothDirections",
             MessageMutants::withCutValue),
         failures(
             "all failures are in doubt",
             failures,
-            "everyCodeAndOutcomeTravelsWithItsMessage",
+            "everyCodeAndOutcomeReachesTheClientWithItsMessage",
             failure -> new KvException(failure.code(), Outcome.IN_DOUBT, message(failure))),
         failures(
             "messages say the code only",
             failures,
-            "everyCodeAndOutcomeTravelsWithItsMessage",
+            "everyCodeAndOutcomeReachesTheClientWithItsMessage",
             failure -> new KvException(failure.code(), failure.outcome(), failure.code().name())),
         failures(
             "messages are ASCII",
             failures,
-            "anyMessageTravels",
+            "anyMessageTextReachesTheClient",
             failure ->
                 new KvException(
                     failure.code(),

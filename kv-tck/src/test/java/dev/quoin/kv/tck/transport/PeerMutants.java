@@ -22,22 +22,22 @@ final class PeerMutants {
     return List.of(
         handlers(
             "nodes have no names",
-            "aMessageComesWithItsNodeAndGroup",
+            "aMessageCarriesItsSenderAndGroup",
             inner -> (node, group, payload) -> inner.received("", group, payload)),
         handlers(
             "groups are taken for ints",
-            "aMessageComesWithItsNodeAndGroup",
+            "aMessageCarriesItsSenderAndGroup",
             inner -> (node, group, payload) -> inner.received(node, group << 32 >> 32, payload)),
         handlers(
             "long payloads are cut",
-            "payloadsOfAllSizesComeWhole",
+            "payloadsOfAllSizesArriveIntact",
             inner ->
                 (node, group, payload) ->
                     inner.received(
                         node, group, payload.length() > CUT ? payload.slice(0, CUT) : payload)),
         handlers(
             "a message comes twice",
-            "messagesComeInTheirOrderAndOnce",
+            "messagesArriveOnceAndInOrder",
             inner ->
                 (node, group, payload) -> {
                   inner.received(node, group, payload);
@@ -45,11 +45,11 @@ final class PeerMutants {
                     inner.received(node, group, payload);
                   }
                 }),
-        handlers("two messages are swapped", "messagesComeInTheirOrderAndOnce", Swapping::new),
+        handlers("two messages are swapped", "messagesArriveOnceAndInOrder", Swapping::new),
         WireMutant.peer(
             "every cluster is heard",
             peers,
-            "aNodeOfAnotherClusterIsNotHeard",
+            "messagesFromAnotherClusterAreDropped",
             inner ->
                 new Forwarding.Peers(inner) {
                   @Override
@@ -58,17 +58,17 @@ final class PeerMutants {
                   }
                 }),
         links(
-            "a broken link is never mended", peers, "aNodeThatComesBackIsHeardAgain", Broken::new),
+            "a broken link is never mended", peers, "aLinkReconnectsToARestartedNode", Broken::new),
         links(
             "a node that is not there at first is never found",
             peers,
-            "aNodeThatComesLaterIsFound",
+            "aLinkConnectsToANodeThatStartsLater",
             Broken::new),
         links("a closed link goes on", peers, "aClosedLinkDropsEverything", Endless::new),
         links(
             "nobody is told of what is dropped",
             load,
-            "tooMuchThatWaitsIsDroppedAndToldSo",
+            "sendReturnsFalseWhenTheBacklogIsFull",
             inner ->
                 new Forwarding.Linked(inner) {
                   @Override
@@ -80,7 +80,7 @@ final class PeerMutants {
         links(
             "what is sent to a node that is not there is kept",
             load,
-            "aNodeThatIsNotThereCostsNoMoreThanALimit",
+            "theBacklogForAnUnreachableNodeIsBounded",
             inner ->
                 new Forwarding.Linked(inner) {
                   @Override

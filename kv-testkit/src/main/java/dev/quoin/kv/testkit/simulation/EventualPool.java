@@ -33,9 +33,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A pool of mode eventual beside the strict one, and clients of two keyspaces in it: in one of them
- * all writes are strong and every key must be linearizable for quorum reads, in the other one all
- * are fast, and none may be lost but to a later one.
+ * A workload on an eventual pool with two keyspaces. In one, all writes are STRONG and quorum reads
+ * must be linearizable. In the other, all writes are FAST, and an acknowledged write may disappear
+ * only if another write supersedes it.
  */
 final class EventualPool {
   static final String STRONG = "strong";
@@ -45,7 +45,7 @@ final class EventualPool {
   private static final int SHARDS = 2;
   private static final int CLIENTS = 2;
   private static final int KEYS = 6;
-  private static final int LONGEST_PAUSE_NANOS = 30_000_000;
+  private static final int MAX_PAUSE_NANOS = 30_000_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final VirtualCluster cluster;
@@ -55,22 +55,22 @@ final class EventualPool {
   private final List<FastWriter> fast = new ArrayList<>();
   private final SoleWriter sole;
 
-  /** The latest put of each key that was acknowledged. */
+  /** The highest acknowledged version of each key. */
   private final Map<Bytes, Version> latest = new HashMap<>();
 
-  /** Keys that somebody has tried to remove. */
+  /** The keys that a client has tried to delete. */
   private final Set<Bytes> removed = new HashSet<>();
 
   /**
-   * Makes the pool.
+   * Creates the pool and its keyspaces.
    *
-   * @param around returns what its clients live in, who tell their calls to whom that is given
+   * @param around creates the environment of the clients, given the consumer of their calls
    */
   EventualPool(
       VirtualCluster cluster, Function<Consumer<Operation>, RandomCalls.Surroundings> around) {
     this.cluster = cluster;
     this.around = around.apply(history::add);
-    cluster.until("the first node to know the catalog", () -> catalog().isBootstrapped());
+    cluster.until("the first node to load the catalog", () -> catalog().isBootstrapped());
     CatalogState state = catalog();
     List<PlacedGroup> groups = new ArrayList<>(state.placed());
     for (int i = 1; i <= SHARDS; i++) {
@@ -137,9 +137,9 @@ final class EventualPool {
   }
 
   /**
-   * Fails if an answer cannot be true, or if a write is gone.
+   * Fails if the history is inconsistent or an acknowledged write is lost.
    *
-   * @param lostDisk whether a node has lost all it had
+   * @param lostDisk whether a node has lost its disk, in which case FAST writes may be lost
    */
   void check(boolean lostDisk) {
     history.check();
@@ -150,19 +150,19 @@ final class EventualPool {
     for (Bytes key : keys()) {
       Entry found =
           cluster.await(keyspace.get(key, ReadOptions.of(Consistency.QUORUM))).orElse(null);
-      Version least = latest.get(key);
+      Version minVersion = latest.get(key);
       boolean isGone =
           found == null
-              ? least != null && !removed.contains(key)
-              : least != null && found.version().compareTo(least) < 0;
+              ? minVersion != null && !removed.contains(key)
+              : minVersion != null && found.version().compareTo(minVersion) < 0;
       if (isGone && !lostDisk) {
         throw new AssertionError(
-            "fast write %s of %s is lost: found %s".formatted(least, key, found));
+            "fast write %s of %s is lost: found %s".formatted(minVersion, key, found));
       }
     }
   }
 
-  /** Writes and removes, one call after the other. */
+  /** A client that puts and deletes random keys, one call at a time. */
   private final class FastWriter {
     private final String name;
     private final SplittableRandom random;
@@ -205,8 +205,7 @@ final class EventualPool {
                 var unusedPause =
                     around
                         .scheduler()
-                        .schedule(
-                            this::next, Duration.ofNanos(random.nextInt(LONGEST_PAUSE_NANOS)));
+                        .schedule(this::next, Duration.ofNanos(random.nextInt(MAX_PAUSE_NANOS)));
               });
     }
   }

@@ -7,32 +7,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold at every moment, whatever happens: a term has one leader; nothing is applied that
- * is not committed; whoever leads has everything that was ever committed, and notices soon that
- * another one does.
+ * Checks the Raft invariants throughout a run: a term has at most one leader, only committed
+ * entries are applied, a leader has every committed entry, and a deposed leader soon steps down.
  */
 final class Invariants {
-  /** For how many looks a leader may lead on beside a later one: two and a half seconds. */
-  private static final int MAX_LOOKS_BESIDE = 50;
+  /** For how many checks a deposed leader may keep leading: two and a half seconds. */
+  private static final int MAX_STALE_CHECKS = 50;
 
   private final Trace trace;
 
-  /** Who leads a group in a term, by both. */
+  /** The leader of each group in each term, keyed by "group/term". */
   private final Map<String, String> leaders = new HashMap<>();
 
-  /** The latest term in which a group has had a leader. */
+  /** The latest term in which each group has had a leader. */
   private final Map<Long, Integer> latest = new HashMap<>();
 
-  /** For how many looks a node has led a group in an earlier one. */
-  private final Map<String, Integer> beside = new HashMap<>();
+  /** The consecutive checks in which a node has led in a stale term, keyed by "node/group". */
+  private final Map<String, Integer> staleChecks = new HashMap<>();
 
   /** The last entry of each group that some replica knew to be committed. */
   private final Map<Long, Committed> committed = new HashMap<>();
 
   /**
-   * An entry that is committed.
+   * The index of a committed entry.
    *
-   * @param term a term in which it was
+   * @param term the term of the replica that first reported it as committed
    */
   private record Committed(long index, int term) {}
 
@@ -59,14 +58,14 @@ final class Invariants {
   }
 
   /**
-   * Looks at the replicas of one node.
+   * Checks the replicas of one node.
    *
-   * @param isPaused whether the node can notice nothing now
+   * @param isPaused whether the node is paused and therefore cannot learn of a new leader
    */
-  void look(String node, List<ReplicaStatus> replicas, boolean isPaused) {
+  void checkReplicas(String node, List<ReplicaStatus> replicas, boolean isPaused) {
     for (ReplicaStatus replica : replicas) {
-      lookWhoLeads(node, replica, isPaused);
-      // Its own log may end before that: a majority of others had it, and its engine was synced.
+      checkLeader(node, replica, isPaused);
+      // Not compared with the last log index: the engine may be synced further than the local log.
       if (replica.appliedIndex() > replica.commitIndex()) {
         broken("%s has applied what is not committed: %s".formatted(node, replica), null);
       }
@@ -81,12 +80,12 @@ final class Invariants {
     }
   }
 
-  private void lookWhoLeads(String node, ReplicaStatus replica, boolean isPaused) {
+  private void checkLeader(String node, ReplicaStatus replica, boolean isPaused) {
     String place = node + "/" + replica.group();
     int last = latest.getOrDefault(replica.group(), 0);
     if (isPaused || !node.equals(replica.leader()) || replica.term() >= last) {
-      beside.remove(place);
-    } else if (beside.merge(place, 1, Integer::sum) == MAX_LOOKS_BESIDE) {
+      staleChecks.remove(place);
+    } else if (staleChecks.merge(place, 1, Integer::sum) == MAX_STALE_CHECKS) {
       broken(
           "%s leads on, though there is a leader of term %s: %s".formatted(node, last, replica),
           null);
@@ -100,7 +99,7 @@ final class Invariants {
     }
   }
 
-  /** Fails with the first thing that did not hold. */
+  /** Throws the first violation, if any. */
   void check() {
     if (violation != null) {
       throw violation;

@@ -7,25 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** The state of each direction between nodes and clients: cut, lossy or slow. */
+/** The state of each directed link between nodes and clients: cut, lossy or slow. */
 final class Links {
-  /** The name under which all clients appear here. */
+  /** The name that stands for all clients as one end of a link. */
   static final String CLIENTS = "clients";
 
-  private static final Way WELL = new Way(0, 0);
+  private static final LinkState HEALTHY = new LinkState(0, 0);
   private static final int PERCENT = 100;
   private static final int MAX_RETRANSMISSION_MILLIS = 5_000;
 
   /**
-   * How a way is.
+   * The state of one directed link.
    *
-   * @param lossPercent how many messages get lost
-   * @param delayNanos how much longer than usual the others take at most
+   * @param lossPercent the percentage of messages that are dropped
+   * @param delayNanos the maximum extra delay of the remaining messages
    */
-  private record Way(int lossPercent, long delayNanos) {}
+  private record LinkState(int lossPercent, long delayNanos) {}
 
-  private final Map<String, Way> ways = new HashMap<>();
-  private final List<Runnable> onMend = new ArrayList<>();
+  private final Map<String, LinkState> states = new HashMap<>();
+  private final List<Runnable> onHeal = new ArrayList<>();
   private final SplittableRandom random;
   private long messages;
 
@@ -34,23 +34,23 @@ final class Links {
   }
 
   void set(String from, String to, int lossPercent, long delayNanos) {
-    ways.put(name(from, to), new Way(lossPercent, delayNanos));
+    states.put(name(from, to), new LinkState(lossPercent, delayNanos));
   }
 
   void mend() {
-    ways.clear();
-    List<Runnable> due = List.copyOf(onMend);
-    onMend.clear();
+    states.clear();
+    List<Runnable> due = List.copyOf(onHeal);
+    onHeal.clear();
     due.forEach(Runnable::run);
   }
 
   boolean isCut(String from, String to) {
-    return way(from, to).lossPercent == PERCENT;
+    return state(from, to).lossPercent == PERCENT;
   }
 
-  /** Runs a task when the network heals, as TCP retransmits what a cut has held up. */
-  void onMend(Runnable task) {
-    onMend.add(task);
+  /** Runs a task when the network heals, to model TCP retransmission after a cut. */
+  void onHeal(Runnable task) {
+    onHeal.add(task);
   }
 
   /** Returns how long after healing the data of an abandoned connection arrives. */
@@ -66,18 +66,18 @@ final class Links {
   /** Counts the next message, and returns whether it gets lost. */
   boolean loses(String from, String to) {
     messages++;
-    int percent = way(from, to).lossPercent;
+    int percent = state(from, to).lossPercent;
     return percent > 0 && random.nextInt(PERCENT) < percent;
   }
 
-  /** Returns how much longer than usual the next message takes. */
+  /** Returns the extra delay of the next message. */
   long delayNanos(String from, String to) {
-    long most = way(from, to).delayNanos;
-    return most == 0 ? 0 : random.nextLong(most);
+    long maxNanos = state(from, to).delayNanos;
+    return maxNanos == 0 ? 0 : random.nextLong(maxNanos);
   }
 
-  private Way way(String from, String to) {
-    return ways.getOrDefault(name(from, to), WELL);
+  private LinkState state(String from, String to) {
+    return states.getOrDefault(name(from, to), HEALTHY);
   }
 
   private static String name(String from, String to) {

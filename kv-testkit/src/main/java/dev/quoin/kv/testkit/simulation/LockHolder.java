@@ -10,24 +10,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A client that takes a lock again and again, and writes to what the lock is for. */
+/** A client that repeatedly acquires a lock and writes to a resource with the fencing token. */
 final class LockHolder implements Runnable {
-  /** Longer than clocks are apart and nodes are held still. */
+  /** Longer than the usual clock skew between nodes and the longest node pause. */
   static final Duration LEASE = Duration.ofSeconds(12);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /** What the lock is for: it refuses who comes with a smaller token than it has seen. */
+  /** The resource that the lock protects. It rejects writes with a stale fencing token. */
   static final class Register {
     private final List<Long> holders = new ArrayList<>();
     private long greatest;
     private int refused;
 
-    /** Is told of everybody who has got the lock, in that order. */
+    /** Records an acquisition of the lock, and checks that tokens increase. */
     void got(long token) {
       if (!holders.isEmpty() && holders.get(holders.size() - 1) >= token) {
         throw new AssertionError(
-            "a lock was given with token %s after %s".formatted(token, holders));
+            "the lock was granted with token %s, which does not exceed the earlier tokens %s"
+                .formatted(token, holders));
       }
       holders.add(token);
     }
@@ -54,9 +55,9 @@ final class LockHolder implements Runnable {
   private int left;
 
   /**
-   * Makes one that does nothing yet.
+   * Creates a client without starting it.
    *
-   * @param times how often it takes the lock at most
+   * @param times the maximum number of attempts to acquire the lock
    */
   LockHolder(VirtualCluster cluster, Register register, SplittableRandom random, int times) {
     this.cluster = cluster;
@@ -83,12 +84,12 @@ final class LockHolder implements Runnable {
       register.got(hold.token());
       for (int i = random.nextInt(4); i >= 0 && hold.isValid(); i--) {
         if (!register.write(hold.token())) {
-          throw new AssertionError("a lock has two holders, one with token " + hold.token());
+          throw new AssertionError("the lock has two holders, one with token " + hold.token());
         }
         cluster.run(Duration.ofMillis(random.nextInt(1_000)));
       }
     } catch (KvException e) {
-      // Nobody could be reached for as long as the lease lasts, or a disk is full.
+      // Expected if the cluster was unreachable for the whole lease, or a disk is full.
       if (e.code() == ErrorCode.INTERNAL) {
         throw e;
       }

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Does harm to nodes and ways at random, several at a time, and undoes each after a while. */
+/** Injects random, overlapping faults into nodes and links, and reverts each after a while. */
 final class RandomFaults {
-  private static final int LONGEST_PAUSE_MILLIS = 900;
-  private static final int LONGEST_FAULT_MILLIS = 3_000;
-  private static final int LONGEST_SPLIT_MILLIS = 4_000;
-  private static final long LONGEST_DELAY_NANOS = 1_000_000_000;
+  private static final int MAX_PAUSE_MILLIS = 900;
+  private static final int MAX_FAULT_MILLIS = 3_000;
+  private static final int SPLIT_MILLIS = 4_000;
+  private static final long MAX_DELAY_NANOS = 1_000_000_000;
   private static final long MAX_STEP_SECONDS = 86_400;
 
   private final VirtualCluster cluster;
   private final World world;
   private final SplittableRandom random;
   private int faults;
-  private boolean hasRotten;
+  private boolean hasCorruptedDisk;
   private boolean hasLostDisk;
   private boolean isClockWrong;
   private boolean over;
@@ -28,13 +28,13 @@ final class RandomFaults {
     this.random = world.random().split();
   }
 
-  /** Leaves out the faults that only a majority of three can mask: lost disks and wrong clocks. */
+  /** Disables the faults that only a group of three can mask: lost disks and wrong clocks. */
   void assumeNoRedundancy() {
-    hasRotten = true;
+    hasCorruptedDisk = true;
     isClockWrong = true;
   }
 
-  /** Returns whether a node has begun anew with an empty disk. */
+  /** Returns whether a disk was corrupted, which forces its node to restart with an empty one. */
   boolean hasLostDisk() {
     return hasLostDisk;
   }
@@ -43,16 +43,16 @@ final class RandomFaults {
     return faults;
   }
 
-  /** Begins, or goes on. */
+  /** Injects one fault and schedules the next. */
   void next() {
     if (!over) {
       faults++;
-      disturb(cluster.node(pick(cluster.nodes())));
-      after(random.nextInt(1, LONGEST_PAUSE_MILLIS), this::next);
+      injectFault(cluster.node(pick(cluster.nodes())));
+      after(random.nextInt(1, MAX_PAUSE_MILLIS), this::next);
     }
   }
 
-  /** Does something later, unless all harm has ended by then, and with it what it was. */
+  /** Schedules a task that is skipped if {@link #end} has reverted all faults by then. */
   private void after(int millis, Runnable task) {
     Runnable unlessOver =
         () -> {
@@ -67,44 +67,44 @@ final class RandomFaults {
     return from.get(random.nextInt(from.size()));
   }
 
-  private void disturb(SimulatedNode node) {
+  private void injectFault(SimulatedNode node) {
     if (!node.isRunning()) {
       return;
     }
-    // Often so short that whatever was under way is still on its way.
-    int lasts = random.nextInt(1, random.nextInt(3) == 0 ? 60 : LONGEST_FAULT_MILLIS);
+    // A third of the faults are so short that they end while messages are still in flight.
+    int durationMillis = random.nextInt(1, random.nextInt(3) == 0 ? 60 : MAX_FAULT_MILLIS);
     switch (random.nextInt(19)) {
       case 0, 1 -> {
         cluster.losePower(node.name);
-        after(lasts, () -> start(node));
+        after(durationMillis, () -> start(node));
       }
       case 2 -> {
         cluster.kill(node.name);
-        after(lasts, () -> start(node));
+        after(durationMillis, () -> start(node));
       }
       case 3 -> {
         cluster.pause(node.name);
-        after(lasts, () -> resume(node));
+        after(durationMillis, () -> resume(node));
       }
       case 4 -> {
         cluster.cut(node.name);
-        after(lasts, cluster::mend);
+        after(durationMillis, cluster::mend);
       }
-      case 5, 6 -> oneWay(node, lasts);
+      case 5, 6 -> oneWay(node, durationMillis);
       case 7 -> {
         world.trace().say(node.name + " syncs slowly");
-        node.slowSyncs(random.nextLong(LONGEST_DELAY_NANOS));
-        after(lasts, () -> endSlowSyncs(node));
+        node.slowSyncs(random.nextLong(MAX_DELAY_NANOS));
+        after(durationMillis, () -> endSlowSyncs(node));
       }
       case 8 -> {
         world.trace().say(node.name + " cannot sync any more");
         node.failSyncs();
-        after(lasts, () -> replace(node));
+        after(durationMillis, () -> replace(node));
       }
       case 9 -> {
         world.trace().say(node.name + " has a disk that is soon full");
         node.fillDisk(random.nextLong(200_000));
-        after(lasts, () -> makeRoom(node));
+        after(durationMillis, () -> makeRoom(node));
       }
       case 10 -> {
         world.trace().say("clients of " + node.name + " are disconnected");
@@ -119,41 +119,41 @@ final class RandomFaults {
       case 12 -> {
         if (cluster.nodes().size() > 3) {
           cluster.split(new TreeSet<>(List.of(node.name, pick(cluster.nodes()))));
-          after(LONGEST_SPLIT_MILLIS, cluster::mend);
+          after(SPLIT_MILLIS, cluster::mend);
         }
       }
       case 13 -> {
-        // One disk in a run, as what is on two of three is all there is.
-        if (!hasRotten) {
-          hasRotten = true;
+        // Corrupt at most one disk per run, because a write may be on only two of three.
+        if (!hasCorruptedDisk) {
+          hasCorruptedDisk = true;
           hasLostDisk = true;
           node.rot();
         }
       }
       case 14 -> {
         cluster.cutLink(node.name, pick(cluster.nodes()));
-        after(lasts, cluster::mend);
+        after(durationMillis, cluster::mend);
       }
       case 15, 16 -> {
         cluster.cutClients(node.name, random.nextInt(4) > 0);
-        after(lasts, cluster::mend);
+        after(durationMillis, cluster::mend);
       }
-      case 17 -> stepClock(node, lasts);
+      case 17 -> stepClock(node, durationMillis);
       default -> {
-        // A while without a further fault.
+        // No fault this time.
       }
     }
   }
 
-  /** One clock at a time, so that a majority is right. */
-  private void stepClock(SimulatedNode node, int lasts) {
+  /** Shifts one node's wall clock. Only one is wrong at a time, so that a majority is right. */
+  private void stepClock(SimulatedNode node, int durationMillis) {
     if (isClockWrong) {
       return;
     }
     isClockWrong = true;
     node.setClock(Duration.ofSeconds(random.nextLong(-MAX_STEP_SECONDS, MAX_STEP_SECONDS)));
     after(
-        lasts,
+        durationMillis,
         () -> {
           node.setClock(Duration.ZERO);
           isClockWrong = false;
@@ -168,29 +168,29 @@ final class RandomFaults {
     }
   }
 
-  /** Makes the way from a node to another one, or back, bad in one direction. */
-  private void oneWay(SimulatedNode node, int lasts) {
+  /** Makes the link from this node to a random node lossy and slow, in that direction only. */
+  private void oneWay(SimulatedNode node, int durationMillis) {
     String other = pick(cluster.nodes());
     int loss = random.nextBoolean() ? 100 : random.nextInt(60);
-    long delay = random.nextLong(LONGEST_DELAY_NANOS);
+    long delay = random.nextLong(MAX_DELAY_NANOS);
     world
         .trace()
         .say(
             "from %s to %s %s %% are lost, the rest takes up to %s ms"
                 .formatted(node.name, other, loss, delay / 1_000_000));
     world.links().set(node.name, other, loss, delay);
-    after(lasts, cluster::mend);
+    after(durationMillis, cluster::mend);
   }
 
-  /** Starts a node, at times on a slow disk, only for it to lose its power again. */
+  /** Starts a node, sometimes with slow syncs and another power loss soon afterwards. */
   private void start(SimulatedNode node) {
     if (node.isRunning()) {
       return;
     }
     if (!over && random.nextInt(3) == 0) {
-      node.slowSyncs(LONGEST_DELAY_NANOS);
+      node.slowSyncs(MAX_DELAY_NANOS);
       after(
-          random.nextInt(1, LONGEST_PAUSE_MILLIS),
+          random.nextInt(1, MAX_PAUSE_MILLIS),
           () -> {
             if (node.isRunning()) {
               cluster.losePower(node.name);
@@ -215,7 +215,7 @@ final class RandomFaults {
     node.slowSyncs(0);
   }
 
-  /** A node whose disk was full goes on by itself when it is not. */
+  /** Ends a full disk, by freeing space or by a restart. The node must recover in both cases. */
   private void makeRoom(SimulatedNode node) {
     if (node.isRunning() && random.nextBoolean()) {
       world.trace().say(node.name + " has room again");
@@ -225,7 +225,7 @@ final class RandomFaults {
     }
   }
 
-  /** Starts a node anew whose disk was replaced by one that works, with what was on it. */
+  /** Restarts a node on a working disk, which keeps its data unless it was corrupted. */
   private void replace(SimulatedNode node) {
     if (node.isRunning()) {
       if (random.nextBoolean()) {
@@ -234,17 +234,17 @@ final class RandomFaults {
         cluster.kill(node.name);
       }
     }
-    node.replaceRottenDisk();
+    node.replaceCorruptedDisk();
     start(node);
   }
 
-  /** Ends it, and undoes everything. */
+  /** Stops injecting faults and reverts all of them. */
   void end() {
     over = true;
     cluster.mend();
     for (String name : cluster.nodes()) {
       SimulatedNode node = cluster.node(name);
-      // What is wrong with its disk goes with this life.
+      // A restart also clears the injected disk faults.
       replace(node);
     }
   }

@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Drives a loop by tasks of a scheduler, a turn each. Syncs take the time they are told to. */
+/** Drives a Raft loop with one scheduler task per turn, and simulates the duration of syncs. */
 final class ScheduledLoop implements LoopDriver {
-  /** Whoever waits is served after a few turns, or never. */
+  /** The number of turns after which a wait counts as a livelock. */
   private static final int MAX_TURNS = 100_000;
 
   private final Scheduler scheduler;
@@ -30,14 +30,14 @@ final class ScheduledLoop implements LoopDriver {
     wake();
   }
 
-  /** There is one thread for everything: who waits for the loop runs it. */
+  /** Runs the loop on behalf of a waiting caller, because the simulation has only one thread. */
   private void turnUntil(CompletableFuture<?> done) {
     for (int turns = 0; !done.isDone(); turns++) {
       boolean worked = loop.runTurn();
       if (!worked || turns == MAX_TURNS) {
         throw new IllegalStateException(
-            "the loop has %s to do, and somebody waits for it"
-                .formatted(worked ? "always something" : "nothing"));
+            "a caller is waiting for the Raft loop, which is %s"
+                .formatted(worked ? "livelocked" : "idle"));
       }
     }
   }

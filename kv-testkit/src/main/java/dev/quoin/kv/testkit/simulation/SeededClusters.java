@@ -39,17 +39,17 @@ final class SeededClusters implements TestTemplateInvocationContextProvider {
 
     @Override
     public List<Extension> getAdditionalExtensions() {
-      return List.of(new Giving(options, seed));
+      return List.of(new ClusterResolver(options, seed));
     }
   }
 
-  /** Hands the cluster to the test, and ends it afterwards. */
-  private static final class Giving implements ParameterResolver, AfterEachCallback {
+  /** Passes a new cluster to the test and closes it afterwards. */
+  private static final class ClusterResolver implements ParameterResolver, AfterEachCallback {
     private final SimulationOptions options;
     private final long seed;
     private final VirtualCluster[] made = new VirtualCluster[1];
 
-    Giving(SimulationOptions options, long seed) {
+    ClusterResolver(SimulationOptions options, long seed) {
       this.options = options;
       this.seed = seed;
     }

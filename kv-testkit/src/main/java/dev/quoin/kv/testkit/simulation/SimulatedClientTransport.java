@@ -26,24 +26,26 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedClientTransport implements ClientTransport {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-  private final ClientTransport wire;
+  private final ClientTransport delegate;
   private final World world;
 
-  SimulatedClientTransport(ClientTransport wire, World world) {
-    this.wire = wire;
+  SimulatedClientTransport(ClientTransport delegate, World world) {
+    this.delegate = delegate;
     this.world = world;
   }
 
   @Override
   public String name() {
-    return wire.name();
+    return delegate.name();
   }
 
   @Override
   public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
     String node = world.nameAt(endpoint);
     if (!world.links().isCut(Links.CLIENTS, node) && !world.links().isCut(node, Links.CLIENTS)) {
-      return wire.connect(endpoint, timeout).thenApply(connection -> new Socket(connection, node));
+      return delegate
+          .connect(endpoint, timeout)
+          .thenApply(connection -> new Socket(connection, node));
     }
     CompletableFuture<Connection> never = new CompletableFuture<>();
     var unused =
@@ -60,14 +62,14 @@ final class SimulatedClientTransport implements ClientTransport {
 
   @Override
   public void close() {
-    wire.close();
+    delegate.close();
   }
 
   private final class Socket implements Connection {
     private final Connection connection;
     private final String node;
 
-    /** Calls whose request or answer is stuck in a cut. */
+    /** Calls whose request or response is blocked by a cut link. */
     private final Set<Exchange> stuck = new LinkedHashSet<>();
 
     Socket(Connection connection, String node) {
@@ -127,7 +129,7 @@ final class SimulatedClientTransport implements ClientTransport {
           return;
         }
         long timeoutNanos = context.remainingNanos(world.time().nanos());
-        holdUntilMended(
+        holdUntilHealed(
             () -> {
               if (!ended && connection.isOpen()) {
                 sent = connection.call(context, request, this);
@@ -142,10 +144,11 @@ final class SimulatedClientTransport implements ClientTransport {
             });
       }
 
-      /** The node sees the whole timeout again, because it travels as a duration. */
+      /** Delivers the request with its full timeout, because timeouts are sent as durations. */
       private void deliverLate(long timeoutNanos) {
         var unused =
-            wire.connect(endpoint(), CONNECT_TIMEOUT)
+            delegate
+                .connect(endpoint(), CONNECT_TIMEOUT)
                 .thenAccept(
                     orphan ->
                         orphan.call(
@@ -154,7 +157,7 @@ final class SimulatedClientTransport implements ClientTransport {
                             this));
       }
 
-      private void holdUntilMended(Runnable then) {
+      private void holdUntilHealed(Runnable then) {
         stuck.add(this);
         long remaining = Math.max(0, context.remainingNanos(world.time().nanos()));
         var timeout =
@@ -163,7 +166,7 @@ final class SimulatedClientTransport implements ClientTransport {
                 .schedule(() -> abandon(ErrorCode.DEADLINE_EXCEEDED), Duration.ofNanos(remaining));
         world
             .links()
-            .onMend(
+            .onHeal(
                 () -> {
                   timeout.cancel();
                   stuck.remove(this);
@@ -173,7 +176,7 @@ final class SimulatedClientTransport implements ClientTransport {
 
       void abandon(ErrorCode code) {
         Outcome outcome = request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
-        failed(new KvException(code, outcome, node + " did not answer"));
+        failed(new KvException(code, outcome, node + " did not respond"));
       }
 
       @Override
@@ -182,7 +185,7 @@ final class SimulatedClientTransport implements ClientTransport {
           return;
         }
         if (world.links().isCut(node, Links.CLIENTS)) {
-          holdUntilMended(() -> answered(response, last));
+          holdUntilHealed(() -> answered(response, last));
         } else {
           ended = last;
           listener.answered(response, last);

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that is given a {@link VirtualCluster}, once for each of some seeds. If it fails, its name
- * says the seed with which it fails again.
+ * Marks a test method that takes a {@link VirtualCluster} and runs once per seed. The display name
+ * of each run contains its seed, so a failure can be reproduced with {@link #seed}.
  *
  * <pre>{@code
  * @SimulatedCluster(seeds = 100)
- * void nobodyIsPaidTwice(VirtualCluster cluster) { … }
+ * void paymentIsAppliedOnce(VirtualCluster cluster) { … }
  * }</pre>
  */
 @Target(ElementType.METHOD)
@@ -24,9 +24,9 @@ public @interface SimulatedCluster {
   /** The first seed. */
   long seed() default 1;
 
-  /** How many seeds are tried, from the first one on. */
+  /** The number of consecutive seeds to run, starting at {@link #seed}. */
   int seeds() default 1;
 
-  /** How many nodes the cluster has. */
+  /** The number of nodes in the cluster. */
   int nodes() default 3;
 }

@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client whose blocking calls let the simulation go on until they are answered. For the
- * simulation's own thread and those it has started.
+ * A client whose blocking calls advance the simulation until they complete. It may be used only by
+ * the thread that drives the simulation and by simulated threads.
  */
 final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -106,13 +106,13 @@ final class SimulatedKv implements Kv, TransactionalStore, WatchableStore {
     return new Blocking((Edits.Async) client.keyspace(name).async());
   }
 
-  /** Returns the keyspaces that the nodes know of now. */
+  /** Returns the keyspaces in the newest shard map of any running node. */
   @Override
   public Set<String> keyspaces() {
     return cluster.shardMap().keyspaces().keySet();
   }
 
-  /** Does nothing: what belongs to a simulation ends with it. */
+  /** Does nothing, because simulated clients end with their simulation. */
   @Override
   public void close() {}
 

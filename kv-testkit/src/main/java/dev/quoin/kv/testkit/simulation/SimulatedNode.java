@@ -31,7 +31,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One node, in one life after the other, and its disk. */
+/** One simulated node and its disk, across restarts. */
 final class SimulatedNode {
   private static final int KEYSPACE_LIMIT = 100;
   private static final int VALUE_LIMIT_BYTES = 1 << 20;
@@ -39,12 +39,16 @@ final class SimulatedNode {
   private static final int MAX_REQUESTS = 10_000;
   private static final long MAX_REQUEST_BYTES = 64 << 20;
 
-  /** How long a sync takes that nothing is wrong with, at most. */
+  /** The maximum duration of a sync on a healthy disk. */
   private static final int SYNC_NANOS = 1_500_000;
 
-  /** What there is of a node while it runs. */
+  /** The state that exists only while the node runs. */
   private record Running(
-      Life life, FaultyFiles files, PeerTransport peers, Cluster cluster, RequestHandler handler) {}
+      SimulatedProcess process,
+      FaultyFiles files,
+      PeerTransport peers,
+      Cluster cluster,
+      RequestHandler handler) {}
 
   final String name;
   final Endpoint peer;
@@ -60,8 +64,8 @@ final class SimulatedNode {
   private @Nullable Listener listener;
   private long slowSyncNanos;
 
-  /** Whether a bit of the disk has turned over, which nobody may have noticed yet. */
-  private boolean rotten;
+  /** Whether a bit on the disk has been flipped. The node may not have detected it yet. */
+  private boolean corrupted;
 
   SimulatedNode(
       String name,
@@ -81,13 +85,13 @@ final class SimulatedNode {
     this.random = world.random().split();
   }
 
-  /** Starts it on the disk it has, or on an empty one if that is damaged. */
+  /** Starts the node on its disk, or on an empty disk if corruption prevents that. */
   void start() {
     world.trace().say(name + " starts");
     try {
       startOnDisk();
     } catch (KvException e) {
-      if (!rotten) {
+      if (!corrupted) {
         throw e;
       }
       world.trace().say(name + " does not start: " + e.getMessage());
@@ -99,22 +103,22 @@ final class SimulatedNode {
   private void replaceDisk() {
     world.trace().say(name + " gets an empty disk");
     disk = new CrashableFiles();
-    rotten = false;
+    corrupted = false;
   }
 
   private void startOnDisk() {
-    Life life = new Life(world.time(), random.split(), world::defect);
-    life.setClock(clockErrorAtStart);
+    SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
+    process.setClock(clockErrorAtStart);
     FaultyFiles files = new FaultyFiles(disk);
     SplittableRandom own = random.split();
-    Platform platform = new Platform(life, life, own::nextLong, files);
-    PeerTransport peers = new SimulatedPeers(name, world, life);
+    Platform platform = new Platform(process, process, own::nextLong, files);
+    PeerTransport peers = new SimulatedPeers(name, world, process);
     ClusterParts parts =
         ClusterParts.of(options.log(), options.engine(), peers)
             .platform(platform)
             .engine(options.settings(), StorageListener.NONE)
             .listener(listener())
-            .loops((loopName, maker) -> new ScheduledLoop(life, this::syncNanos, maker));
+            .loops((loopName, maker) -> new ScheduledLoop(process, this::syncNanos, maker));
     Cluster cluster = ClusterNode.start(clusterOptions(), parts);
     cluster.serves(Map.of(LoopbackTransport.NAME, endpoint));
     ClusterRequests requests =
@@ -122,17 +126,17 @@ final class SimulatedNode {
             cluster,
             new ClusterRequests.NewKeyspaces(VALUE_LIMIT_BYTES, KEYSPACE_LIMIT),
             Map::of,
-            life,
-            life::execute);
+            process,
+            process::execute);
     Dispatcher dispatcher = Dispatcher.start(requests, platform, dispatch(), DispatchListener.NONE);
     RequestHandler behind = options.door().apply(dispatcher);
     RequestHandler handler =
         (context, request, responder) ->
-            life.run(() -> behind.handle(on(life, context), request, responder));
-    running = new Running(life, files, peers, cluster, handler);
+            process.run(() -> behind.handle(on(process, context), request, responder));
+    running = new Running(process, files, peers, cluster, handler);
     listen();
     var unused =
-        cluster.failure().thenAccept(why -> failed(life, String.valueOf(why.getMessage())));
+        cluster.failure().thenAccept(why -> failed(process, String.valueOf(why.getMessage())));
   }
 
   private ClusterOptions clusterOptions() {
@@ -174,18 +178,18 @@ final class SimulatedNode {
     };
   }
 
-  /** On the wire the deadline is the time that remains, as clocks do not agree. */
-  private static RequestContext on(Life life, RequestContext context) {
-    return context.withDeadline(life.nanosAt(context.deadlineNanos()));
+  /** Converts a deadline to the node's clock, as a real transport does by sending a duration. */
+  private static RequestContext on(SimulatedProcess process, RequestContext context) {
+    return context.withDeadline(process.nanosAt(context.deadlineNanos()));
   }
 
   private long syncNanos() {
     return slowSyncNanos + random.nextInt(SYNC_NANOS);
   }
 
-  /** A process whose node has failed ends. */
-  private void failed(Life life, String why) {
-    if (!life.isOver()) {
+  /** Kills the process after a fatal failure of the node. */
+  private void failed(SimulatedProcess process, String why) {
+    if (!process.isOver()) {
       world.trace().say(name + " stops: " + why);
       kill();
     }
@@ -198,7 +202,7 @@ final class SimulatedNode {
 
   private Running running() {
     if (running == null) {
-      throw new IllegalStateException("node " + name + " is not running (expected: running)");
+      throw new IllegalStateException("node " + name + " is not running");
     }
     return running;
   }
@@ -208,20 +212,20 @@ final class SimulatedNode {
   }
 
   boolean isPaused() {
-    return running != null && running.life.isPaused();
+    return running != null && running.process.isPaused();
   }
 
   /** Returns a deadline on the clock of this node. */
   long deadline(Duration timeout) {
-    return running().life.nanos() + timeout.toNanos();
+    return running().process.nanos() + timeout.toNanos();
   }
 
-  /** Has the catalog changed over this node. */
+  /** Submits a catalog command through this node. */
   CompletableFuture<?> change(CatalogCommand command, Duration timeout) {
     Running now = running();
     long deadline = deadline(timeout);
     CompletableFuture<Object> changed = new CompletableFuture<>();
-    now.life.run(
+    now.process.run(
         () -> {
           var unused =
               now.cluster
@@ -238,7 +242,7 @@ final class SimulatedNode {
     return changed;
   }
 
-  /** Breaks the connections of all clients. */
+  /** Closes all client connections. */
   void disconnect() {
     if (listener != null) {
       listener.close();
@@ -246,27 +250,27 @@ final class SimulatedNode {
     }
   }
 
-  /** Ends it as the loss of power does: what was not synced may be gone. */
+  /** Stops the node by a power loss, which may lose unsynced writes. */
   void losePower() {
     end();
     disk = disk.afterPowerLoss(random.nextLong());
   }
 
-  /** Ends it as {@code kill -9} does: everything written is there for the next life. */
+  /** Stops the node as {@code kill -9} does, which loses no writes. */
   void kill() {
     end();
     disk = disk.afterKill();
   }
 
-  /** Has a bit of its disk turn over. */
+  /** Flips a random bit on the node's disk. */
   void rot() {
-    rotten = true;
+    corrupted = true;
     world.trace().say("a bit of " + name + " turns over in " + disk.rot(random.nextLong()));
   }
 
-  /** Does what people do once they know of damage: the node has an empty disk when it starts. */
-  void replaceRottenDisk() {
-    if (rotten) {
+  /** Replaces a corrupted disk with an empty one, as an operator would. */
+  void replaceCorruptedDisk() {
+    if (corrupted) {
       replaceDisk();
     }
   }
@@ -275,7 +279,7 @@ final class SimulatedNode {
     Running last = running();
     running = null;
     slowSyncNanos = 0;
-    last.life.end();
+    last.process.end();
     last.peers.close();
     if (listener != null) {
       listener.close();
@@ -284,27 +288,27 @@ final class SimulatedNode {
   }
 
   void pause() {
-    running().life.pause();
+    running().process.pause();
   }
 
   void resume() {
-    running().life.resume();
+    running().process.resume();
   }
 
-  /** Sets the wall clock off by {@code error}, until the next call or restart. */
+  /** Offsets the wall clock by {@code error} until the next call or restart. */
   void setClock(Duration error) {
     if (running != null) {
       world.trace().say("the clock of " + name + " is off by " + error);
-      running.life.setClock(error);
+      running.process.setClock(error);
     }
   }
 
-  /** Sets the wall clock off by {@code error} at every later start. */
+  /** Offsets the wall clock by {@code error} at every later start. */
   void setClockAtStart(Duration error) {
     clockErrorAtStart = error;
   }
 
-  /** Has every sync of the log take so much longer. */
+  /** Adds this delay to every sync of the log. */
   void slowSyncs(long nanos) {
     slowSyncNanos = nanos;
   }
@@ -313,12 +317,12 @@ final class SimulatedNode {
     running().files.fail(FileOperation.SYNC);
   }
 
-  /** Lets the disk take so many more bytes, and then no more. */
+  /** Makes the disk full after this many more bytes. */
   void fillDisk(long leftBytes) {
     running().files.limitSpace(leftBytes);
   }
 
-  /** Returns its part in the cluster, or null while it is not running. */
+  /** Returns the node's view of the cluster, or null if the node is not running. */
   @Nullable Cluster cluster() {
     return running == null ? null : running.cluster;
   }

@@ -12,56 +12,54 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node's wire to the others, over {@link Links}. Messages of one link keep their order, as on a
- * connection.
+ * A peer transport that applies the faults in {@link Links}. Each link preserves message order,
+ * like a TCP connection.
  */
 final class SimulatedPeers implements PeerTransport {
   private static final int SOCKET_BUFFER_MESSAGES = 32;
 
-  private final PeerTransport wire;
+  private final PeerTransport delegate;
   private final String self;
   private final World world;
-  private final Life life;
+  private final SimulatedProcess process;
 
-  SimulatedPeers(String self, World world, Life life) {
-    this.wire = world.network().peer();
+  SimulatedPeers(String self, World world, SimulatedProcess process) {
+    this.delegate = world.network().peer();
     this.self = self;
     this.world = world;
-    this.life = life;
+    this.process = process;
   }
 
   @Override
   public Listener listen(ListenOptions options, PeerHandler handler) {
-    return wire.listen(
+    return delegate.listen(
         options,
         (from, group, payload) -> {
           world
               .trace()
               .mix(31 * (31 * from.hashCode() + self.hashCode() + group) + payload.hashCode());
-          life.run(() -> handler.received(from, group, payload));
+          process.run(() -> handler.received(from, group, payload));
         });
   }
 
   @Override
   public PeerLink link(Endpoint endpoint, String clusterId, String ignored) {
-    return new Link(wire.link(endpoint, clusterId, self), world.nameAt(endpoint));
+    return new Link(delegate.link(endpoint, clusterId, self), world.nameAt(endpoint));
   }
 
   @Override
   public void close() {
-    wire.close();
+    delegate.close();
   }
 
   private final class Link implements PeerLink {
     private final PeerLink link;
     private final String to;
 
-    /** When the last message leaves: none overtakes it. */
+    /** The send time of the last delayed message, which later messages must not overtake. */
     private long lastNanos;
 
-    /**
-     * Sent into a cut. These arrive after later messages, as those of an abandoned connection do.
-     */
+    /** Messages sent while the link was cut. They arrive late, as from an abandoned connection. */
     private final List<Runnable> unacknowledged = new ArrayList<>();
 
     Link(PeerLink link, String to) {
@@ -90,7 +88,7 @@ final class SimulatedPeers implements PeerTransport {
 
     private void keepForRetransmission(long group, Bytes payload) {
       if (unacknowledged.isEmpty()) {
-        world.links().onMend(this::retransmit);
+        world.links().onHeal(this::retransmit);
       }
       if (unacknowledged.size() < SOCKET_BUFFER_MESSAGES) {
         unacknowledged.add(() -> link.send(group, payload));

@@ -5,20 +5,20 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of an application in a simulation. It runs only while the simulation waits for it, and
- * the simulation only while it waits, so that there is one order for each seed.
+ * An application thread in a simulation. The thread and the simulation take turns and never run
+ * concurrently, so each seed yields one interleaving.
  */
 final class SimulatedThread {
   private static final ThreadLocal<@Nullable SimulatedThread> CURRENT = new ThreadLocal<>();
 
-  /** Ends a thread whose simulation is over. */
-  private static final class Over extends Error {
+  /** Unwinds a thread whose simulation has ended. */
+  private static final class Aborted extends Error {
     private static final long serialVersionUID = 1L;
   }
 
   private final World world;
   private final Semaphore go = new Semaphore(0);
-  private final Semaphore rests = new Semaphore(0);
+  private final Semaphore yielded = new Semaphore(0);
   private final Thread thread;
   private volatile boolean over;
   private boolean ended;
@@ -31,7 +31,7 @@ final class SimulatedThread {
     thread.start();
   }
 
-  /** Returns the one that calls this, or null if it is the simulation itself. */
+  /** Returns the calling simulated thread, or null if the caller is not one. */
   static @Nullable SimulatedThread current() {
     return CURRENT.get();
   }
@@ -43,31 +43,31 @@ final class SimulatedThread {
       if (!over) {
         body.run();
       }
-    } catch (Over e) {
-      // Nobody waits for it any more.
+    } catch (Aborted e) {
+      // The simulation has ended.
     } catch (RuntimeException | Error e) {
       failure = e;
     } finally {
       ended = true;
-      rests.release();
+      yielded.release();
     }
   }
 
-  /** Lets it run until it waits for something or ends. For the simulation. */
+  /** Runs this thread until it waits or ends. Called by the simulation. */
   void resume() {
     if (!ended) {
       go.release();
-      rests.acquireUninterruptibly();
+      yielded.acquireUninterruptibly();
     }
   }
 
-  /** Waits until something is done. For the thread itself. */
+  /** Yields to the simulation until {@code done} completes. Called by this thread. */
   void await(CompletableFuture<?> done) {
     var unused = done.whenComplete((value, error) -> world.time().execute(this::resume));
-    rests.release();
+    yielded.release();
     go.acquireUninterruptibly();
     if (over) {
-      throw new Over();
+      throw new Aborted();
     }
   }
 
@@ -75,12 +75,12 @@ final class SimulatedThread {
     return ended;
   }
 
-  /** Returns what its body threw, or null. */
+  /** Returns the exception that ended this thread, or null. */
   @Nullable Throwable failure() {
     return failure;
   }
 
-  /** Ends it where it waits. */
+  /** Aborts this thread at the point where it is waiting. */
   void end() {
     over = true;
     resume();

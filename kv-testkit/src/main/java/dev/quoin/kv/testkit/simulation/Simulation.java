@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * One run: clients that make random calls while nodes, disks and ways fail at random; and then,
- * when all is well again, whether everything the clients were told can be true, and whether all
- * replicas have the same.
+ * A deterministic fault-injection test of a cluster. Clients make random calls while nodes, disks
+ * and links fail at random. The simulation then reverts all faults, and checks that the clients'
+ * results are consistent and that all replicas are equal.
  */
 public final class Simulation {
   private static final int CLIENTS = 5;
@@ -47,19 +47,19 @@ public final class Simulation {
   private final int transacting;
 
   /**
-   * What came of a run without a violation.
+   * The result of a run that found no violation.
    *
    * @param seed the seed
-   * @param calls how many calls were made
-   * @param faults how often harm was done
-   * @param digest a number that the same seed always brings about
+   * @param calls the number of client calls
+   * @param faults the number of attempts to inject a fault
+   * @param digest a hash of the run's events, which is the same for the same seed
    */
   public record Outcome(long seed, int calls, int faults, long digest) {}
 
   /**
-   * Makes runs.
+   * Creates a simulation with five plain clients and two transaction clients.
    *
-   * @param length for how long harm is done, in the time of the simulation
+   * @param length how long faults are injected, in simulated time
    */
   public Simulation(SimulationOptions options, Duration length) {
     this(options, length, CLIENTS, TRANSACTING);
@@ -73,25 +73,25 @@ public final class Simulation {
   }
 
   /**
-   * Returns the same runs with other clients.
+   * Returns a copy with these numbers of clients.
    *
-   * @param plain how many make plain calls
-   * @param ofTransactions how many make transactions
+   * @param plain the number of clients that make single-key calls
+   * @param ofTransactions the number of clients that run transactions
    */
   public Simulation clients(int plain, int ofTransactions) {
     return new Simulation(options, length, plain, ofTransactions);
   }
 
   /**
-   * Runs a seed.
+   * Runs the simulation for one seed.
    *
-   * @throws AssertionError if something is wrong, with what has happened until then
+   * @throws AssertionError if the run finds a violation; the message includes the timeline
    */
   public Outcome run(long seed) {
-    Growth growth = Growth.of(seed);
-    VirtualCluster cluster = growth.start(options, seed);
+    MembershipChange membership = MembershipChange.of(seed);
+    VirtualCluster cluster = membership.start(options, seed);
     try {
-      return run(cluster, growth, seed);
+      return run(cluster, membership, seed);
     } catch (RuntimeException | Error e) {
       throw new AssertionError(
           "seed %s: %s%n%s".formatted(seed, e.getMessage(), cluster.timeline()), e);
@@ -100,10 +100,10 @@ public final class Simulation {
     }
   }
 
-  private Outcome run(VirtualCluster cluster, Growth growth, long seed) {
+  private Outcome run(VirtualCluster cluster, MembershipChange membership, long seed) {
     AtomicLong ticks = new AtomicLong();
     History history = new History();
-    List<Operation> told = new ArrayList<>();
+    List<Operation> observed = new ArrayList<>();
     Watcher watcher = watcher(cluster, ticks);
     List<RandomCalls> plain =
         plain(
@@ -111,7 +111,7 @@ public final class Simulation {
             ticks,
             operation -> {
               history.add(operation);
-              told.add(operation);
+              observed.add(operation);
             });
     TransactionHistory transactions = new TransactionHistory();
     List<RandomTransactions> others = transacting(cluster, ticks, transactions);
@@ -123,17 +123,17 @@ public final class Simulation {
     }
     plain.forEach(RandomCalls::next);
     RandomFaults faults = new RandomFaults(cluster);
-    if (growth == Growth.FROM_ONE) {
+    if (membership == MembershipChange.FROM_ONE) {
       faults.assumeNoRedundancy();
     }
     faults.next();
-    growth.begin(cluster);
+    membership.begin(cluster);
     cluster.run(length);
     faults.end();
     cluster.until("every shard to have a leader again", cluster::isServing);
-    cluster.until("replicas to be where they should be", cluster::isSettled);
+    cluster.until("replica placement to settle", cluster::isSettled);
     cluster.run(Duration.ofSeconds(1));
-    // Each client must succeed again now, and often enough for the checks to mean something.
+    // Each client must succeed again now, and often enough for the checks to be meaningful.
     for (RandomTransactions client : others) {
       int goal = Math.max(MIN_CALLS, client.calls() - client.failures());
       cluster.until("transactions to succeed", () -> client.calls() - client.failures() > goal);
@@ -142,17 +142,17 @@ public final class Simulation {
     others.forEach(RandomTransactions::end);
     if (eventual != null) {
       eventual.end();
-      cluster.until("clients of the eventual pool to end", eventual::hasEnded);
+      cluster.until("the clients of the eventual pool to stop", eventual::hasEnded);
     }
     holders.forEach(LockHolder::end);
     watcher.end();
-    cluster.until("clients to end", () -> plain.stream().allMatch(RandomCalls::hasEnded));
+    cluster.until("the clients to stop", () -> plain.stream().allMatch(RandomCalls::hasEnded));
     cluster.join();
     history.check();
     if (!others.isEmpty()) {
       transactions.check(RandomTransactions.read(cluster.client(), LISTS));
     }
-    watcher.check(told, contents(cluster));
+    watcher.check(observed, contents(cluster));
     if (eventual != null) {
 
       for (String keyspace : List.of(EventualPool.FAST, EventualPool.STRONG)) {
@@ -161,8 +161,7 @@ public final class Simulation {
       }
       eventual.check(faults.hasLostDisk());
     }
-    cluster.until(
-        "all replicas to have the same", () -> areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE));
+    cluster.until("all replicas to be equal", () -> areReplicasEqual(cluster, Kv.DEFAULT_KEYSPACE));
     return new Outcome(
         seed,
         plain.stream().mapToInt(RandomCalls::calls).sum()
@@ -200,22 +199,22 @@ public final class Simulation {
   }
 
   private static RandomCalls.Surroundings around(
-      VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> told) {
+      VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> observed) {
     World world = cluster.world();
     return new RandomCalls.Surroundings(
         world.time(),
         ticks::incrementAndGet,
         operation -> {
           world.trace().mix(31 * operation.beganNanos() + operation.key().hashCode());
-          told.accept(operation);
+          observed.accept(operation);
         },
         world::defect);
   }
 
   private List<RandomCalls> plain(
-      VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> told) {
+      VirtualCluster cluster, AtomicLong ticks, Consumer<Operation> observed) {
     World world = cluster.world();
-    RandomCalls.Surroundings around = around(cluster, ticks, told);
+    RandomCalls.Surroundings around = around(cluster, ticks, observed);
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       keys.add(Bytes.utf8("key-" + i));
@@ -228,7 +227,7 @@ public final class Simulation {
     return all;
   }
 
-  /** Starts clients that make transactions. */
+  /** Starts the transaction clients. */
   private List<RandomTransactions> transacting(
       VirtualCluster cluster, AtomicLong ticks, TransactionHistory history) {
     World world = cluster.world();
@@ -274,7 +273,7 @@ public final class Simulation {
     return contents.size() == 1;
   }
 
-  /** Reads everything that one node's replica has. */
+  /** Reads a keyspace from one node's local replica. */
   private static Response read(VirtualCluster cluster, Cluster node, long group, int keyspace) {
     long deadline = cluster.world().time().nanos() + Duration.ofHours(1).toNanos();
     return cluster

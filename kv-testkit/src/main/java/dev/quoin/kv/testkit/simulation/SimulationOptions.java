@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * What a simulated cluster is made of. Immutable.
+ * The immutable configuration of a simulated cluster.
  *
- * @param engine the engine; it must do all it does with files through its platform
- * @param log the log; the same holds for it
- * @param settings settings of the engine by name
- * @param nodes how many nodes there are
- * @param shards how many shards the first pool has
- * @param heartbeat how often leaders say that they are there
- * @param door is put before what answers a node's requests, to watch or to change them
+ * @param engine the storage engine, which must do all file I/O through its platform
+ * @param log the log, which must also do all file I/O through its platform
+ * @param settings the engine settings
+ * @param nodes the number of nodes
+ * @param shards the number of shards in the first pool
+ * @param heartbeat the interval between a leader's heartbeats
+ * @param door wraps the request handler of each node, to observe or modify requests and responses
  */
 public record SimulationOptions(
     StorageEngineFactory engine,
@@ -31,14 +31,14 @@ public record SimulationOptions(
     UnaryOperator<RequestHandler> door) {
   private static final int LOG_FILE_BYTES = 1 << 18;
 
-  /** Keeps a copy of the settings. */
+  /** Copies the settings. */
   public SimulationOptions {
     settings = Map.copyOf(settings);
   }
 
   /**
-   * Returns three nodes with two shards, on the engine and the log whose files can be simulated,
-   * which are made so small that everything that takes long otherwise happens often.
+   * Returns the default options: three nodes and two shards on the mmap engine and log. Their files
+   * are very small, so that rare events such as file rollover happen often.
    */
   public static SimulationOptions usual() {
     return of(
@@ -51,38 +51,38 @@ public record SimulationOptions(
         .settings(Map.of("segment-bytes", "16384", "index-memory-bytes", "4194304"));
   }
 
-  /** Returns three nodes with two shards. */
+  /** Returns options for three nodes and two shards with this engine and log. */
   public static SimulationOptions of(StorageEngineFactory engine, PhysicalLogFactory log) {
     return new SimulationOptions(
         engine, log, Map.of(), 3, 2, Duration.ofMillis(100), UnaryOperator.identity());
   }
 
-  /** Returns the same cluster with other settings of the engine. */
+  /** Returns a copy with these engine settings. */
   public SimulationOptions settings(Map<String, String> ofEngine) {
     return new SimulationOptions(engine, log, ofEngine, nodes, shards, heartbeat, door);
   }
 
-  /** Returns the same cluster with another log. */
+  /** Returns a copy with this log. */
   public SimulationOptions log(PhysicalLogFactory other) {
     return new SimulationOptions(engine, other, settings, nodes, shards, heartbeat, door);
   }
 
-  /** Returns the same cluster with another engine. */
+  /** Returns a copy with this engine. */
   public SimulationOptions engine(StorageEngineFactory other) {
     return new SimulationOptions(other, log, settings, nodes, shards, heartbeat, door);
   }
 
-  /** Returns the same cluster with another number of nodes. */
+  /** Returns a copy with this number of nodes. */
   public SimulationOptions nodes(int count) {
     return new SimulationOptions(engine, log, settings, count, shards, heartbeat, door);
   }
 
-  /** Returns the same cluster with another number of shards. */
+  /** Returns a copy with this number of shards. */
   public SimulationOptions shards(int count) {
     return new SimulationOptions(engine, log, settings, nodes, count, heartbeat, door);
   }
 
-  /** Returns the same cluster with something else before what answers requests. */
+  /** Returns a copy that wraps the request handler of each node with {@code other}. */
   public SimulationOptions door(UnaryOperator<RequestHandler> other) {
     return new SimulationOptions(engine, log, settings, nodes, shards, heartbeat, other);
   }

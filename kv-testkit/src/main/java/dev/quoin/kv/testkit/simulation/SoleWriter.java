@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A client that puts, overwrites and deletes keys of an eventual pool that no other client writes.
- * Each key must end as its last acknowledged write left it, however late copies of earlier writes
- * arrive.
+ * Each key must end with the result of its last acknowledged write, even if copies of earlier
+ * writes arrive late.
  */
 final class SoleWriter {
   private static final int MAX_PAUSE_MILLIS = 40;
 
-  /** Stands for a deleted key among the values. */
+  /** The value that represents a deleted key. */
   private static final String ABSENT = "";
 
   private final VirtualCluster cluster;
@@ -79,7 +79,7 @@ final class SoleWriter {
     return calls;
   }
 
-  /** Call when the replicas are equal. */
+  /** Checks the final value of each key. The replicas must have converged. */
   void check() {
     Map<Bytes, Entry> found =
         cluster.await(keyspace.getAll(possible.keySet(), ReadOptions.of(Consistency.QUORUM)));
@@ -89,7 +89,7 @@ final class SoleWriter {
           String value = entry == null ? ABSENT : entry.value().toUtf8();
           if (!values.contains(value)) {
             throw new AssertionError(
-                "an earlier write of %s came back: found \"%s\" (expected: one of %s)"
+                "an earlier write of %s reappeared: found \"%s\" instead of one of %s"
                     .formatted(key, value, values));
           }
         });

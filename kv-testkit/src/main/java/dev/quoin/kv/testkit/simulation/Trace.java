@@ -5,10 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 
-/**
- * What happened in a simulation: a number that depends on all of it, in its order, and what people
- * want to read of it.
- */
+/** The record of a simulation run: a digest of all events in order, and a readable timeline. */
 final class Trace {
   private static final int MAX_LINES = 10_000;
   private static final long FACTOR = 0x9E37_79B9_7F4A_7C15L;
@@ -23,12 +20,12 @@ final class Trace {
     this.beganNanos = time.nanos();
   }
 
-  /** Takes an event into the digest, with the moment at which it happened. */
+  /** Mixes an event and the current time into the digest. */
   void mix(long event) {
     digest = (Long.rotateLeft(digest, 23) ^ event ^ time.nanos()) * FACTOR;
   }
 
-  /** Takes note of something that people want to read. */
+  /** Adds a line to the timeline. Its text is part of the digest. */
   void say(String what) {
     mix(what.hashCode());
     lines.add(String.format(Locale.ROOT, "%9.3f ms  %s", (time.nanos() - beganNanos) / 1e6, what));

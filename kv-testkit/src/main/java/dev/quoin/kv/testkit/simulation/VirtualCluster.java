@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster in a world of its own, to which a test may do whatever happens to clusters. Time passes
- * only while somebody waits for something, and everything that happens follows from the seed.
+ * A deterministic simulated cluster into which a test can inject faults. Simulated time passes only
+ * while the test waits, and the seed determines every event.
  *
  * <pre>{@code
  * VirtualCluster cluster = VirtualCluster.start(options, seed);
@@ -34,24 +34,24 @@ import java.util.function.BooleanSupplier;
  * cluster.restart("n1");
  * }</pre>
  *
- * <p>Nodes are called {@code n1}, {@code n2} and so on. For one thread, and those started by {@link
- * #thread}.
+ * <p>Nodes are named {@code n1}, {@code n2} and so on. Use a cluster only from one thread and from
+ * the threads started by {@link #thread}.
  */
 public final class VirtualCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** Nodes that do so much in one moment keep each other busy for ever. */
-  private static final int MAX_AT_ONCE = 1_000_000;
+  /** More events than this at one instant indicate a livelock. */
+  private static final int MAX_EVENTS_PER_INSTANT = 1_000_000;
 
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
   private static final int FIRST_PORT = 7_000;
 
   private final World world;
   private final Map<String, SimulatedNode> nodes = new TreeMap<>();
   private final List<SimulatedThread> threads = new ArrayList<>();
 
-  /** The epoch of the last catalog that {@link #isSettled} has looked at. */
-  private long judgedEpoch = -1;
+  /** The epoch of the last catalog that {@link #isSettled} evaluated. */
+  private long evaluatedEpoch = -1;
 
   private boolean settled;
 
@@ -76,12 +76,12 @@ public final class VirtualCluster implements AutoCloseable {
         });
   }
 
-  /** Starts a cluster; on return it serves the keyspace {@code default}. */
+  /** Starts a cluster and runs it until it serves the keyspace {@code default}. */
   public static VirtualCluster start(SimulationOptions options, long seed) {
     return start(options, options.nodes(), seed);
   }
 
-  /** Starts a cluster with its first {@code founding} nodes; the others are yet to be started. */
+  /** Starts only the first {@code founding} nodes. The caller starts the others later. */
   static VirtualCluster start(SimulationOptions options, int founding, long seed) {
     return start(options, LogLimits.TIGHT, founding, seed);
   }
@@ -90,29 +90,29 @@ public final class VirtualCluster implements AutoCloseable {
       SimulationOptions options, LogLimits logLimits, int founding, long seed) {
     VirtualCluster cluster = new VirtualCluster(options, logLimits, founding, seed);
     cluster.nodes.values().stream().limit(founding).forEach(SimulatedNode::start);
-    cluster.look();
+    cluster.checkReplicas();
     cluster.until("every shard to have a leader", cluster::isServing);
     return cluster;
   }
 
-  private void look() {
+  private void checkReplicas() {
     nodes.forEach(
         (name, node) -> {
           Cluster cluster = node.cluster();
           if (cluster != null) {
-            world.invariants().look(name, cluster.replicas(), node.isPaused());
+            world.invariants().checkReplicas(name, cluster.replicas(), node.isPaused());
           }
         });
-    var unused = world.time().schedule(this::look, LOOK);
+    var unused = world.time().schedule(this::checkReplicas, CHECK_INTERVAL);
   }
 
-  /** Returns whether some node knows a leader of every shard. */
+  /** Returns whether the newest shard map has a leader for every shard of the default keyspace. */
   boolean isServing() {
     return nodes.values().stream().anyMatch(SimulatedNode::isRunning)
         && shardMap().serves(Kv.DEFAULT_KEYSPACE);
   }
 
-  /** Returns the newest map that a running node has. */
+  /** Returns the newest shard map of any running node. */
   ShardMap shardMap() {
     return nodes.values().stream()
         .map(SimulatedNode::cluster)
@@ -140,36 +140,36 @@ public final class VirtualCluster implements AutoCloseable {
     return world;
   }
 
-  /**
-   * Returns a client with a session of its own, whose calls let time pass until they are answered.
-   */
+  /** Returns a new client with its own session. Its blocking calls advance simulated time. */
   public Kv client() {
     return new SimulatedKv(connect(), this);
   }
 
-  /** Returns a client for asynchronous calls; blocking ones would wait for ever. */
+  /** Returns a client for asynchronous calls only. Blocking calls would never return. */
   KvClient connect() {
     return connect(world.network().client());
   }
 
-  /** Returns such a client that reaches some of the nodes only. */
+  /** Returns an asynchronous client that can reach only these nodes. */
   KvClient connect(Set<String> reached) {
-    return connect(new Fenced(world.network().client(), at -> reached.contains(world.nameAt(at))));
+    return connect(
+        new RestrictedTransport(
+            world.network().client(), at -> reached.contains(world.nameAt(at))));
   }
 
   private KvClient connect(ClientTransport transport) {
     SplittableRandom random = world.random().split();
-    Life life = new Life(world.time(), random.split(), world::defect);
+    SimulatedProcess process = new SimulatedProcess(world.time(), random.split(), world::defect);
     return KvClient.builder()
         .endpoints(nodes.values().stream().map(it -> it.endpoint.toString()).toArray(String[]::new))
         .transport(new SimulatedClientTransport(transport, world))
-        .platform(new Platform(world.time(), life, random::nextLong, Platform.system().files()))
+        .platform(new Platform(world.time(), process, random::nextLong, Platform.system().files()))
         .build();
   }
 
   /**
-   * Starts a thread of the application. It runs whenever the simulation does, and never at the same
-   * time as it or another one, so that only its calls let others go on.
+   * Starts an application thread. It never runs concurrently with the simulation or with another
+   * such thread, and yields only in blocking calls to a client or to this cluster.
    */
   public void thread(String name, Runnable body) {
     SimulatedThread thread = new SimulatedThread(world, name, body);
@@ -177,26 +177,33 @@ public final class VirtualCluster implements AutoCloseable {
     world.time().execute(thread::resume);
   }
 
-  /** Lets everything go on until all threads have ended; fails with what one of them threw. */
+  /**
+   * Runs the simulation until all application threads have ended, and fails if one of them threw.
+   */
   public void join() {
-    until("the threads to end", () -> threads.stream().allMatch(SimulatedThread::hasEnded));
+    until(
+        "the application threads to end",
+        () -> threads.stream().allMatch(SimulatedThread::hasEnded));
     for (SimulatedThread thread : threads) {
       Throwable failure = thread.failure();
       if (failure != null) {
-        throw new AssertionError("a thread failed: " + failure, failure);
+        throw new AssertionError("an application thread failed: " + failure, failure);
       }
     }
     threads.clear();
   }
 
-  /** Lets so much time pass. */
+  /** Runs the simulation for this much simulated time. */
   public void run(Duration time) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     var unused = world.time().schedule(() -> over.complete(true), time);
     await(over);
   }
 
-  /** Lets time pass until a condition holds; fails if it does not within two minutes. */
+  /**
+   * Runs the simulation until a condition holds. Throws an {@link AssertionError} that quotes
+   * {@code what} after two minutes of simulated time.
+   */
   public void until(String what, BooleanSupplier condition) {
     long end = world.time().nanos() + TIMEOUT.toNanos();
     long moment = 0;
@@ -205,22 +212,25 @@ public final class VirtualCluster implements AutoCloseable {
       long now = world.time().nanos();
       events = now == moment ? events + 1 : 0;
       moment = now;
-      if (now > end || events > MAX_AT_ONCE || !world.time().runNext()) {
+      if (now > end || events > MAX_EVENTS_PER_INSTANT || !world.time().runNext()) {
         throw new AssertionError(
-            "waited in vain for %s%s%s"
-                .formatted(what, events > MAX_AT_ONCE ? ", as time stands still" : "", standing()));
+            "timed out waiting for %s%s%s"
+                .formatted(
+                    what,
+                    events > MAX_EVENTS_PER_INSTANT ? " (livelock: time does not advance)" : "",
+                    describeReplicas()));
       }
       world.invariants().check();
     }
   }
 
-  /** Returns a line for each replica there is. */
-  private String standing() {
+  /** Returns one line of status per replica. */
+  private String describeReplicas() {
     StringBuilder text = new StringBuilder();
     for (String name : nodes()) {
       Cluster cluster = node(name).cluster();
       if (cluster == null) {
-        text.append("\n  ").append(name).append(" does not run");
+        text.append("\n  ").append(name).append(" is not running");
       } else {
         cluster.replicas().forEach(it -> text.append("\n  ").append(name).append(": ").append(it));
       }
@@ -228,47 +238,47 @@ public final class VirtualCluster implements AutoCloseable {
     return text.toString();
   }
 
-  /** Waits for the end of a call, and returns its answer or throws its failure. */
+  /** Waits for a call to complete, and returns its result or throws its failure. */
   <T> T await(CompletableFuture<T> answer) {
     SimulatedThread thread = SimulatedThread.current();
     if (thread == null) {
-      until("an answer", answer::isDone);
+      until("a call to complete", answer::isDone);
     } else if (!answer.isDone()) {
       thread.await(answer);
     }
     return Futures.join(answer);
   }
 
-  /** Takes the power from a node: what it had not synced may be gone. */
+  /** Stops a node by a power loss, which may lose unsynced writes. */
   public void losePower(String node) {
     world.trace().say(node + " loses its power");
     node(node).losePower();
   }
 
-  /** Ends a node as {@code kill -9} does. */
+  /** Stops a node as {@code kill -9} does, which loses no writes. */
   public void kill(String node) {
     world.trace().say(node + " is killed");
     node(node).kill();
   }
 
-  /** Starts a node again, on the disk it had. */
+  /** Restarts a stopped node with its existing disk. */
   public void restart(String node) {
     node(node).start();
   }
 
-  /** Holds a node still. */
+  /** Pauses a node, as {@code kill -STOP} does, while time keeps passing. */
   public void pause(String node) {
     world.trace().say(node + " is paused");
     node(node).pause();
   }
 
-  /** Lets a node go on that was held. */
+  /** Resumes a paused node. */
   public void resume(String node) {
     world.trace().say(node + " goes on");
     node(node).resume();
   }
 
-  /** Cuts a node off from all others, which clients still reach. */
+  /** Partitions a node from the other nodes until {@link #mend}. Clients can still reach it. */
   public void cut(String node) {
     world.trace().say(node + " is cut off");
     for (String other : nodes.keySet()) {
@@ -277,14 +287,14 @@ public final class VirtualCluster implements AutoCloseable {
     }
   }
 
-  /** Cuts the link between two nodes, which both still reach all others. */
+  /** Cuts the link between two nodes. Both can still reach all other nodes. */
   void cutLink(String one, String other) {
     world.trace().say("the link between " + one + " and " + other + " is cut");
     world.links().set(one, other, 100, 0);
     world.links().set(other, one, 100, 0);
   }
 
-  /** Silently drops the answers of a node to all clients, and their requests too if asked. */
+  /** Silently drops a node's responses to all clients, and optionally their requests too. */
   void cutClients(String node, boolean requestsToo) {
     world.trace().say((requestsToo ? "clients do not reach " : "clients do not hear ") + node);
     world.links().set(node, Links.CLIENTS, 100, 0);
@@ -293,7 +303,7 @@ public final class VirtualCluster implements AutoCloseable {
     }
   }
 
-  /** Cuts the nodes into two parts that do not hear each other, which clients still reach. */
+  /** Partitions the nodes in {@code part} from the rest. Clients can still reach all nodes. */
   void split(Set<String> part) {
     world.trace().say(part + " are cut off");
     for (String one : part) {
@@ -306,7 +316,7 @@ public final class VirtualCluster implements AutoCloseable {
     }
   }
 
-  /** Returns whether no replica has to go anywhere, as the newest catalog has it. */
+  /** Returns whether the newest catalog has no pending replica moves. */
   boolean isSettled() {
     CatalogState newest =
         nodes.values().stream()
@@ -315,31 +325,31 @@ public final class VirtualCluster implements AutoCloseable {
             .map(Cluster::catalog)
             .max(Comparator.comparingLong(CatalogState::epoch))
             .orElse(null);
-    // Asked after every event, and placing replicas takes far longer than most of them.
-    if (newest != null && newest.epoch() != judgedEpoch) {
-      judgedEpoch = newest.epoch();
+    // Cached, because this is called after every event and computing a placement is expensive.
+    if (newest != null && newest.epoch() != evaluatedEpoch) {
+      evaluatedEpoch = newest.epoch();
       settled = newest.isSettled();
     }
     return newest != null && settled;
   }
 
-  /** Mends all ways between nodes. */
+  /** Heals all network faults. */
   public void mend() {
     world.trace().say("all ways are well");
     world.links().mend();
   }
 
-  /** Returns a number that is the same for the same seed and the same doings, and for no others. */
+  /** Returns a hash of all events so far. The same seed and calls yield the same digest. */
   public long digest() {
     return world.trace().digest();
   }
 
-  /** Returns what has happened, a line for each thing that people may want to know. */
+  /** Returns the recent notable events, such as faults and elections, one per line. */
   public String timeline() {
     return world.trace().timeline();
   }
 
-  /** Ends the threads that were started; everything else ends by itself. */
+  /** Aborts the application threads. The cluster holds no other resources. */
   @Override
   public void close() {
     threads.forEach(SimulatedThread::end);

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that follows a keyspace, and goes on with another watch now and then as if it had been
- * started anew. It ends when nothing was told for a while after {@link #end}.
+ * A client that watches a keyspace, and occasionally resumes from its token with a new watch, as if
+ * it had restarted. After {@link #end}, it stops once no change has arrived for a while.
  */
 final class Watcher implements Runnable {
   private static final Duration QUIET = Duration.ofSeconds(5);
@@ -31,18 +31,18 @@ final class Watcher implements Runnable {
   private final Keyspace keyspace;
   private final LongSupplier ticks;
   private final SplittableRandom random;
-  private final Map<Bytes, TreeMap<Version, Optional<Bytes>>> told = new HashMap<>();
+  private final Map<Bytes, TreeMap<Version, Optional<Bytes>>> observed = new HashMap<>();
 
-  /** Everything that was written later is to be told. */
+  /** The tick after which every write must be delivered. */
   private long since;
 
   private String token = "";
   private boolean ending;
 
   /**
-   * Makes one that does nothing yet.
+   * Creates a watcher without starting it.
    *
-   * @param ticks gives each call and each answer a number in the order in which they happen
+   * @param ticks a logical clock that returns increasing timestamps for calls and responses
    */
   Watcher(Keyspace keyspace, LongSupplier ticks, SplittableRandom random) {
     this.keyspace = keyspace;
@@ -71,11 +71,11 @@ final class Watcher implements Runnable {
     }
   }
 
-  /** Returns whether there was nothing to tell for a while. */
+  /** Reads some changes from a new watch. Returns true if the watch went quiet. */
   private boolean follow() {
     try (Watch watch = keyspace.watch(KeyRange.all(), WatchOptions.DEFAULT.from(token))) {
       if (token.isEmpty()) {
-        told.clear();
+        observed.clear();
         since = ticks.getAsLong();
         token = watch.token();
       }
@@ -93,36 +93,37 @@ final class Watcher implements Runnable {
 
   private void take(Change change) {
     TreeMap<Version, Optional<Bytes>> ofKey =
-        told.computeIfAbsent(change.key(), unseen -> new TreeMap<>());
+        observed.computeIfAbsent(change.key(), unseen -> new TreeMap<>());
     if (!ofKey.isEmpty() && ofKey.lastKey().compareTo(change.version()) >= 0) {
-      throw new AssertionError("a watch told %s after %s".formatted(change, ofKey.lastKey()));
+      throw new AssertionError(
+          "a watch delivered %s out of order, after version %s".formatted(change, ofKey.lastKey()));
     }
     ofKey.put(change.version(), change.value());
   }
 
-  /** Fails if a write is missing, or if a copy that was kept by the watch would be wrong. */
+  /** Fails if the watch missed a put, or if its last change of a key differs from the store. */
   void check(List<Operation> operations, Map<Bytes, Bytes> contents) {
     for (Operation each : operations) {
       if (each.call() instanceof Operation.Put put
           && put.version() != null
           && each.beganNanos() > since
           && !put.value().equals(valueOf(each.key(), put.version()))) {
-        throw new AssertionError("a watch has not told " + each);
+        throw new AssertionError("a watch missed " + each);
       }
     }
-    told.forEach(
+    observed.forEach(
         (key, changes) -> {
           Bytes last = changes.lastEntry().getValue().orElse(null);
           if (last == null ? contents.containsKey(key) : !last.equals(contents.get(key))) {
             throw new AssertionError(
-                "a watch told last that %s is %s, and it is %s"
+                "a watch last reported %s as %s, but the store has %s"
                     .formatted(key, last, contents.get(key)));
           }
         });
   }
 
   private @Nullable Bytes valueOf(Bytes key, Version version) {
-    TreeMap<Version, Optional<Bytes>> ofKey = told.get(key);
+    TreeMap<Version, Optional<Bytes>> ofKey = observed.get(key);
     Optional<Bytes> value = ofKey == null ? null : ofKey.get(version);
     return value == null ? null : value.orElse(null);
   }

@@ -10,14 +10,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** What all nodes and clients of a simulation have in common. */
+/** The time, randomness, network and trace that all nodes and clients of a simulation share. */
 final class World {
   static final String HOST = "localhost";
 
-  /** How long a message travels, at least and at most. */
-  private static final int NEAR_NANOS = 50_000;
+  /** The minimum latency of a message; {@link #MAX_LATENCY_NANOS} is the maximum. */
+  private static final int MIN_LATENCY_NANOS = 50_000;
 
-  private static final int FAR_NANOS = 400_000;
+  private static final int MAX_LATENCY_NANOS = 400_000;
 
   private final SplittableRandom random;
   private final VirtualTime time;
@@ -41,7 +41,9 @@ final class World {
                 new Scheduler() {
                   @Override
                   public void execute(Runnable task) {
-                    schedule(task, Duration.ofNanos(distances.nextInt(NEAR_NANOS, FAR_NANOS)));
+                    schedule(
+                        task,
+                        Duration.ofNanos(distances.nextInt(MIN_LATENCY_NANOS, MAX_LATENCY_NANOS)));
                   }
 
                   @Override
@@ -83,7 +85,7 @@ final class World {
     return names.getOrDefault(endpoint, endpoint.toString());
   }
 
-  /** Is told what must never happen. */
+  /** Reports an unexpected exception as a violation. */
   void defect(Throwable error) {
     invariants.broken("a task threw", error);
   }

@@ -199,13 +199,13 @@ class EventualPoolTest {
 
   @Test
   void replicasMoveWithoutWaitingForAPauseInTheWrites() {
-    VirtualCluster cluster = Growth.EXCHANGE.start(SimulationOptions.usual(), 2);
+    VirtualCluster cluster = MembershipChange.EXCHANGE.start(SimulationOptions.usual(), 2);
     World world = cluster.world();
     new EventualPool(
             cluster,
             told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect))
         .begin();
-    Growth.EXCHANGE.begin(cluster);
+    MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(8));
     assertThat(cluster.timeline()).contains("DrainNode");
     assertThat(cluster.isSettled()).isTrue();
@@ -229,7 +229,7 @@ class EventualPoolTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 20, 40, 60})
   void aReplicaThatIsRemovedLosesNoWriteThatItAcknowledged(int millisUntilCut) {
-    VirtualCluster cluster = Growth.EXCHANGE.start(SimulationOptions.usual(), 2);
+    VirtualCluster cluster = MembershipChange.EXCHANGE.start(SimulationOptions.usual(), 2);
     World world = cluster.world();
     new EventualPool(
         cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
@@ -240,7 +240,7 @@ class EventualPoolTest {
       cluster.await(through.get(node).put(utf8(node), utf8(node)));
     }
     List<Bytes> acknowledged = new ArrayList<>();
-    Growth.EXCHANGE.begin(cluster);
+    MembershipChange.EXCHANGE.begin(cluster);
     cluster.until("a replica to be given up", () -> leaving(cluster).isPresent());
     String node = leaving(cluster).orElseThrow();
     cluster.run(Duration.ofMillis(millisUntilCut));
@@ -265,7 +265,7 @@ class EventualPoolTest {
 
   @Test
   void aNewReplicaLearnsOfRemovals() {
-    VirtualCluster cluster = Growth.EXCHANGE.start(SimulationOptions.usual(), 2);
+    VirtualCluster cluster = MembershipChange.EXCHANGE.start(SimulationOptions.usual(), 2);
     World world = cluster.world();
     new EventualPool(
         cluster, told -> new RandomCalls.Surroundings(world.time(), () -> 0, told, world::defect));
@@ -278,7 +278,7 @@ class EventualPoolTest {
     for (int i = 0; i < KEYS; i++) {
       keyspace.delete(utf8("k" + i), DeleteOptions.ALWAYS.acknowledged(Acknowledgement.STRONG));
     }
-    Growth.EXCHANGE.begin(cluster);
+    MembershipChange.EXCHANGE.begin(cluster);
     cluster.run(Duration.ofSeconds(15));
     assertThat(cluster.timeline()).contains("DrainNode[name=n1");
 

@@ -142,7 +142,7 @@ class PlainCallersTest {
       assertThatThrownBy(() -> cluster.until("the moon", () -> false))
           .isInstanceOf(AssertionError.class)
           .hasMessageContainingAll(
-              "waited in vain for the moon", "n1: ReplicaStatus[group=0", "n2 does not run");
+              "timed out waiting for the moon", "n1: ReplicaStatus[group=0", "n2 is not running");
     }
   }
 

@@ -12,20 +12,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Answers of the kind that belongs to a request, with something unusual in every field. */
-final class RandomAnswers {
+/** Generates random responses of the type that matches a request, with edge-case field values. */
+final class RandomResponses {
   private static final List<ErrorCode> CODES = List.of(ErrorCode.values());
   private static final List<Outcome> OUTCOMES = List.of(Outcome.values());
 
   private final RandomRecords records;
   private final RandomClusters clusters;
 
-  RandomAnswers(RandomRecords records) {
+  RandomResponses(RandomRecords records) {
     this.records = records;
     this.clusters = new RandomClusters(records);
   }
 
-  /** Returns the answers of a request: one, or the pages of a scan. */
+  /** Returns the responses to a request: a single one, or the pages of a scan. */
   List<Response> answers(Request request) {
     boolean toGroups = RequestType.of(request).accessesEntries();
     if (toGroups && chance(8) == 0) {
@@ -43,7 +43,8 @@ final class RandomAnswers {
     }
     List<Response> pages = new ArrayList<>();
     for (int left = chance(4); left >= 0; left--) {
-      pages.add(new Response.Page(records.list(() -> entry(records.bytes())), left > 0 || odd()));
+      pages.add(
+          new Response.Page(records.list(() -> entry(records.bytes())), left > 0 || coinFlip()));
     }
     return pages;
   }
@@ -53,23 +54,29 @@ final class RandomAnswers {
       case DESCRIBE -> new Response.Described(facts());
       case LIST_KEYSPACES -> new Response.Names(records.list(records::text));
       case GET ->
-          odd() ? Response.Found.NOTHING : new Response.Found(entry(((Request.Get) request).key()));
+          coinFlip()
+              ? Response.Found.NOTHING
+              : new Response.Found(entry(((Request.Get) request).key()));
       case GET_ALL ->
           new Response.Entries(
-              RequestType.keys(request).stream().filter(key -> odd()).map(this::entry).toList());
-      case PUT -> odd() ? new Response.Written(records.version()) : conditionFailed();
-      case UPDATE -> new Response.Updated(odd() ? null : records.version(), records.anyLong());
+              RequestType.keys(request).stream()
+                  .filter(key -> coinFlip())
+                  .map(this::entry)
+                  .toList());
+      case PUT -> coinFlip() ? new Response.Written(records.version()) : conditionFailed();
+      case UPDATE -> new Response.Updated(coinFlip() ? null : records.version(), records.anyLong());
       case GET_EXPIRY ->
-          odd() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
-      case DELETE -> odd() ? new Response.Counted(chance(2)) : conditionFailed();
-      case DELETE_RANGE -> new Response.Removed(records.positive(), odd());
+          coinFlip() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
+      case DELETE -> coinFlip() ? new Response.Counted(chance(2)) : conditionFailed();
+      case DELETE_RANGE -> new Response.Removed(records.positive(), coinFlip());
       case BATCH -> new Response.Written(records.version());
       case COUNT -> new Response.Counted(records.positive());
       case MANY ->
           new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
       case TRANSACT -> transacted((Request.Transact) request);
       case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
-      case GET_SHARD_MAP -> odd() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
+      case GET_SHARD_MAP ->
+          coinFlip() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
       case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
       case PING,
           OPEN_SESSION,
@@ -80,7 +87,7 @@ final class RandomAnswers {
           FINISH_UPGRADE ->
           Response.Done.INSTANCE;
       case SCAN, GET_OVERVIEW, EXPORT ->
-          throw new IllegalArgumentException("no random response to " + request);
+          throw new IllegalArgumentException("cannot generate a response to " + request);
     };
   }
 
@@ -93,15 +100,15 @@ final class RandomAnswers {
     return new Response.Changed(
         records.positive(),
         records.bytes(),
-        odd() ? null : records.bytes(),
+        coinFlip() ? null : records.bytes(),
         records.version(),
         records.positive(),
-        odd() ? null : records.bytes(),
-        odd());
+        coinFlip() ? null : records.bytes(),
+        coinFlip());
   }
 
   private Response transacted(Request.Transact request) {
-    boolean succeeded = odd();
+    boolean succeeded = coinFlip();
     return new Response.Transacted(
         succeeded ? Response.Transacted.SUCCEEDED : chance(request.checks().size()),
         (succeeded ? request.then() : request.otherwise())
@@ -126,7 +133,7 @@ final class RandomAnswers {
   }
 
   private Response conditionFailed() {
-    return new Response.ConditionFailed(odd() ? null : records.version());
+    return new Response.ConditionFailed(coinFlip() ? null : records.version());
   }
 
   private Entry entry(Bytes key) {
@@ -141,7 +148,7 @@ final class RandomAnswers {
     return facts;
   }
 
-  private boolean odd() {
+  private boolean coinFlip() {
     return records.random().nextBoolean();
   }
 

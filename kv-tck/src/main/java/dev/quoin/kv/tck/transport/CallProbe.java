@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what a call was told, and notices when it is told what no call may be told. */
-final class Heard implements AnswerListener {
+/**
+ * A listener that records the responses and the failure of one call, and any contract violation.
+ */
+final class CallProbe implements AnswerListener {
   private final AtomicBoolean inside = new AtomicBoolean();
   private final List<Response> answers = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
@@ -22,30 +24,30 @@ final class Heard implements AnswerListener {
 
   @Override
   public void answered(Response response, boolean last) {
-    tell(
-        "the answer " + response.getClass().getSimpleName(),
+    record(
+        "response " + response.getClass().getSimpleName(),
         last,
         () -> {
           answers.add(response);
           if (response instanceof Response.Failed) {
-            faults.add("a failure was told as an answer: " + response);
+            faults.add("a failure was delivered to answered() instead of failed(): " + response);
           }
         });
   }
 
   @Override
   public void failed(KvException why) {
-    tell("the failure " + why, true, () -> failure = why);
+    record("failure " + why, true, () -> failure = why);
   }
 
-  private void tell(String what, boolean last, Runnable keep) {
+  private void record(String what, boolean last, Runnable keep) {
     boolean alone = inside.compareAndSet(false, true);
     synchronized (this) {
       if (!alone) {
-        faults.add(what + " was told while another thread was telling something");
+        faults.add(what + " was delivered concurrently with another callback");
       }
       if (ended) {
-        faults.add(what + " was told after the end: " + describe());
+        faults.add(what + " was delivered after the call " + describe());
       } else {
         keep.run();
         ended = last;
@@ -55,43 +57,47 @@ final class Heard implements AnswerListener {
     inside.set(false);
   }
 
-  /** Waits for the end, which is to be one answer, and returns it. */
+  /** Waits for the call to succeed with exactly one response, and returns it. */
   Response answer() throws Exception {
     awaitEnd();
     synchronized (this) {
-      assertThat(failure).as("what the call failed with").isNull();
-      assertThat(answers).as("answers").hasSize(1);
+      assertThat(failure).as("failure of a call that must succeed").isNull();
+      assertThat(answers).as("responses").hasSize(1);
       return answers.get(0);
     }
   }
 
-  /** Waits for the end, which is to be a failure, and returns it. */
+  /** Waits for the call to fail, and returns the failure. */
   KvException failure() throws Exception {
     awaitEnd();
     synchronized (this) {
       assertThat(failure)
-          .as("failure of a call that was told %s answers", answers.size())
+          .as("failure of a call that must fail, after %s responses", answers.size())
           .isNotNull();
       return java.util.Objects.requireNonNull(failure);
     }
   }
 
-  /** Waits for the end, which is to be an answer, and returns all of them. */
+  /** Waits for the call to succeed, and returns all its responses. */
   List<Response> all() throws Exception {
     awaitEnd();
     synchronized (this) {
-      assertThat(failure).as("failure after %s answers", answers.size()).isNull();
+      assertThat(failure)
+          .as("failure of a call that must succeed, after %s responses", answers.size())
+          .isNull();
       return List.copyOf(answers);
     }
   }
 
   void awaitEnd() throws Exception {
-    Awaits.until("the end of a call", this::hasEnded);
+    Awaits.until("a call to complete", this::hasEnded);
   }
 
   void awaitAnswers(int count) throws Exception {
-    Awaits.until(count + " answers", () -> count() >= count || hasEnded());
-    assertThat(count()).as("answers; the call %s", describe()).isGreaterThanOrEqualTo(count);
+    Awaits.until(count + " responses", () -> count() >= count || hasEnded());
+    assertThat(count())
+        .as("number of responses; the call %s", describe())
+        .isGreaterThanOrEqualTo(count);
   }
 
   synchronized int count() {
@@ -102,25 +108,25 @@ final class Heard implements AnswerListener {
     return ended;
   }
 
-  /** Returns what the call failed with, or null if it did not, or not yet. */
+  /** Returns the failure of the call, or null if it has not failed. */
   synchronized @Nullable KvException failureIfAny() {
     return failure;
   }
 
-  /** Returns the thread that told the end, or null before it. */
+  /** Returns the thread that delivered the final callback, or null if the call has not ended. */
   synchronized @Nullable Thread endedBy() {
     return ended ? endedBy : null;
   }
 
-  /** Returns what was told against the contract. */
+  /** Returns the contract violations seen so far. */
   synchronized List<String> faults() {
     return List.copyOf(faults);
   }
 
   private synchronized String describe() {
     if (!ended) {
-      return "goes on";
+      return "is in flight";
     }
-    return failure == null ? "ended with its answer " + answers.size() : "failed with " + failure;
+    return failure == null ? "ended with response " + answers.size() : "failed with " + failure;
   }
 }

@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What becomes of the members of a cluster during a run. While replicas move, groups have learners,
- * and one, two or four voters.
+ * The membership change during a run. While replicas move, groups have learners, and one, two or
+ * four voters.
  */
-enum Growth {
-  /** The nodes that have founded it. */
+enum MembershipChange {
+  /** The membership does not change. */
   NONE,
 
-  /** One node founds it, and the others join. */
+  /** One node bootstraps the cluster, and the others join it. */
   FROM_ONE,
 
-  /** Another node joins, and gets the replicas of one that goes. */
+  /** A new node joins and receives the replicas of a node that is drained. */
   EXCHANGE;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final int LATEST_MILLIS = 2_000;
+  private static final int MAX_START_MILLIS = 2_000;
 
-  /** Returns what happens in the run of a seed: in every other one nothing. */
-  static Growth of(long seed) {
+  /** Returns the change for a seed. Even seeds have none. */
+  static MembershipChange of(long seed) {
     return switch (Math.floorMod(seed, 4)) {
       case 1 -> FROM_ONE;
       case 3 -> EXCHANGE;
@@ -43,7 +43,7 @@ enum Growth {
     };
   }
 
-  /** Has it happen, beside whatever else does. */
+  /** Schedules the change, which runs concurrently with the workload and the faults. */
   void begin(VirtualCluster cluster) {
     SplittableRandom random = cluster.world().random().split();
     List<String> nodes = cluster.nodes();
@@ -53,7 +53,7 @@ enum Growth {
       case EXCHANGE -> {
         join(cluster, nodes.get(nodes.size() - 1), random);
         DrainNode drain = new DrainNode(nodes.get(random.nextInt(nodes.size() - 1)), false);
-        after(cluster, random.nextInt(LATEST_MILLIS), () -> change(cluster, drain));
+        after(cluster, random.nextInt(MAX_START_MILLIS), () -> change(cluster, drain));
       }
     }
   }
@@ -61,7 +61,7 @@ enum Growth {
   private static void join(VirtualCluster cluster, String name, SplittableRandom random) {
     after(
         cluster,
-        random.nextInt(LATEST_MILLIS),
+        random.nextInt(MAX_START_MILLIS),
         () -> {
           if (!cluster.node(name).isRunning()) {
             cluster.restart(name);
@@ -74,7 +74,7 @@ enum Growth {
     var unused = cluster.world().time().schedule(task, Duration.ofMillis(millis));
   }
 
-  /** Asks one node after the other until it is done; one that is not known yet soon will be. */
+  /** Retries a command on random nodes until it succeeds, since a new node may not be known yet. */
   private static void change(VirtualCluster cluster, CatalogCommand command) {
     List<SimulatedNode> running =
         cluster.nodes().stream().map(cluster::node).filter(SimulatedNode::isRunning).toList();
@@ -103,7 +103,7 @@ enum Growth {
                     again.run();
                   }
                 });
-    // Whoever was asked may have ended meanwhile.
+    // Also retry after a timeout, because a node that crashes never responds.
     after(cluster, 2 * TIMEOUT.toMillis(), again);
   }
 }

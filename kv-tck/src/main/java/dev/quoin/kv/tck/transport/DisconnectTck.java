@@ -15,23 +15,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The end of a connection, brought about by either side, with calls under way. */
-abstract class DeathTck extends TransportSuite {
-  DeathTck(TransportTck kit) {
+/** Tests that either side can close a connection while calls are in flight. */
+abstract class DisconnectTck extends TransportSuite {
+  DisconnectTck(TransportTck kit) {
     super(kit);
   }
 
-  /** A read and a write that have arrived and are not answered. */
+  /** A read and a write that have reached the server and have no response yet. */
   private record InFlight(
-      Heard read, Heard write, TestNode.Arrival readArrival, TestNode.Arrival writeArrival) {
+      CallProbe read,
+      CallProbe write,
+      TestNode.Arrival readArrival,
+      TestNode.Arrival writeArrival) {
     void assertFailedWith(ErrorCode code) throws Exception {
       assertFailed(read.failure(), code, Outcome.NOT_APPLIED);
       assertFailed(write.failure(), code, Outcome.IN_DOUBT);
     }
 
-    void awaitNobodyWaits() throws Exception {
-      Awaits.until("nobody waits for the read", readArrival.responder()::isCancelled);
-      Awaits.until("nobody waits for the write", writeArrival.responder()::isCancelled);
+    void awaitCancelled() throws Exception {
+      Awaits.until("the server to see the read as cancelled", readArrival.responder()::isCancelled);
+      Awaits.until(
+          "the server to see the write as cancelled", writeArrival.responder()::isCancelled);
     }
 
     void answer() {
@@ -41,40 +45,40 @@ abstract class DeathTck extends TransportSuite {
   }
 
   private InFlight inFlight(Connection on) throws Exception {
-    Heard read = call(on, within(LONG), read(1));
-    Heard write = call(on, within(LONG), write(2));
+    CallProbe read = call(on, within(LONG), read(1));
+    CallProbe write = call(on, within(LONG), write(2));
     return new InFlight(read, write, node.next(), node.next());
   }
 
   private void assertRefusesCalls(Connection on, ErrorCode code) throws Exception {
-    assertThat(on.isOpen()).as("open").isFalse();
+    assertThat(on.isOpen()).as("isOpen()").isFalse();
     assertFailed(call(on, within(LONG), read(3)).failure(), code, Outcome.NOT_APPLIED);
     assertFailed(call(on, within(LONG), write(3)).failure(), code, Outcome.NOT_APPLIED);
-    assertThat(on.callsUnderWay()).as("calls under way").isZero();
-    assertThat(node.kept()).as("requests that arrived").isZero();
+    assertThat(on.callsUnderWay()).as("in-flight calls").isZero();
+    assertThat(node.kept()).as("requests that reached the server").isZero();
   }
 
   @Test
-  void whenTheNodeDiesCallsUnderWayFail() throws Exception {
+  void inFlightCallsFailWhenTheServerStops() throws Exception {
     assertThat(connection.isOpen()).isTrue();
     assertThat(connection.closed()).isNotDone();
     InFlight calls = inFlight(connection);
     listener.close();
     calls.assertFailedWith(ErrorCode.UNAVAILABLE);
-    Awaits.until("the connection is known to be broken", connection.closed()::isDone);
+    Awaits.until("closed() to complete", connection.closed()::isDone);
     KvException why = connection.closed().get();
-    assertThat(why).as("what broke the connection").isNotNull();
+    assertThat(why).as("result of closed() after the server stopped").isNotNull();
     assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertRefusesCalls(connection, ErrorCode.UNAVAILABLE);
-    calls.awaitNobodyWaits();
+    calls.awaitCancelled();
     calls.answer();
     connection.close();
     connection.close();
   }
 
   @Test
-  void whenTheNodeDiesWithManyCallsUnderWayAllOfThemFailOnce() throws Exception {
-    List<Heard> calls = new ArrayList<>();
+  void manyInFlightCallsEachFailOnceWhenTheServerStops() throws Exception {
+    List<CallProbe> calls = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       calls.add(call(write(i)));
     }
@@ -82,28 +86,28 @@ abstract class DeathTck extends TransportSuite {
       node.next();
     }
     listener.close();
-    for (Heard call : calls) {
+    for (CallProbe call : calls) {
       assertFailed(call.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
     }
-    Awaits.until("no calls under way", () -> connection.callsUnderWay() == 0);
+    Awaits.until("all in-flight calls to end", () -> connection.callsUnderWay() == 0);
   }
 
   @Test
   void closingAConnectionFailsItsCallsAndNoOthers() throws Exception {
     Connection other = connect(client, listener.endpoint());
-    Heard unhurt = call(other, within(LONG), write(9));
-    TestNode.Arrival unhurtArrival = node.next();
+    CallProbe unaffected = call(other, within(LONG), write(9));
+    TestNode.Arrival unaffectedArrival = node.next();
     InFlight calls = inFlight(connection);
     connection.close();
     calls.assertFailedWith(ErrorCode.CLOSED);
-    Awaits.until("the connection is closed", connection.closed()::isDone);
-    assertThat(connection.closed().get()).as("what broke a connection that was closed").isNull();
+    Awaits.until("closed() to complete", connection.closed()::isDone);
+    assertThat(connection.closed().get()).as("result of closed() after a normal close").isNull();
     assertRefusesCalls(connection, ErrorCode.CLOSED);
-    calls.awaitNobodyWaits();
-    Awaits.until("one connection is left", () -> listener.connections() == 1);
+    calls.awaitCancelled();
+    Awaits.until("the listener to count one connection", () -> listener.connections() == 1);
     calls.answer();
-    unhurtArrival.answer(TestNode.echoOf(write(9)));
-    assertThat(unhurt.answer()).isEqualTo(TestNode.echoOf(write(9)));
+    unaffectedArrival.answer(TestNode.echoOf(write(9)));
+    assertThat(unaffected.answer()).isEqualTo(TestNode.echoOf(write(9)));
     connection.close();
     assertUsable(other);
   }
@@ -119,8 +123,8 @@ abstract class DeathTck extends TransportSuite {
     calls.assertFailedWith(ErrorCode.CLOSED);
     more.assertFailedWith(ErrorCode.CLOSED);
     assertRefusesCalls(first, ErrorCode.CLOSED);
-    calls.awaitNobodyWaits();
-    more.awaitNobodyWaits();
+    calls.awaitCancelled();
+    more.awaitCancelled();
     KvException refusal = refusal(closing.connect(listener.endpoint(), LONG));
     assertThat(refusal.code()).isEqualTo(ErrorCode.CLOSED);
     closing.close();
@@ -128,16 +132,16 @@ abstract class DeathTck extends TransportSuite {
   }
 
   @Test
-  void anIdleConnectionNoticesThatTheNodeDied() throws Exception {
+  void anIdleConnectionDetectsThatTheServerStopped() throws Exception {
     assertUsable(connection);
     listener.close();
-    Awaits.until("the connection is known to be broken", () -> !connection.isOpen());
+    Awaits.until("the client to see the connection as closed", () -> !connection.isOpen());
     node.keeps();
     assertRefusesCalls(connection, ErrorCode.UNAVAILABLE);
   }
 
   @Test
-  void aNodeThatComesBackOnItsPortIsFound() throws Exception {
+  void aServerRestartedOnItsPortIsReachable() throws Exception {
     assertUsable(connection);
     Endpoint endpoint = listener.endpoint();
     for (int i = 0; i < 5; i++) {
@@ -149,16 +153,16 @@ abstract class DeathTck extends TransportSuite {
   }
 
   @Test
-  void theDeathOfOneNodeLeavesTheOthersAlone() throws Exception {
+  void stoppingOneServerDoesNotAffectOthers() throws Exception {
     Listener dying = listen(options(), node);
     Connection toDying = connect(client, dying.endpoint());
     InFlight calls = inFlight(toDying);
-    Heard unhurt = call(write(9));
+    CallProbe unaffected = call(write(9));
     TestNode.Arrival arrival = node.next();
     dying.close();
     calls.assertFailedWith(ErrorCode.UNAVAILABLE);
     arrival.answer(TestNode.echoOf(write(9)));
-    assertThat(unhurt.answer()).isEqualTo(TestNode.echoOf(write(9)));
+    assertThat(unaffected.answer()).isEqualTo(TestNode.echoOf(write(9)));
     assertUsable(connection);
   }
 }

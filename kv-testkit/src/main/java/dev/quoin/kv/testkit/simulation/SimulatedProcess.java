@@ -10,18 +10,18 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * What a process lives by from its start to its end: a clock of its own, which runs a little fast
- * or slow, and the work it does, all of which stands still while the process is paused and never
- * happens once it is over. Work that is due at the same time is done in any order.
+ * The clock and scheduler of one simulated process, from its start to its exit. The clock has a
+ * small random drift and skew. Tasks are deferred while the process is paused and dropped after it
+ * exits, and tasks that are due at the same time run in random order.
  */
-final class Life implements Clock, Scheduler {
-  /** How long a thread may take to begin with what it is to do. */
-  private static final int LATEST_NANOS = 40_000;
+final class SimulatedProcess implements Clock, Scheduler {
+  /** The maximum scheduling latency of a task. */
+  private static final int MAX_LATENCY_NANOS = 40_000;
 
-  /** How much faster or slower than others a clock may run. */
+  /** The maximum deviation of the clock rate from simulated time. */
   private static final double DRIFT = 0.02;
 
-  private static final long LARGEST_SKEW_MILLIS = 2_000;
+  private static final long MAX_SKEW_MILLIS = 2_000;
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
   private final VirtualTime time;
@@ -36,17 +36,17 @@ final class Life implements Clock, Scheduler {
   private boolean over;
 
   /**
-   * Begins a life.
+   * Starts a process.
    *
-   * @param defects is told what tasks throw, which they never should
+   * @param defects receives exceptions thrown by tasks, which indicate bugs
    */
-  Life(VirtualTime time, SplittableRandom random, Consumer<Throwable> defects) {
+  SimulatedProcess(VirtualTime time, SplittableRandom random, Consumer<Throwable> defects) {
     this.time = time;
     this.random = random;
     this.defects = defects;
     this.beganNanos = time.nanos();
     this.rate = 1 + DRIFT * (2 * random.nextDouble() - 1);
-    this.skewMillis = random.nextLong(2 * LARGEST_SKEW_MILLIS) - LARGEST_SKEW_MILLIS;
+    this.skewMillis = random.nextLong(2 * MAX_SKEW_MILLIS) - MAX_SKEW_MILLIS;
   }
 
   @Override
@@ -59,12 +59,12 @@ final class Life implements Clock, Scheduler {
     return EPOCH_MILLIS + skewMillis + errorMillis + time.nanos() / 1_000_000;
   }
 
-  /** Sets the wall clock off by {@code error}; zero sets it right again. */
+  /** Offsets the wall clock by {@code error}. Zero removes the offset. */
   void setClock(Duration error) {
     errorMillis = error.toMillis();
   }
 
-  /** Returns when it will be this time on the clock of everybody. */
+  /** Converts a time on the simulation's clock to this process's clock. */
   long nanosAt(long worldNanos) {
     return nanos() + (worldNanos - time.nanos());
   }
@@ -77,12 +77,12 @@ final class Life implements Clock, Scheduler {
   @Override
   public Cancellable schedule(Runnable task, Duration delay) {
     Task made = new Task(task);
-    long nanos = (long) (delay.toNanos() / rate) + random.nextInt(LATEST_NANOS);
+    long nanos = (long) (delay.toNanos() / rate) + random.nextInt(MAX_LATENCY_NANOS);
     made.due = time.schedule(() -> run(made), Duration.ofNanos(nanos));
     return made;
   }
 
-  /** Does something now, or when the process goes on, or never. */
+  /** Runs a task now, defers it if the process is paused, or drops it if the process has exited. */
   void run(Runnable task) {
     if (over) {
       return;
@@ -109,7 +109,7 @@ final class Life implements Clock, Scheduler {
     late.forEach(this::run);
   }
 
-  /** Ends it: nothing happens any more. */
+  /** Ends the process and drops its remaining tasks. */
   void end() {
     over = true;
     held.clear();
@@ -123,7 +123,7 @@ final class Life implements Clock, Scheduler {
     return over;
   }
 
-  /** Something that is to be done, unless it is cancelled. */
+  /** A cancellable task. */
   private static final class Task implements Runnable, Cancellable {
     private final Runnable body;
     private Cancellable due = () -> {};

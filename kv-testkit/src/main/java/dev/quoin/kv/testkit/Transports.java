@@ -15,42 +15,43 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * How the nodes of a {@link TestCluster} and its clients reach each other.
+ * The transports of a {@link TestCluster}.
  *
- * @param server the answering end
- * @param client makes a calling end
- * @param peers the wire between nodes
- * @param freePort returns a port on which nobody listens
+ * @param server creates server transports
+ * @param client creates client transports
+ * @param peers creates the transports between nodes
+ * @param freePort returns an unused port
  */
-record Wires(
+record Transports(
     ServerTransportFactory server,
     Supplier<ClientTransport> client,
     PeerTransportFactory peers,
     IntSupplier freePort) {
   static final String HOST = "localhost";
 
-  /** Returns wires within this process, on ports that nobody else sees. */
-  static Wires loopback() {
+  /** Returns transports on a new in-process network. */
+  static Transports loopback() {
     LoopbackTransport network = LoopbackTransport.in(Platform.system());
     AtomicInteger ports = new AtomicInteger();
-    return new Wires(
-        new Answering(network),
+    return new Transports(
+        new LoopbackServerFactory(network),
         network::client,
-        new Speaking(network),
+        new LoopbackPeerFactory(network),
         () -> ports.incrementAndGet());
   }
 
-  /** Returns wires that are made of sockets. */
-  static Wires sockets(
+  /** Returns transports that use real ports. */
+  static Transports sockets(
       ServerTransportFactory server, Supplier<ClientTransport> client, PeerTransportFactory peers) {
-    return new Wires(server, client, peers, () -> FreePorts.next(1));
+    return new Transports(server, client, peers, () -> FreePorts.next(1));
   }
 
   Endpoint newEndpoint() {
     return new Endpoint(HOST, freePort.getAsInt());
   }
 
-  private record Answering(LoopbackTransport network) implements ServerTransportFactory {
+  private record LoopbackServerFactory(LoopbackTransport network)
+      implements ServerTransportFactory {
     @Override
     public String name() {
       return LoopbackTransport.NAME;
@@ -62,7 +63,7 @@ record Wires(
     }
   }
 
-  private record Speaking(LoopbackTransport network) implements PeerTransportFactory {
+  private record LoopbackPeerFactory(LoopbackTransport network) implements PeerTransportFactory {
     @Override
     public String name() {
       return LoopbackTransport.NAME;

@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What one life of a process that will be killed looks like.
+ * The plan for one run of a {@link CrashChild}.
  *
- * @param directory the engine's
- * @param seed what the writes follow from
- * @param mix which durabilities they ask for
- * @param point where the process ends
- * @param at the how-manieth time it comes there; of {@link CrashPoint#OPENING} and {@link
- *     CrashPoint#CLOSING} after how many microseconds
- * @param turns how many writes each thread does at most
+ * @param directory the directory of the engine
+ * @param seed the seed from which the writes are derived
+ * @param mix the durabilities that the writes use
+ * @param point where the process crashes
+ * @param at the occurrence of {@code point} at which it crashes; for {@link CrashPoint#OPENING} and
+ *     {@link CrashPoint#CLOSING}, a delay in microseconds
+ * @param turns the maximum number of writes per thread
  */
-record CrashOrder(Path directory, long seed, Mix mix, CrashPoint point, int at, int turns) {
+record CrashPlan(Path directory, long seed, Mix mix, CrashPoint point, int at, int turns) {
   static final int THREADS = 3;
 
   private static final int TURNS = 250;
   private static final List<Mix> MIXES = List.of(Mix.values());
 
-  static CrashOrder random(Path directory, CrashPoint point, SplittableRandom random) {
+  static CrashPlan random(Path directory, CrashPoint point, SplittableRandom random) {
     Mix mix = MIXES.get(random.nextInt(MIXES.size()));
     int at =
         switch (point) {
@@ -35,10 +35,10 @@ record CrashOrder(Path directory, long seed, Mix mix, CrashPoint point, int at, 
           case FILE_OPERATION -> 1 + random.nextInt(random.nextBoolean() ? 40 : 1000);
         };
     int turns = point == CrashPoint.CLOSING ? 40 : TURNS;
-    return new CrashOrder(directory, random.nextLong(), mix, point, at, turns);
+    return new CrashPlan(directory, random.nextLong(), mix, point, at, turns);
   }
 
-  /** Returns where the process writes its checkpoint of this number. */
+  /** Returns the directory of the checkpoint with this number. */
   Path checkpoint(int number) {
     return directory.resolveSibling(
         "%s-copy-%016x-%s".formatted(directory.getFileName(), seed, number));
@@ -60,11 +60,11 @@ record CrashOrder(Path directory, long seed, Mix mix, CrashPoint point, int at, 
     return arguments;
   }
 
-  /** How many arguments come before those of the engine. */
+  /** The number of arguments that precede those of the engine. */
   static final int ARGUMENTS = 6;
 
-  static CrashOrder fromArguments(String[] arguments) {
-    return new CrashOrder(
+  static CrashPlan fromArguments(String[] arguments) {
+    return new CrashPlan(
         Path.of(arguments[0]),
         Long.parseLong(arguments[1]),
         Mix.valueOf(arguments[2]),

@@ -18,33 +18,33 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wire of a client that never learns where anything lives: it asks the node it knows, which
- * finds whoever can answer. Like every client that reads in sequence, it says how far it has seen.
+ * A client transport that hides the shard map, so the client sends every request to the one node it
+ * knows, which forwards it. It tracks the read token in the client's place, for SEQUENTIAL reads.
  */
-final class LoneWire implements ClientTransport {
-  private final ClientTransport wire;
+final class SingleNodeTransport implements ClientTransport {
+  private final ClientTransport delegate;
   private final AtomicReference<Bytes> seen = new AtomicReference<>(ReadToken.NOTHING.encode());
 
-  LoneWire(ClientTransport wire) {
-    this.wire = wire;
+  SingleNodeTransport(ClientTransport delegate) {
+    this.delegate = delegate;
   }
 
   @Override
   public String name() {
-    return wire.name();
+    return delegate.name();
   }
 
   @Override
   public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
-    return wire.connect(endpoint, timeout).thenApply(Lone::new);
+    return delegate.connect(endpoint, timeout).thenApply(SingleNodeConnection::new);
   }
 
   @Override
   public void close() {
-    wire.close();
+    delegate.close();
   }
 
-  /** Takes note of what an answer has seen, and returns the answer. */
+  /** Merges the read token of a response, if it has one, and returns the unwrapped response. */
   private Response unpacked(Response response) {
     if (!(response instanceof Response.Seen answer)) {
       return response;
@@ -55,10 +55,10 @@ final class LoneWire implements ClientTransport {
     return answer.response();
   }
 
-  private final class Lone implements Connection {
+  private final class SingleNodeConnection implements Connection {
     private final Connection connection;
 
-    Lone(Connection connection) {
+    SingleNodeConnection(Connection connection) {
       this.connection = connection;
     }
 

@@ -19,23 +19,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Threads write while the connection ends in one way or another. Whatever a caller is told must be
- * true: a write that was NOT_APPLIED never came to the handler, then or later, and every call ends.
+ * Tests that reported outcomes are true while calls and connections end in various ways. Every call
+ * must complete, and a write reported as NOT_APPLIED must never reach the handler.
  */
-abstract class CertaintyTck extends TransportSuite {
+abstract class OutcomeTck extends TransportSuite {
   private static final int THREADS = 3;
 
   private final Set<Long> handled = ConcurrentHashMap.newKeySet();
-  private final Map<Long, Heard> made = new ConcurrentHashMap<>();
+  private final Map<Long, CallProbe> made = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean stopped;
 
-  CertaintyTck(TransportTck kit) {
+  OutcomeTck(TransportTck kit) {
     super(kit);
   }
 
   @BeforeEach
-  void noteWhatIsHandled() {
+  void recordHandledWrites() {
     node.does(
         (context, request, responder) -> {
           if (RequestType.of(request) == RequestType.PUT) {
@@ -45,7 +45,7 @@ abstract class CertaintyTck extends TransportSuite {
         });
   }
 
-  /** Starts threads that write, some calls ahead, until the connection takes no more. */
+  /** Starts threads that pipeline writes until the connection closes or the test stops them. */
   private Workers writers(Connection on, Duration time, boolean cancelSome) {
     Workers workers = new Workers();
     for (int i = 0; i < THREADS; i++) {
@@ -53,14 +53,14 @@ abstract class CertaintyTck extends TransportSuite {
           () -> {
             for (int n = 0; !stopped && n < 200_000; n++) {
               long number = numbers.incrementAndGet();
-              Heard heard = newHeard();
-              made.put(number, heard);
-              Call call = on.call(within(time), write(number), heard);
+              CallProbe probe = newProbe();
+              made.put(number, probe);
+              Call call = on.call(within(time), write(number), probe);
               if (cancelSome && n % 3 == 0) {
                 call.cancel();
               }
               if (on.callsUnderWay() > 100) {
-                heard.awaitEnd();
+                probe.awaitEnd();
               }
               if (!on.isOpen()) {
                 return;
@@ -72,18 +72,18 @@ abstract class CertaintyTck extends TransportSuite {
   }
 
   private void awaitHandled(int count) throws Exception {
-    Awaits.until(count + " writes handled", () -> handled.size() >= count);
+    Awaits.until(count + " writes to reach the handler", () -> handled.size() >= count);
   }
 
-  /** Returns how many were answered. */
-  private int assertTrueToldTo(Set<ErrorCode> codes) throws Exception {
+  /** Checks every outcome against what the handler saw, and returns the number of successes. */
+  private int assertOutcomesAreTrue(Set<ErrorCode> codes) throws Exception {
     int answered = 0;
-    for (Map.Entry<Long, Heard> entry : made.entrySet()) {
-      Heard heard = entry.getValue();
-      heard.awaitEnd();
-      KvException failure = heard.failureIfAny();
+    for (Map.Entry<Long, CallProbe> entry : made.entrySet()) {
+      CallProbe probe = entry.getValue();
+      probe.awaitEnd();
+      KvException failure = probe.failureIfAny();
       if (failure == null) {
-        assertThat(handled).as("writes handled").contains(entry.getKey());
+        assertThat(handled).as("writes that reached the handler").contains(entry.getKey());
         answered++;
       } else {
         assertThat(failure.code()).as("%s", failure).isIn(codes);
@@ -92,11 +92,13 @@ abstract class CertaintyTck extends TransportSuite {
     if (connection.isOpen()) {
       roundTrips(connection);
     }
-    for (Map.Entry<Long, Heard> entry : made.entrySet()) {
+    for (Map.Entry<Long, CallProbe> entry : made.entrySet()) {
       KvException failure = entry.getValue().failureIfAny();
       if (failure != null && failure.outcome() == Outcome.NOT_APPLIED) {
         assertThat(handled.contains(entry.getKey()))
-            .as("write %s was handled, and its caller told: %s", entry.getKey(), failure)
+            .as(
+                "write %s reached the handler, but was reported as NOT_APPLIED: %s",
+                entry.getKey(), failure)
             .isFalse();
       }
     }
@@ -104,48 +106,50 @@ abstract class CertaintyTck extends TransportSuite {
   }
 
   @Test
-  void whenTheNodeDies() throws Exception {
+  void outcomesAreTrueWhenTheServerStops() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     listener.close();
     writers.join();
-    assertThat(assertTrueToldTo(Set.of(ErrorCode.UNAVAILABLE))).isPositive();
+    assertThat(assertOutcomesAreTrue(Set.of(ErrorCode.UNAVAILABLE))).isPositive();
   }
 
   @Test
-  void whenTheCallerClosesTheConnection() throws Exception {
+  void outcomesAreTrueWhenTheClientClosesTheConnection() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
     connection.close();
     writers.join();
-    assertThat(assertTrueToldTo(Set.of(ErrorCode.CLOSED))).isPositive();
+    assertThat(assertOutcomesAreTrue(Set.of(ErrorCode.CLOSED))).isPositive();
   }
 
   @Test
-  void whenTheNodeDrains() throws Exception {
+  void outcomesAreTrueWhenTheServerDrains() throws Exception {
     Workers writers = writers(connection, LONG, false);
     awaitHandled(500);
-    assertThat(listener.drain(LONG)).as("all was answered").isTrue();
+    assertThat(listener.drain(LONG)).as("result of drain()").isTrue();
     writers.join();
-    int answered = assertTrueToldTo(Set.of(ErrorCode.UNAVAILABLE));
-    assertThat(answered).as("answered, of those that were handled").isEqualTo(handled.size());
+    int answered = assertOutcomesAreTrue(Set.of(ErrorCode.UNAVAILABLE));
+    assertThat(answered)
+        .as("successful writes, compared with those that reached the handler")
+        .isEqualTo(handled.size());
   }
 
   @Test
-  void whenCallsAreCancelled() throws Exception {
+  void outcomesAreTrueWhenCallsAreCancelled() throws Exception {
     Workers writers = writers(connection, LONG, true);
     awaitHandled(1_000);
     stopped = true;
     writers.join();
-    assertThat(assertTrueToldTo(Set.of(ErrorCode.CANCELLED))).isPositive();
+    assertThat(assertOutcomesAreTrue(Set.of(ErrorCode.CANCELLED))).isPositive();
   }
 
   @Test
-  void whenTimeIsUp() throws Exception {
+  void outcomesAreTrueWhenCallsTimeOut() throws Exception {
     Workers writers = writers(connection, Duration.ofMillis(2), false);
-    Awaits.until("2000 writes made", () -> made.size() >= 2_000);
+    Awaits.until("2000 writes to be sent", () -> made.size() >= 2_000);
     stopped = true;
     writers.join();
-    assertTrueToldTo(Set.of(ErrorCode.DEADLINE_EXCEEDED));
+    assertOutcomesAreTrue(Set.of(ErrorCode.DEADLINE_EXCEEDED));
   }
 }

@@ -10,26 +10,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The wire of a client that reaches some of the nodes only.
+ * A client transport that can connect only to some nodes.
  *
- * @param reaches which ones
+ * @param reaches accepts the reachable endpoints
  */
-record Fenced(ClientTransport wire, Predicate<Endpoint> reaches) implements ClientTransport {
+record RestrictedTransport(ClientTransport delegate, Predicate<Endpoint> reaches)
+    implements ClientTransport {
   @Override
   public String name() {
-    return wire.name();
+    return delegate.name();
   }
 
   @Override
   public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
     return reaches.test(endpoint)
-        ? wire.connect(endpoint, timeout)
+        ? delegate.connect(endpoint, timeout)
         : CompletableFuture.failedFuture(
-            KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + " is not reached"));
+            KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + " is unreachable"));
   }
 
   @Override
   public void close() {
-    wire.close();
+    delegate.close();
   }
 }

@@ -9,11 +9,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A socket whose owner speaks no protocol of ours. */
-final class Stranger implements AutoCloseable {
+/** A plain socket that sends arbitrary bytes instead of a Quoin protocol. */
+final class RawSocket implements AutoCloseable {
   private final Socket socket;
 
-  Stranger(Endpoint to, Duration timeout) throws IOException {
+  RawSocket(Endpoint to, Duration timeout) throws IOException {
     socket = new Socket(to.host(), to.port());
     socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
   }
@@ -22,10 +22,10 @@ final class Stranger implements AutoCloseable {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Sends bytes; returns false if nobody takes them any more. */
-  boolean say(byte[] words) {
+  /** Sends bytes. Returns false if the other side has closed the connection. */
+  boolean send(byte[] bytes) {
     try {
-      socket.getOutputStream().write(words);
+      socket.getOutputStream().write(bytes);
       socket.getOutputStream().flush();
       return true;
     } catch (IOException hungUp) {
@@ -33,17 +33,17 @@ final class Stranger implements AutoCloseable {
     }
   }
 
-  /** Ends what is said; whoever is there may still answer. */
+  /** Shuts down the output. The other side can still respond. */
   void halfClose() throws IOException {
     socket.shutdownOutput();
   }
 
-  /** Reads whatever comes; returns whether the other side hung up before patience ended. */
-  boolean isHungUpOn() {
+  /** Discards all input, and returns whether the other side closed before the read timeout. */
+  boolean isClosedByPeer() {
     try {
       InputStream in = socket.getInputStream();
-      byte[] heard = new byte[4096];
-      while (in.read(heard) >= 0) {
+      byte[] buffer = new byte[4096];
+      while (in.read(buffer) >= 0) {
         Thread.onSpinWait();
       }
       return true;
@@ -59,22 +59,22 @@ final class Stranger implements AutoCloseable {
     socket.close();
   }
 
-  /** Takes connections, says its words to each whatever it hears, and hangs up. */
+  /** A server that sends fixed bytes on every connection, whatever it receives, and closes it. */
   static final class Server implements AutoCloseable {
     private final ServerSocket socket;
 
-    Server(byte[] words) throws IOException {
+    Server(byte[] bytes) throws IOException {
       socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-      Thread thread = new Thread(() -> serve(words), "tck-stranger");
+      Thread thread = new Thread(() -> serve(bytes), "tck-stranger");
       thread.setDaemon(true);
       thread.start();
     }
 
-    private void serve(byte[] words) {
+    private void serve(byte[] bytes) {
       while (!socket.isClosed()) {
         try (Socket taken = socket.accept()) {
           taken.setSoTimeout(200);
-          taken.getOutputStream().write(words);
+          taken.getOutputStream().write(bytes);
           taken.getOutputStream().flush();
           taken.shutdownOutput();
           drain(taken.getInputStream());
@@ -84,10 +84,10 @@ final class Stranger implements AutoCloseable {
       }
     }
 
-    /** Reads what there is, so that the words are not lost to a reset. */
+    /** Discards the input, because closing with unread data would reset the connection. */
     private static void drain(InputStream in) throws IOException {
-      byte[] heard = new byte[4096];
-      while (in.read(heard) >= 0) {
+      byte[] buffer = new byte[4096];
+      while (in.read(buffer) >= 0) {
         Thread.onSpinWait();
       }
     }
