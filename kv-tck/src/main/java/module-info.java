@@ -1,7 +1,4 @@
-/**
- * Conformance kits for engines, logs, transports and stores, with fault injection and reference
- * implementations.
- */
+/** Conformance kits, fault injection and reference implementations for Quoin plug-ins. */
 module dev.quoin.kv.tck {
   requires transitive dev.quoin.kv.spi;
   requires transitive org.junit.jupiter.api;

@@ -29,10 +29,7 @@ public final class Awaits {
     until("the condition", condition);
   }
 
-  /**
-   * Waits until the condition holds; on timeout, throws an {@link AssertionError} that quotes
-   * {@code what}.
-   */
+  /** Like {@link #until(Condition)}, but quotes {@code what} in the timeout message. */
   public static void until(String what, Condition condition) throws Exception {
     int seconds = patienceSeconds();
     long began = System.nanoTime();

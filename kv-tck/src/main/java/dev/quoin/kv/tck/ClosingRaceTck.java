@@ -33,11 +33,11 @@ abstract class ClosingRaceTck extends StorageSuite {
       int number = round;
       AtomicBoolean closed = new AtomicBoolean();
       SplittableRandom seed = new SplittableRandom(number);
-      CountDownLatch busy = new CountDownLatch(OPERATIONS.size());
+      CountDownLatch busy = new CountDownLatch(CALLS.size());
       Workers workers = new Workers();
-      for (Operation operation : OPERATIONS) {
+      for (NamedCall call : CALLS) {
         SplittableRandom random = seed.split();
-        workers.start(() -> repeat(operation, number, random, busy, closed));
+        workers.start(() -> repeat(call, number, random, busy, closed));
       }
       workers.await(busy);
       engine.close();
@@ -51,23 +51,21 @@ abstract class ClosingRaceTck extends StorageSuite {
   }
 
   private void repeat(
-      Operation operation,
+      NamedCall call,
       int round,
       SplittableRandom random,
       CountDownLatch busy,
       AtomicBoolean closed) {
     StorageEngine current = engine;
-    Table currentTable = table;
+    Table handle = table;
     for (int turn = 0; ; turn++) {
       boolean mustRefuse = closed.get();
       try {
-        operation
-            .action()
-            .on(this, current, currentTable, random.nextInt(500), round * 1_000_000 + turn);
-        assertThat(mustRefuse).as("%s succeeded after the engine was closed", operation).isFalse();
+        call.action().on(this, current, handle, random.nextInt(500), round * 1_000_000 + turn);
+        assertThat(mustRefuse).as("%s succeeded after the engine was closed", call).isFalse();
       } catch (KvException e) {
         if (e.code() != ErrorCode.CLOSED) {
-          throw new AssertionError(operation + " failed with a code other than CLOSED: " + e, e);
+          throw new AssertionError(call + " failed with a code other than CLOSED: " + e, e);
         }
         return;
       }
@@ -83,28 +81,28 @@ abstract class ClosingRaceTck extends StorageSuite {
   }
 
   /** A named call that one thread repeats until it fails with CLOSED. */
-  private record Operation(String name, Action action) {
+  private record NamedCall(String name, Action action) {
     @Override
     public String toString() {
       return name;
     }
   }
 
-  private static final List<Operation> OPERATIONS =
+  private static final List<NamedCall> CALLS =
       List.of(
-          new Operation("get", (suite, engine, table, n, turn) -> engine.get(table, key(n))),
-          new Operation(
+          new NamedCall("get", (suite, engine, table, n, turn) -> engine.get(table, key(n))),
+          new NamedCall(
               "put", (suite, engine, table, n, turn) -> put(engine, table, n, Durability.BUFFERED)),
-          new Operation(
+          new NamedCall(
               "put none",
               (suite, engine, table, n, turn) -> put(engine, table, n, Durability.NONE)),
-          new Operation(
+          new NamedCall(
               "put sync",
               (suite, engine, table, n, turn) -> put(engine, table, n, Durability.SYNC)),
-          new Operation(
+          new NamedCall(
               "delete",
               (suite, engine, table, n, turn) -> engine.delete(table, key(n), Durability.BUFFERED)),
-          new Operation(
+          new NamedCall(
               "batch",
               (suite, engine, table, n, turn) -> {
                 try (WriteBatch batch = engine.newBatch()) {
@@ -114,13 +112,13 @@ abstract class ClosingRaceTck extends StorageSuite {
                   engine.write(batch, Durability.BUFFERED);
                 }
               }),
-          new Operation("scan", (suite, engine, table, n, turn) -> Samples.pairs(engine, table)),
-          new Operation(
+          new NamedCall("scan", (suite, engine, table, n, turn) -> Samples.pairs(engine, table)),
+          new NamedCall(
               "reverse",
               (suite, engine, table, n, turn) ->
                   Samples.pairs(
                       engine, table, ScanRange.reverse(KeyRange.lessThan(key(n))).withoutValues())),
-          new Operation(
+          new NamedCall(
               "snapshot",
               (suite, engine, table, n, turn) -> {
                 try (Snapshot snapshot = engine.snapshot()) {
@@ -129,7 +127,7 @@ abstract class ClosingRaceTck extends StorageSuite {
                   assertThat(snapshot.get(table, key(n))).isEqualTo(before);
                 }
               }),
-          new Operation(
+          new NamedCall(
               "tables",
               (suite, engine, table, n, turn) -> {
                 Table own = engine.table("own-" + turn % 3);
@@ -137,11 +135,11 @@ abstract class ClosingRaceTck extends StorageSuite {
                 engine.dropTable(own);
                 assertThat(engine.tableNames()).contains("t");
               }),
-          new Operation("sync", (suite, engine, table, n, turn) -> engine.sync()),
-          new Operation("statistics", (suite, engine, table, n, turn) -> engine.statistics()),
-          new Operation("compact", (suite, engine, table, n, turn) -> engine.compact()),
-          new Operation("verify", (suite, engine, table, n, turn) -> engine.verify()),
-          new Operation(
+          new NamedCall("sync", (suite, engine, table, n, turn) -> engine.sync()),
+          new NamedCall("statistics", (suite, engine, table, n, turn) -> engine.statistics()),
+          new NamedCall("compact", (suite, engine, table, n, turn) -> engine.compact()),
+          new NamedCall("verify", (suite, engine, table, n, turn) -> engine.verify()),
+          new NamedCall(
               "checkpoint",
               (suite, engine, table, n, turn) ->
                   engine.checkpoint(suite.scratch.resolve("hammer-" + turn))));

@@ -127,9 +127,7 @@ abstract class ConcurrencyTck extends StorageSuite {
       readOne(snapshot, seen);
       int[] scanned = new int[KEYS];
       readAll(snapshot, scanned);
-      assertThat(seen)
-          .as("values from get, compared with a scan of the same snapshot")
-          .isEqualTo(scanned);
+      assertThat(seen).as("snapshot gets, compared with a snapshot scan").isEqualTo(scanned);
     }
   }
 
@@ -146,9 +144,7 @@ abstract class ConcurrencyTck extends StorageSuite {
             assertThat(engine.get(table, key(turn % 5)))
                 .as("overwritten key")
                 .isEqualTo(value(turn));
-            assertThat(engine.get(table, key(100 + turn)))
-                .as("newly inserted key")
-                .isEqualTo(value(turn));
+            assertThat(engine.get(table, key(100 + turn))).as("new key").isEqualTo(value(turn));
             assertThat(engine.get(table, key(100 + turn - 1))).as("deleted key").isNull();
             if (turn % 20 == 0) {
               assertThat(Samples.keys(engine, table, KeyRange.atLeast(key(100))))

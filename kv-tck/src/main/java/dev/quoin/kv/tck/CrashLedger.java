@@ -14,8 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the writes that a killed process acknowledged, and checks the recovered data against
- * them.
+ * Records the writes that a killed process acknowledged, and checks the recovered data.
  *
  * <p>Each thread writes synchronously to keys that no other thread uses. A key must therefore hold
  * the result of its last acknowledged durable write, or of any later write: one with durability
@@ -73,13 +72,9 @@ final class CrashLedger {
     allowed.forEach(
         (key, states) ->
             assertThat(states.contains(Optional.ofNullable(found.get(key))))
-                .as(
-                    "%s holds %s, which is not among the allowed values %s",
-                    key, found.get(key), states)
+                .as("%s holds %s, but the allowed values are %s", key, found.get(key), states)
                 .isTrue());
-    assertThat(allowed.keySet())
-        .as("written keys, which must include every recovered key")
-        .containsAll(found.keySet());
+    assertThat(allowed.keySet()).as("keys ever written").containsAll(found.keySet());
     assertBatchesAtomic(found);
     assertTables(engine);
     return found;
@@ -117,7 +112,7 @@ final class CrashLedger {
       Table table = engine.table(name);
       for (Samples.Pair pair : Samples.pairs(engine, table)) {
         assertThat(engine.get(table, pair.key()))
-            .as("value from get, compared with the scan")
+            .as("get compared with scan")
             .isEqualTo(pair.value());
         found.put(new CrashKey(name, pair.key()), pair.value());
       }

@@ -128,9 +128,7 @@ public abstract class CrashTck {
         line = child.receiveOrEnd();
       }
       assertThat(child.awaitEnd())
-          .as(
-              "exit status of the child process after %s writes; stderr: %s",
-              ledger.writes(), child.errors())
+          .as("child exit status after %s writes; stderr: %s", ledger.writes(), child.errors())
           .isEqualTo(ChildJvm.KILLED);
     }
   }

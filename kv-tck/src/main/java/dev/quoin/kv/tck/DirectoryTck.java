@@ -53,15 +53,11 @@ abstract class DirectoryTck extends StorageSuite {
         ChildJvm.startToKill(
             List.of(), OpeningChild.class, arguments, scratch.resolve("child-errors"))) {
       child.send("open");
-      assertThat(child.receive())
-          .as("result of opening the directory while another process has it open")
-          .isEqualTo(ErrorCode.IN_USE.name());
+      assertThat(child.receive()).as("open by a second process").isEqualTo(ErrorCode.IN_USE.name());
       put(2);
       engine.close();
       child.send("open");
-      assertThat(child.receive())
-          .as("result of opening the directory after the other process closed it")
-          .isEqualTo(OpeningChild.OPENED);
+      assertThat(child.receive()).as("open after the owner closed").isEqualTo(OpeningChild.OPENED);
       assertRefused(ErrorCode.IN_USE, () -> open(home()));
       child.kill();
     }
@@ -214,9 +210,7 @@ abstract class DirectoryTck extends StorageSuite {
   @Test
   void openingAndClosingManyTimesLeavesNoFileOpen() {
     var system = ManagementFactory.getOperatingSystemMXBean();
-    assumeTrue(
-        system instanceof UnixOperatingSystemMXBean,
-        "this platform cannot count open file descriptors");
+    assumeTrue(system instanceof UnixOperatingSystemMXBean, "this JVM cannot count open files");
     var counter = (UnixOperatingSystemMXBean) system;
     reopen();
     long before = counter.getOpenFileDescriptorCount();
@@ -225,9 +219,7 @@ abstract class DirectoryTck extends StorageSuite {
       Samples.pairs(engine, table);
       reopen();
     }
-    assertThat(counter.getOpenFileDescriptorCount() - before)
-        .as("leaked file descriptors")
-        .isLessThan(10);
+    assertThat(counter.getOpenFileDescriptorCount() - before).as("leaked files").isLessThan(10);
     assertThat(Samples.pairs(engine, table)).hasSize(25);
   }
 }

@@ -121,11 +121,11 @@ abstract class DurabilityTck extends StorageSuite {
       List<Samples.Pair> before = Samples.pairs(engine, table);
       reopen();
       assertThat(Samples.pairs(engine, table))
-          .as("entries after reopen, round %s", round)
+          .as("first reopen, round %s", round)
           .isEqualTo(before);
       reopen();
       assertThat(Samples.pairs(engine, table))
-          .as("entries after a second reopen, round %s", round)
+          .as("second reopen, round %s", round)
           .isEqualTo(before);
     }
   }
@@ -194,7 +194,7 @@ abstract class DurabilityTck extends StorageSuite {
     if (first == null) {
       failing.close();
       assertThat(files.count(FileOperation.SYNC))
-          .as("sync count (the engine must not ignore a failed sync)")
+          .as("the engine ignored a failed sync")
           .isEqualTo(syncs);
       abort("the engine bypasses the platform's file I/O, so no failure can be injected");
       return;

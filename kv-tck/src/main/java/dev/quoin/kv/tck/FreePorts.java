@@ -22,10 +22,7 @@ import java.util.stream.IntStream;
 public final class FreePorts {
   private static final int FIRST = 10_000;
 
-  /**
-   * The size of the range. Higher ports are left to {@code kv dev --port 0}, which reserves no
-   * blocks.
-   */
+  /** The size of the range. Higher ports are for {@code kv dev --port 0}, which takes no locks. */
   private static final int COUNT = 10_000;
 
   private static final int BLOCK_SIZE = 100;

@@ -153,9 +153,7 @@ final class FullDiskChild {
   }
 
   private void assertNothingIsLost() {
-    assertThat(events.failures())
-        .as("failures reported to the listener while the disk was full")
-        .noneMatch(FullDiskChild::isFailure);
+    assertThat(events.failures()).as("failures on a full disk").noneMatch(FullDiskChild::isFailure);
     assertThat(Samples.keys(engine, table, ScanRange.all()))
         .containsSubsequence(stored.stream().map(Samples::key).toList());
     try (Snapshot snapshot = engine.snapshot()) {
@@ -182,9 +180,7 @@ final class FullDiskChild {
         refused = false;
       } catch (KvException e) {
         assertThat(e.code()).as("%s", e).isEqualTo(ErrorCode.NO_SPACE);
-        assertThat(System.nanoTime())
-            .as("writes still fail 5 s after space was freed: %s", e)
-            .isLessThan(end);
+        assertThat(System.nanoTime()).as("failing 5 s after freeing space: %s", e).isLessThan(end);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }

@@ -17,9 +17,7 @@ import dev.quoin.kv.spi.storage.WriteBatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the declared limits: the maximum size works, and one byte more is rejected without effect.
- */
+/** Tests the declared limits: the maximum works, and one byte more is rejected without effect. */
 abstract class LimitsTck extends StorageSuite {
   /** Limits above this size are not tested, because that would take too much memory. */
   private static final int TESTED_BYTES = 64 << 20;
@@ -126,9 +124,7 @@ abstract class LimitsTck extends StorageSuite {
     assertThat(engine.get(table, key(3))).isEqualTo(noise(3, (64 << 10) - key(3).length()));
   }
 
-  /**
-   * Writes a batch of exactly {@code bytes}: entries of {@code each} bytes, and one longer entry.
-   */
+  /** Writes a batch of exactly {@code bytes}, in entries of {@code each} bytes and a longer one. */
   private void writeBatchOf(long bytes, int each) {
     try (WriteBatch batch = engine.newBatch()) {
       fill(batch, table, bytes, each);

@@ -40,12 +40,8 @@ abstract class ReadWriteTck extends StorageSuite {
   void aKeyThatWasNeverPutHasNoValue() {
     put(1);
     assertThat(engine.get(table, key(2))).isNull();
-    assertThat(engine.get(table, key(1).slice(0, 4)))
-        .as("get of a prefix of a stored key")
-        .isNull();
-    assertThat(engine.get(table, key(1).concat(bytes(0))))
-        .as("get of a stored key plus a zero byte")
-        .isNull();
+    assertThat(engine.get(table, key(1).slice(0, 4))).as("prefix of a stored key").isNull();
+    assertThat(engine.get(table, key(1).concat(bytes(0)))).as("extended stored key").isNull();
   }
 
   @Test
@@ -113,9 +109,7 @@ abstract class ReadWriteTck extends StorageSuite {
     for (int cut : new int[] {0, 1, 17, 299, 300}) {
       Bytes key = key(cut);
       engine.put(table, key, whole.slice(0, cut), whole.slice(cut, 300), Durability.BUFFERED);
-      assertThat(engine.get(table, key))
-          .as("value split into head and body at %s", cut)
-          .isEqualTo(whole);
+      assertThat(engine.get(table, key)).as("value split at %s", cut).isEqualTo(whole);
     }
     engine.put(table, key(1000), Bytes.EMPTY, Bytes.EMPTY, Durability.BUFFERED);
     assertThat(engine.get(table, key(1000))).isEqualTo(Bytes.EMPTY);

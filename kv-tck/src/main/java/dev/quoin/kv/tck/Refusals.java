@@ -21,9 +21,7 @@ final class Refusals {
   /** Like the single-code variant, for cases where the contract allows several codes. */
   static void assertRefused(List<ErrorCode> codes, ThrowingCallable call) {
     Throwable thrown = catchThrowable(call);
-    assertThat(thrown)
-        .as("exception of a call that must fail with one of %s", codes)
-        .isInstanceOf(KvException.class);
+    assertThat(thrown).as("expected failure with %s", codes).isInstanceOf(KvException.class);
     KvException refusal = (KvException) thrown;
     assertThat(refusal.code()).as("code of: %s", refusal).isIn(codes);
     assertThat(refusal.outcome()).as("outcome of: %s", refusal).isEqualTo(Outcome.NOT_APPLIED);
@@ -34,9 +32,7 @@ final class Refusals {
   static void assertRefusedOrDone(ErrorCode code, ThrowingCallable call) {
     Throwable thrown = catchThrowable(call);
     if (thrown != null) {
-      assertThat(thrown)
-          .as("exception of a call that may only fail with %s", code)
-          .isInstanceOf(KvException.class);
+      assertThat(thrown).as("allowed failure with %s", code).isInstanceOf(KvException.class);
       assertThat(((KvException) thrown).code()).as("code of: %s", thrown).isEqualTo(code);
     }
   }

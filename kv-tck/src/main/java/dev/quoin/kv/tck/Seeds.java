@@ -6,10 +6,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Seeds {
   private Seeds() {}
 
-  /**
-   * Returns the system property {@code quoin.tck.seed} if it is set, and a random seed otherwise.
-   * Prints the seed with the label {@code what}, so that the run can be repeated.
-   */
+  /** Returns {@code -Dquoin.tck.seed} or else a random seed, and prints it with this label. */
   public static long next(String what) {
     long seed = Long.getLong("quoin.tck.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("[tck] " + what + ": repeat with -Dquoin.tck.seed=" + seed);

@@ -128,9 +128,7 @@ abstract class SnapshotTck extends StorageSuite {
             });
         engine.compact();
         assertThat(Samples.rest(early)).isEqualTo(before.subList(1, 1000));
-        assertThat(Samples.pairs(snapshot, table))
-            .as("scan of the snapshot after the writes")
-            .isEqualTo(before);
+        assertThat(Samples.pairs(snapshot, table)).as("scan after the writes").isEqualTo(before);
       }
     }
   }

@@ -38,8 +38,7 @@ public final class RandomCalls {
    *
    * @param scheduler schedules the next call after a pause
    * @param ticks a logical clock that returns increasing timestamps for calls and responses
-   * @param told receives each completed call, typically for a {@link
-   *     dev.quoin.kv.tck.history.History}
+   * @param told receives each completed call, for a {@link dev.quoin.kv.tck.history.History}
    * @param defects receives failures that indicate a bug
    */
   public record Surroundings(

@@ -83,9 +83,7 @@ public final class TestClusterOptions {
         engine, log, settings, nodes, count, heartbeat, directory, transports, tracer);
   }
 
-  /**
-   * Returns a copy with this heartbeat interval (default 100 ms). A shorter one fails over faster.
-   */
+  /** Returns a copy with this heartbeat interval. A shorter interval speeds up failover. */
   public TestClusterOptions heartbeat(Duration period) {
     return new TestClusterOptions(
         engine, log, settings, nodes, shards, period, directory, transports, tracer);

@@ -69,9 +69,7 @@ abstract class KvSuite {
   /** Asserts that the call fails with this code, a message and the outcome NOT_APPLIED. */
   static KvException refused(ErrorCode code, ThrowingCallable call) {
     Throwable thrown = catchThrowable(call);
-    assertThat(thrown)
-        .as("exception of a call that must fail with %s", code)
-        .isInstanceOf(KvException.class);
+    assertThat(thrown).as("expected failure with %s", code).isInstanceOf(KvException.class);
     KvException refusal = (KvException) thrown;
     assertThat(refusal.code()).as("code of: %s", refusal).isEqualTo(code);
     assertThat(refusal.outcome()).as("outcome of: %s", refusal).isEqualTo(Outcome.NOT_APPLIED);

@@ -9,10 +9,7 @@ import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.spi.transport.PeerTransport;
 
-/**
- * A peer transport wrapper that silently drops a percentage of a node's outgoing and incoming
- * messages. Thread-safe.
- */
+/** A thread-safe peer transport wrapper that silently drops some of a node's messages. */
 public final class FaultyPeers implements PeerTransport {
   private static final int PERCENT = 100;
 

@@ -16,10 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/**
- * A TCP proxy between clients and a node that can fragment, delay, stall or cut connections.
- * Thread-safe.
- */
+/** A thread-safe TCP proxy that can fragment, delay, stall or cut the connections to a node. */
 public final class Proxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -50,8 +47,7 @@ public final class Proxy implements AutoCloseable {
   /**
    * Starts a proxy on a loopback port.
    *
-   * @param ways selects the fault controls of a connection from the first bytes that its client
-   *     sends
+   * @param ways selects the fault controls of a connection by the client's first bytes
    * @throws IOException if no port can be bound
    */
   public Proxy(Endpoint node, Function<byte[], Way> ways) throws IOException {

@@ -65,8 +65,7 @@ public final class History {
       StringBuilder text = new StringBuilder();
       violations.stream().limit(SHOWN).forEach(each -> text.append("%n".formatted()).append(each));
       throw new AssertionError(
-          "consistency violated on %s keys, after %s calls:%s"
-              .formatted(violations.size(), size(), text));
+          "%s keys are inconsistent after %s calls:%s".formatted(violations.size(), size(), text));
     }
   }
 }

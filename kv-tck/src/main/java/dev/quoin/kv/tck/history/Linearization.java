@@ -50,22 +50,21 @@ final class Linearization {
    * @param puts unconditional puts
    * @param inserts put-if-absent calls
    */
-  private record WriteCounts(int removals, int puts, int inserts) {
-    boolean isWithin(WriteCounts other) {
+  private record Counts(int removals, int puts, int inserts) {
+    boolean isWithin(Counts other) {
       return removals <= other.removals && puts <= other.puts && inserts <= other.inserts;
     }
   }
 
-  private record Candidate(Configuration configuration, WriteCounts needed) {}
+  private record Candidate(Configuration config, Counts needed) {}
 
   /** A set of candidates that discards a candidate if an equal one uses fewer in-doubt writes. */
   private static final class Candidates {
-    final Map<Configuration, List<WriteCounts>> all = new HashMap<>();
+    final Map<Configuration, List<Counts>> all = new HashMap<>();
     int size;
 
     boolean add(Candidate candidate) {
-      List<WriteCounts> known =
-          all.computeIfAbsent(candidate.configuration, it -> new ArrayList<>(1));
+      List<Counts> known = all.computeIfAbsent(candidate.config, it -> new ArrayList<>(1));
       if (known.stream().anyMatch(other -> other.isWithin(candidate.needed))) {
         return false;
       }
@@ -76,8 +75,7 @@ final class Linearization {
 
     List<Candidate> list() {
       List<Candidate> list = new ArrayList<>();
-      all.forEach(
-          (configuration, each) -> each.forEach(it -> list.add(new Candidate(configuration, it))));
+      all.forEach((config, each) -> each.forEach(it -> list.add(new Candidate(config, it))));
       return list;
     }
   }
@@ -90,12 +88,12 @@ final class Linearization {
   /** In-flight calls without a version that must take effect before they end; null if unused. */
   private final @Nullable Step[] inFlight = new Step[MAX_CONCURRENT];
 
-  private WriteCounts inDoubt = new WriteCounts(0, 0, 0);
+  private Counts inDoubt = new Counts(0, 0, 0);
   private final BitSet removalsInDoubt = new BitSet();
   private final BitSet putsInDoubt = new BitSet();
 
   private List<Candidate> candidates =
-      List.of(new Candidate(new Configuration(0, Step.ABSENT, 0), new WriteCounts(0, 0, 0)));
+      List.of(new Candidate(new Configuration(0, Step.ABSENT, 0), new Counts(0, 0, 0)));
 
   /** Creates a search over the steps of one key, which is initially absent. */
   Linearization(List<Step> steps) {
@@ -141,7 +139,7 @@ final class Linearization {
       boolean put = step.effect() == Effect.PUT;
       boolean insert = put && !step.needs().test(Step.UNREAD);
       inDoubt =
-          new WriteCounts(
+          new Counts(
               inDoubt.removals + (put ? 0 : 1),
               inDoubt.puts + (put && !insert ? 1 : 0),
               inDoubt.inserts + (insert ? 1 : 0));
@@ -169,14 +167,12 @@ final class Linearization {
     }
     while (!open.isEmpty()) {
       Candidate at = open.remove();
-      Configuration configuration = at.configuration;
-      if (isLinearized(end, bit, configuration)) {
+      Configuration config = at.config;
+      if (isLinearized(end, bit, config)) {
         found.add(
             new Candidate(
-                new Configuration(
-                    configuration.rank, configuration.state, configuration.done & ~bit),
-                at.needed));
-      } else if (configuration.rank <= end.last()) {
+                new Configuration(config.rank, config.state, config.done & ~bit), at.needed));
+      } else if (config.rank <= end.last()) {
         for (Candidate next : after(at)) {
           if (seen.add(next)) {
             open.add(next);
@@ -194,19 +190,19 @@ final class Linearization {
     return found.list();
   }
 
-  private static boolean isLinearized(Step end, long bit, Configuration configuration) {
+  private static boolean isLinearized(Step end, long bit, Configuration config) {
     return end.rank() > 0
-        ? configuration.rank >= end.rank()
-        : (configuration.done & bit) != 0
-            || (end.effect() == Effect.NONE && end.needs().test(configuration.state));
+        ? config.rank >= end.rank()
+        : (config.done & bit) != 0
+            || (end.effect() == Effect.NONE && end.needs().test(config.state));
   }
 
   /** Returns the configurations that one more write can lead to. */
   private List<Candidate> after(Candidate at) {
-    int rank = at.configuration.rank;
-    int state = at.configuration.state;
-    long done = at.configuration.done | readsOf(state);
-    WriteCounts needed = at.needed;
+    int rank = at.config.rank;
+    int state = at.config.state;
+    long done = at.config.done | readsOf(state);
+    Counts needed = at.needed;
     List<Candidate> next = new ArrayList<>();
     Map.Entry<Integer, Step> put = versioned.higherEntry(rank);
     if (put != null && begun.get(put.getKey()) && put.getValue().needs().test(state)) {
@@ -231,23 +227,18 @@ final class Linearization {
       next.add(new Candidate(unread, needed));
     }
     if (state != Step.ABSENT && needed.removals < inDoubt.removals) {
-      next.add(
-          new Candidate(absent, new WriteCounts(needed.removals + 1, needed.puts, needed.inserts)));
+      next.add(new Candidate(absent, new Counts(needed.removals + 1, needed.puts, needed.inserts)));
     }
     if (state != Step.UNREAD && needed.puts < inDoubt.puts) {
-      next.add(
-          new Candidate(unread, new WriteCounts(needed.removals, needed.puts + 1, needed.inserts)));
+      next.add(new Candidate(unread, new Counts(needed.removals, needed.puts + 1, needed.inserts)));
     }
     if (state == Step.ABSENT && needed.inserts < inDoubt.inserts) {
-      next.add(
-          new Candidate(unread, new WriteCounts(needed.removals, needed.puts, needed.inserts + 1)));
+      next.add(new Candidate(unread, new Counts(needed.removals, needed.puts, needed.inserts + 1)));
     }
     return next;
   }
 
-  /**
-   * Returns a bit for each in-flight call that changes nothing and whose result fits this state.
-   */
+  /** Returns a bit for each in-flight call that has no effect and whose result fits this state. */
   private long readsOf(int state) {
     long reads = 0;
     for (int slot = 0; slot < MAX_CONCURRENT; slot++) {

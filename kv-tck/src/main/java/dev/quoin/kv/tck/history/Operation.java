@@ -80,8 +80,7 @@ public record Operation(String session, Bytes key, long beganNanos, long endedNa
    *
    * @param options the condition of the delete
    * @param fate the outcome
-   * @param existed whether the key had an entry; null unless the outcome is DONE and the store
-   *     reported it
+   * @param existed whether the key had an entry; null unless the delete is DONE and reported it
    */
   public record Delete(DeleteOptions options, Fate fate, @Nullable Boolean existed)
       implements Call {

@@ -83,9 +83,7 @@ public final class RecordedKeyspace {
     return found;
   }
 
-  /**
-   * Puts a value that is unique for this key. Returns its version, or null if the condition fails.
-   */
+  /** Puts a value unique to this key. Returns its version, or null if the condition fails. */
   public @Nullable Version put(Bytes key, Bytes value, PutOptions options) {
     return write(
         List.of(key),

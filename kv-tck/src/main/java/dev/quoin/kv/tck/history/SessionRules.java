@@ -94,25 +94,18 @@ final class SessionRules {
     if (found == null) {
       return seen.removal != null || mayBeGone(seen.version, read)
           ? null
-          : violation(
-              "a session read a key as absent after seeing it, and no delete explains that",
-              seen.witness,
-              read);
+          : violation("a session no longer finds an undeleted key", seen.witness, read);
     }
     int newer = found.version().compareTo(seen.version);
     if (newer < 0) {
-      return violation(
-          "a session read an older version than it had already seen", seen.witness, read);
+      return violation("a session read an older version than before", seen.witness, read);
     }
     return newer == 0 && seen.removal != null
-        ? violation(
-            "a session read a version after seeing its deletion", seen.witness, seen.removal, read)
+        ? violation("a session saw a deletion undone", seen.witness, seen.removal, read)
         : null;
   }
 
-  /**
-   * Returns whether a delete may have taken effect after this version and before the read ended.
-   */
+  /** Returns whether a delete may have happened between this version and the end of the read. */
   private boolean mayBeGone(Version version, Operation read) {
     Operation writer = versions.get(version);
     return operations.stream()

@@ -88,9 +88,7 @@ public final class TransactionHistory {
     }
   }
 
-  /**
-   * Describes the first violation, or returns an empty string if there is none. See {@link #check}.
-   */
+  /** Describes the violation that {@link #check} would report, or returns an empty string. */
   public String violation(Map<String, String> last) {
     Map<String, Set<String>> places = new HashMap<>();
     Map<String, List<String>> lists = new HashMap<>();

@@ -10,10 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The dependency graph of transactions. Its edges come from the order of names in lists, from
- * reads, and from real-time order.
- */
+/** The dependency graph of transactions, built from list order, reads and real-time order. */
 final class TransactionOrder {
   private final List<Done> transactions;
   private final Map<String, Integer> numbers = new HashMap<>();
@@ -61,8 +58,7 @@ final class TransactionOrder {
   private int number(String name) {
     Integer number = numbers.get(name);
     if (number == null) {
-      throw new IllegalArgumentException(
-          "a list contains " + name + ", which is not a transaction of this history");
+      throw new IllegalArgumentException("a list contains " + name + ", an unrecorded transaction");
     }
     return number;
   }

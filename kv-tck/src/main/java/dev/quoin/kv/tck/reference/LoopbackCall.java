@@ -71,9 +71,7 @@ final class LoopbackCall implements Call, Responder {
     }
   }
 
-  /**
-   * Passes the request to the handler unless the call has ended. Runs on the lane to the server.
-   */
+  /** Passes the request to the handler unless the call has ended. Runs on the server's lane. */
   void arrive(LoopbackListener node) {
     boolean refused = node.isDraining();
     synchronized (this) {
@@ -83,8 +81,7 @@ final class LoopbackCall implements Call, Responder {
       arrived = !refused;
     }
     if (refused) {
-      abandon(
-          ErrorCode.UNAVAILABLE, node.endpoint() + " is shutting down and accepts no more calls");
+      abandon(ErrorCode.UNAVAILABLE, node.endpoint() + " is shutting down and rejects new calls");
       return;
     }
     try {
@@ -241,10 +238,7 @@ final class LoopbackCall implements Call, Responder {
             what.run();
           } catch (RuntimeException | Error e) {
             listenerFailed = true;
-            LOG.log(
-                System.Logger.Level.WARNING,
-                "the response listener of a call threw an exception",
-                e);
+            LOG.log(System.Logger.Level.WARNING, "a call's listener threw an exception", e);
             cancel();
           }
         });

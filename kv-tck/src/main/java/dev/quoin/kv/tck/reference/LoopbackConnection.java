@@ -115,7 +115,7 @@ final class LoopbackConnection implements Connection {
   void drain() {
     refuseFrom(
         KvException.notApplied(
-            ErrorCode.UNAVAILABLE, endpoint + " is shutting down and accepts no more calls"));
+            ErrorCode.UNAVAILABLE, endpoint + " is shutting down and rejects new calls"));
     closed.complete(null);
     leaveIfIdle();
   }

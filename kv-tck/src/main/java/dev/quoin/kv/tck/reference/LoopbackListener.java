@@ -57,7 +57,7 @@ final class LoopbackListener implements Listener, LoopbackPort {
     synchronized (connections) {
       if (draining) {
         throw KvException.notApplied(
-            ErrorCode.UNAVAILABLE, endpoint + " is shutting down and accepts no more connections");
+            ErrorCode.UNAVAILABLE, endpoint + " is shutting down and rejects new connections");
       }
       if (connections.size() >= options.maxConnections()) {
         throw KvException.notApplied(

@@ -4,9 +4,7 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerLink;
 
-/**
- * A link to another node. It counts as connected while a peer listener is bound to the endpoint.
- */
+/** A link to another node. It is connected while a peer listener is bound to the endpoint. */
 final class LoopbackPeerLink implements PeerLink {
   /** The backlog for a slow handler above which messages are dropped. */
   private static final long MAX_WAITING_BYTES = 64L << 20;

@@ -7,12 +7,16 @@ import dev.quoin.kv.spi.transport.ClientTransport;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
+import dev.quoin.kv.spi.transport.PeerHandler;
+import dev.quoin.kv.spi.transport.PeerLink;
 import dev.quoin.kv.spi.transport.PeerTransport;
 import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +114,37 @@ public final class LoopbackTransport {
     @Override
     public Listener listen(ListenOptions options, RequestHandler handler) {
       return LoopbackListener.open(LoopbackTransport.this, options, handler);
+    }
+  }
+
+  /** The peer side of a {@link LoopbackTransport}. */
+  private static final class LoopbackPeers implements PeerTransport {
+    private final LoopbackTransport network;
+    private final List<LoopbackPeerListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<LoopbackPeerLink> links = new CopyOnWriteArrayList<>();
+
+    LoopbackPeers(LoopbackTransport network) {
+      this.network = network;
+    }
+
+    @Override
+    public Listener listen(ListenOptions options, PeerHandler handler) {
+      LoopbackPeerListener listener = LoopbackPeerListener.open(network, options, handler);
+      listeners.add(listener);
+      return listener;
+    }
+
+    @Override
+    public PeerLink link(Endpoint endpoint, String clusterId, String self) {
+      LoopbackPeerLink link = new LoopbackPeerLink(network, endpoint, clusterId, self);
+      links.add(link);
+      return link;
+    }
+
+    @Override
+    public void close() {
+      links.forEach(LoopbackPeerLink::close);
+      listeners.forEach(LoopbackPeerListener::close);
     }
   }
 }

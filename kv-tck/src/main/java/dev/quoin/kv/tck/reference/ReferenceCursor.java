@@ -66,8 +66,7 @@ final class ReferenceCursor implements Cursor {
   private Entry<Bytes, Bytes> current() {
     Entry<Bytes, Bytes> entry = current;
     if (entry == null) {
-      throw new IllegalStateException(
-          "the cursor is not at an entry; next() must return true first");
+      throw new IllegalStateException("the cursor is not at an entry; call next() first");
     }
     return entry;
   }

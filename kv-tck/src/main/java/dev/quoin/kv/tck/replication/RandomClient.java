@@ -17,10 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that makes random calls on a few keys, one at a time. The key list consists of pairs
- * that share a route.
- */
+/** A client that makes random calls, one at a time, on a list of key pairs that share a route. */
 final class RandomClient {
   private static final List<Consistency> LEVELS =
       List.of(

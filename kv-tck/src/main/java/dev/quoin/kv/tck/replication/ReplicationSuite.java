@@ -127,8 +127,7 @@ abstract class ReplicationSuite {
   /** Asserts that this is an error that faults may cause. */
   static void expected(KvException failure) {
     if (!EXPECTED.contains(failure.code())) {
-      throw new AssertionError(
-          "a call failed with unexpected code " + failure.code() + ": " + failure, failure);
+      throw new AssertionError("unexpected error code " + failure.code() + ": " + failure, failure);
     }
   }
 

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A listener that records the responses and the failure of one call, and any contract violation.
- */
+/** A listener that records the responses or failure of one call, and any contract violation. */
 final class CallProbe implements AnswerListener {
   private final AtomicBoolean inside = new AtomicBoolean();
   private final List<Response> answers = new ArrayList<>();
@@ -82,9 +80,7 @@ final class CallProbe implements AnswerListener {
   List<Response> all() throws Exception {
     awaitEnd();
     synchronized (this) {
-      assertThat(failure)
-          .as("failure of a call that must succeed, after %s responses", answers.size())
-          .isNull();
+      assertThat(failure).as("unexpected failure after %s responses", answers.size()).isNull();
       return List.copyOf(answers);
     }
   }
@@ -95,9 +91,7 @@ final class CallProbe implements AnswerListener {
 
   void awaitAnswers(int count) throws Exception {
     Awaits.until(count + " responses", () -> count() >= count || hasEnded());
-    assertThat(count())
-        .as("number of responses; the call %s", describe())
-        .isGreaterThanOrEqualTo(count);
+    assertThat(count()).as("responses; the call %s", describe()).isGreaterThanOrEqualTo(count);
   }
 
   synchronized int count() {

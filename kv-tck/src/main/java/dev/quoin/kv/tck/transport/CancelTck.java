@@ -35,9 +35,7 @@ abstract class CancelTck extends TransportSuite {
     CallProbe probe = newProbe();
     Call call = connection.call(within(LONG), request, probe);
     TestNode.Arrival arrival = node.next();
-    assertThat(arrival.responder().isCancelled())
-        .as("isCancelled() before the call is cancelled")
-        .isFalse();
+    assertThat(arrival.responder().isCancelled()).as("isCancelled() before cancel()").isFalse();
     call.cancel();
     call.cancel();
     assertFailed(probe.failure(), ErrorCode.CANCELLED, outcome);

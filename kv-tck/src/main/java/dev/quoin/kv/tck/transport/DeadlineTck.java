@@ -68,9 +68,7 @@ abstract class DeadlineTck extends TransportSuite {
     }
     CallProbe last = call(read(2));
     TestNode.Arrival arrival = node.next();
-    assertThat(numberOf(arrival.request()))
-        .as("number of the first request that reached the server")
-        .isEqualTo(2);
+    assertThat(numberOf(arrival.request())).as("first request to reach the server").isEqualTo(2);
     arrival.answer(TestNode.echoOf(read(2)));
     last.answer();
     assertThat(node.kept()).isZero();
@@ -109,9 +107,7 @@ abstract class DeadlineTck extends TransportSuite {
     for (CallProbe call : silent) {
       assertFailed(call.failure(), ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED);
     }
-    Awaits.until(
-        "the timed-out calls to leave the in-flight count",
-        () -> connection.callsUnderWay() == 300);
+    Awaits.until("the timed-out calls to be released", () -> connection.callsUnderWay() == 300);
     for (int i = 0; i < 600; i++) {
       TestNode.Arrival arrival = node.next();
       arrival.answer(TestNode.echoOf(arrival.request()));

@@ -33,9 +33,8 @@ abstract class DisconnectTck extends TransportSuite {
     }
 
     void awaitCancelled() throws Exception {
-      Awaits.until("the server to see the read as cancelled", readArrival.responder()::isCancelled);
-      Awaits.until(
-          "the server to see the write as cancelled", writeArrival.responder()::isCancelled);
+      Awaits.until("the server to cancel the read", readArrival.responder()::isCancelled);
+      Awaits.until("the server to cancel the write", writeArrival.responder()::isCancelled);
     }
 
     void answer() {

@@ -105,13 +105,11 @@ abstract class DrainTck extends TransportSuite {
     CallProbe write = call(write(2));
     TestNode.Arrival readArrival = node.next();
     TestNode.Arrival writeArrival = node.next();
-    assertThat(end(draining(Duration.ofMillis(300))))
-        .as("result of drain() after its timeout")
-        .isFalse();
+    assertThat(end(draining(Duration.ofMillis(300)))).as("result of drain()").isFalse();
     assertFailed(read.failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    Awaits.until("the server to see the read as cancelled", readArrival.responder()::isCancelled);
-    Awaits.until("the server to see the write as cancelled", writeArrival.responder()::isCancelled);
+    Awaits.until("the server to cancel the read", readArrival.responder()::isCancelled);
+    Awaits.until("the server to cancel the write", writeArrival.responder()::isCancelled);
     assertThat(listener.connections()).isZero();
   }
 
@@ -160,8 +158,7 @@ abstract class DrainTck extends TransportSuite {
     CallProbe write = call(second, within(LONG), write(1));
     TestNode.Arrival arrival = node.next();
     CompletableFuture<Boolean> draining = draining(LONG);
-    Awaits.until(
-        "both connections to reject new calls", () -> !connection.isOpen() && !second.isOpen());
+    Awaits.until("both connections to drain", () -> !connection.isOpen() && !second.isOpen());
     arrival.answer(TestNode.echoOf(write(1)));
     assertThat(write.answer()).isEqualTo(TestNode.echoOf(write(1)));
     assertThat(end(draining)).isTrue();

@@ -156,7 +156,6 @@ abstract class FailureTck extends TransportSuite {
     waiting.answer(TestNode.echoOf(read(0)));
     assertThat(before.answer()).isEqualTo(TestNode.echoOf(read(0)));
     assertUsable(connection);
-    dev.quoin.kv.tck.Awaits.until(
-        "all in-flight calls to end", () -> connection.callsUnderWay() == 0);
+    dev.quoin.kv.tck.Awaits.until("all calls to end", () -> connection.callsUnderWay() == 0);
   }
 }

@@ -13,9 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a server closes connections that do not speak its protocol, without affecting others.
- */
+/** Tests that a server closes connections with a foreign protocol, without affecting others. */
 abstract class ForeignProtocolTck extends TransportSuite {
   private static final Duration HANDSHAKE = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -76,9 +76,7 @@ abstract class FrameTck extends TransportSuite {
     for (int i = 0; i < 16; i++) {
       TestNode.Arrival arrival = node.next();
       Bytes value = ((Request.Put) arrival.request()).value();
-      assertThat(value.equals(noise(value.length())))
-          .as("the value reached the server intact")
-          .isTrue();
+      assertThat(value.equals(noise(value.length()))).as("the value arrived intact").isTrue();
       arrival.answer(new Response.Written(new Version(value.length(), 0)));
     }
     for (int i = 0; i < 16; i++) {

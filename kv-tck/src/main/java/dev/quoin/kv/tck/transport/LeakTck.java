@@ -28,9 +28,7 @@ abstract class LeakTck extends TransportSuite {
   }
 
   private static void assertFewSince(Set<Thread> before) throws Exception {
-    Awaits.until(
-        "the threads of the closed transports to exit",
-        () -> since(before).size() <= UNRELATED_THREADS);
+    Awaits.until("transport threads to exit", () -> since(before).size() <= UNRELATED_THREADS);
   }
 
   private static Set<Thread> since(Set<Thread> before) {

@@ -89,8 +89,8 @@ abstract class NetworkTck extends TransportSuite {
     proxy.cut();
     assertFailed(read.failure(), ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED);
     assertFailed(write.failure(), ErrorCode.UNAVAILABLE, Outcome.IN_DOUBT);
-    Awaits.until("the server to see the read as cancelled", readArrival.responder()::isCancelled);
-    Awaits.until("the server to see the write as cancelled", writeArrival.responder()::isCancelled);
+    Awaits.until("the server to cancel the read", readArrival.responder()::isCancelled);
+    Awaits.until("the server to cancel the write", writeArrival.responder()::isCancelled);
     assertGone();
   }
 

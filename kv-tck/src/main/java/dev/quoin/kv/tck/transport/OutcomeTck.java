@@ -96,9 +96,7 @@ abstract class OutcomeTck extends TransportSuite {
       KvException failure = entry.getValue().failureIfAny();
       if (failure != null && failure.outcome() == Outcome.NOT_APPLIED) {
         assertThat(handled.contains(entry.getKey()))
-            .as(
-                "write %s reached the handler, but was reported as NOT_APPLIED: %s",
-                entry.getKey(), failure)
+            .as("write %s was handled despite NOT_APPLIED: %s", entry.getKey(), failure)
             .isFalse();
       }
     }
@@ -130,9 +128,7 @@ abstract class OutcomeTck extends TransportSuite {
     assertThat(listener.drain(LONG)).as("result of drain()").isTrue();
     writers.join();
     int answered = assertOutcomesAreTrue(Set.of(ErrorCode.UNAVAILABLE));
-    assertThat(answered)
-        .as("successful writes, compared with those that reached the handler")
-        .isEqualTo(handled.size());
+    assertThat(answered).as("successful writes among those handled").isEqualTo(handled.size());
   }
 
   @Test

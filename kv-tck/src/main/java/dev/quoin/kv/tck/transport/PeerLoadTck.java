@@ -71,9 +71,7 @@ abstract class PeerLoadTck extends PeerSuite {
     for (Message message = next(); message.group() != 10; message = next()) {
       came++;
     }
-    assertThat(came)
-        .as("messages received, compared with those that send() accepted")
-        .isEqualTo(taken);
+    assertThat(came).as("messages received of those that send() accepted").isEqualTo(taken);
   }
 
   @Test
@@ -154,9 +152,7 @@ abstract class PeerLoadTck extends PeerSuite {
     for (int i = 0; i < 4_000; i++) {
       Message message = next();
       int group = Math.toIntExact(message.group());
-      assertThat(message.payload())
-          .as("next message of the sending thread")
-          .isEqualTo(key(seen[group]++));
+      assertThat(message.payload()).as("a thread's next message").isEqualTo(key(seen[group]++));
     }
     workers.join();
   }

@@ -44,9 +44,7 @@ abstract class PeerTck extends PeerSuite {
       Bytes payload = UnsafeBytes.wrap(noise, 5, size);
       sendWithRetries(link, 1, payload);
       Message message = next();
-      assertThat(message.payload().equals(payload))
-          .as("a payload of %s bytes arrived intact", size)
-          .isTrue();
+      assertThat(message.payload().equals(payload)).as("%s bytes arrived intact", size).isTrue();
     }
   }
 
@@ -223,9 +221,7 @@ abstract class PeerTck extends PeerSuite {
       try (RawSocket socket = new RawSocket(peerListener.endpoint(), Duration.ofSeconds(20))) {
         socket.send(bytes);
         socket.halfClose();
-        assertThat(socket.isClosedByPeer())
-            .as("the peer port closed a foreign connection")
-            .isTrue();
+        assertThat(socket.isClosedByPeer()).as("the peer closed the connection").isTrue();
       }
     }
     sendWithRetries(link, 1, key(1));

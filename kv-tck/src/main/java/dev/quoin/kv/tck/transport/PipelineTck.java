@@ -54,9 +54,7 @@ abstract class PipelineTck extends TransportSuite {
       TestNode.Arrival arrival = node.next();
       long number = numberOf(arrival.request());
       long before = last.getOrDefault(number / MANY, -1L);
-      assertThat(number % MANY)
-          .as("sequence number of a thread's next request")
-          .isEqualTo(before + 1);
+      assertThat(number % MANY).as("number of a thread's next request").isEqualTo(before + 1);
       last.put(number / MANY, before + 1);
       arrival.answer(TestNode.echoOf(arrival.request()));
     }
@@ -139,9 +137,7 @@ abstract class PipelineTck extends TransportSuite {
     for (int i = 0; i < 100; i++) {
       CallProbe probe = call(read(i));
       probe.answer();
-      assertThat(probe.endedBy())
-          .as("thread that delivered the response")
-          .isNotSameAs(Thread.currentThread());
+      assertThat(probe.endedBy()).as("callback thread").isNotSameAs(Thread.currentThread());
     }
   }
 }

@@ -4,13 +4,20 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.spi.message.ReplicaStatus;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
+import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.transport.Endpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Generates random responses of the type that matches a request, with edge-case field values. */
 final class RandomResponses {
@@ -43,8 +50,7 @@ final class RandomResponses {
     }
     List<Response> pages = new ArrayList<>();
     for (int left = chance(4); left >= 0; left--) {
-      pages.add(
-          new Response.Page(records.list(() -> entry(records.bytes())), left > 0 || coinFlip()));
+      pages.add(new Response.Page(records.list(() -> entry(records.bytes())), left > 0 || coin()));
     }
     return pages;
   }
@@ -54,29 +60,25 @@ final class RandomResponses {
       case DESCRIBE -> new Response.Described(facts());
       case LIST_KEYSPACES -> new Response.Names(records.list(records::text));
       case GET ->
-          coinFlip()
+          coin()
               ? Response.Found.NOTHING
               : new Response.Found(entry(((Request.Get) request).key()));
       case GET_ALL ->
           new Response.Entries(
-              RequestType.keys(request).stream()
-                  .filter(key -> coinFlip())
-                  .map(this::entry)
-                  .toList());
-      case PUT -> coinFlip() ? new Response.Written(records.version()) : conditionFailed();
-      case UPDATE -> new Response.Updated(coinFlip() ? null : records.version(), records.anyLong());
+              RequestType.keys(request).stream().filter(key -> coin()).map(this::entry).toList());
+      case PUT -> coin() ? new Response.Written(records.version()) : conditionFailed();
+      case UPDATE -> new Response.Updated(coin() ? null : records.version(), records.anyLong());
       case GET_EXPIRY ->
-          coinFlip() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
-      case DELETE -> coinFlip() ? new Response.Counted(chance(2)) : conditionFailed();
-      case DELETE_RANGE -> new Response.Removed(records.positive(), coinFlip());
+          coin() ? Response.Lifetime.NOTHING : new Response.Lifetime(true, records.anyLong());
+      case DELETE -> coin() ? new Response.Counted(chance(2)) : conditionFailed();
+      case DELETE_RANGE -> new Response.Removed(records.positive(), coin());
       case BATCH -> new Response.Written(records.version());
       case COUNT -> new Response.Counted(records.positive());
       case MANY ->
           new Response.Many(RequestType.parts(request).stream().map(this::partOrFailure).toList());
       case TRANSACT -> transacted((Request.Transact) request);
       case WATCH -> new Response.Changes(1 + chance(9), records.list(this::changes));
-      case GET_SHARD_MAP ->
-          coinFlip() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
+      case GET_SHARD_MAP -> coin() ? Response.Done.INSTANCE : new Response.Mapped(clusters.map());
       case LIST_REPLICAS -> new Response.Replicas(records.list(clusters::replica));
       case PING,
           OPEN_SESSION,
@@ -100,15 +102,15 @@ final class RandomResponses {
     return new Response.Changed(
         records.positive(),
         records.bytes(),
-        coinFlip() ? null : records.bytes(),
+        coin() ? null : records.bytes(),
         records.version(),
         records.positive(),
-        coinFlip() ? null : records.bytes(),
-        coinFlip());
+        coin() ? null : records.bytes(),
+        coin());
   }
 
   private Response transacted(Request.Transact request) {
-    boolean succeeded = coinFlip();
+    boolean succeeded = coin();
     return new Response.Transacted(
         succeeded ? Response.Transacted.SUCCEEDED : chance(request.checks().size()),
         (succeeded ? request.then() : request.otherwise())
@@ -133,7 +135,7 @@ final class RandomResponses {
   }
 
   private Response conditionFailed() {
-    return new Response.ConditionFailed(coinFlip() ? null : records.version());
+    return new Response.ConditionFailed(coin() ? null : records.version());
   }
 
   private Entry entry(Bytes key) {
@@ -148,11 +150,98 @@ final class RandomResponses {
     return facts;
   }
 
-  private boolean coinFlip() {
+  private boolean coin() {
     return records.random().nextBoolean();
   }
 
   private int chance(int bound) {
     return records.random().nextInt(bound);
+  }
+
+  /** Generates random cluster metadata with edge-case field values. */
+  private static final class RandomClusters {
+    private static final List<ReplicaStatus.Role> ROLES = List.of(ReplicaStatus.Role.values());
+
+    private final RandomRecords records;
+
+    RandomClusters(RandomRecords records) {
+      this.records = records;
+    }
+
+    Response.Moved moved() {
+      return new Response.Moved(
+          records.positive(), records.maybe(records::text), records.positive());
+    }
+
+    ReplicaStatus replica() {
+      return new ReplicaStatus(
+          records.positive(),
+          records.text(),
+          records.one(ROLES),
+          records.maybe(records::text),
+          records.random().nextInt(),
+          records.positive(),
+          records.positive(),
+          records.positive(),
+          records.positive(),
+          records.positive(),
+          records.random().nextBoolean());
+    }
+
+    /** Returns a shard map without dangling references. */
+    ShardMap map() {
+      List<String> nodes = names("n", 4);
+      List<String> pools = names("pool.", 3);
+      long firstGroup = records.positive() >>> 1;
+      return new ShardMap(
+          "cluster-" + count(100),
+          records.positive(),
+          byName(nodes, name -> new ShardMap.Node(name, endpoints())),
+          byName(
+              pools,
+              name ->
+                  new ShardMap.Pool(name, shards(nodes, firstGroup + 10L * pools.indexOf(name)))),
+          pools.isEmpty() ? Map.of() : byName(names("users_", 3), name -> keyspace(name, pools)));
+    }
+
+    private Map<String, Endpoint> endpoints() {
+      return names("wire", 3).stream()
+          .collect(
+              Collectors.toMap(
+                  Function.identity(), wire -> new Endpoint("host-" + wire, count(65_535))));
+    }
+
+    private List<ShardMap.Shard> shards(List<String> nodes, long firstGroup) {
+      List<ShardMap.Shard> shards = new ArrayList<>();
+      for (int i = 0; i <= count(5); i++) {
+        List<String> replicas = nodes.stream().filter(node -> count(2) > 0).toList();
+        @Nullable String leader =
+            replicas.isEmpty() ? null : records.maybe(() -> records.one(replicas));
+        shards.add(new ShardMap.Shard(firstGroup + i, replicas, leader));
+      }
+      return shards;
+    }
+
+    private ShardMap.KeyspaceRoute keyspace(String name, List<String> pools) {
+      return new ShardMap.KeyspaceRoute(
+          name,
+          1 + count(1_000_000),
+          records.one(pools),
+          records.rule(),
+          1 + count(480),
+          1 + count(16 << 20));
+    }
+
+    private <T> Map<String, T> byName(List<String> names, Function<String, T> value) {
+      return names.stream().collect(Collectors.toMap(Function.identity(), value));
+    }
+
+    private List<String> names(String prefix, int most) {
+      return IntStream.range(0, count(most + 1)).mapToObj(i -> prefix + i).toList();
+    }
+
+    private int count(int bound) {
+      return records.random().nextInt(bound);
+    }
   }
 }

@@ -112,9 +112,7 @@ abstract class StreamTck extends TransportSuite {
     for (int more : new int[] {1, 3, 2}) {
       probe.awaitAnswers(requested);
       roundTrips(connection);
-      assertThat(probe.count())
-          .as("responses delivered after requesting %s", requested)
-          .isEqualTo(requested);
+      assertThat(probe.count()).as("responses after requesting %s", requested).isEqualTo(requested);
       call.request(more);
       requested += more;
     }
@@ -232,9 +230,7 @@ abstract class StreamTck extends TransportSuite {
           }
         });
     responder.answer(PageSource.page(1, true, Bytes.EMPTY), false);
-    assertThat(responder.isReady())
-        .as("isReady() while the client has requested no further page")
-        .isFalse();
+    assertThat(responder.isReady()).as("isReady() without client demand").isFalse();
     end.run();
     Awaits.until("onReady to signal the cancellation", wokenByCancellation::get);
   }

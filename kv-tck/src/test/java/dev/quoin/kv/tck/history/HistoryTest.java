@@ -224,7 +224,7 @@ class HistoryTest {
         .isInstanceOf(AssertionError.class)
         .hasMessage(
             """
-            consistency violated on 1 keys, after 3 calls:
+            1 keys are inconsistent after 3 calls:
             key k: these calls are not linearizable
                   0.000 to     1.000 ms  t: put b → version 2.0
                   2.000 to     3.500 ms  t: LINEARIZABLE get → a, version 1.0\

@@ -27,8 +27,7 @@ final class LockHolder implements Runnable {
     void got(long token) {
       if (!holders.isEmpty() && holders.get(holders.size() - 1) >= token) {
         throw new AssertionError(
-            "the lock was granted with token %s, which does not exceed the earlier tokens %s"
-                .formatted(token, holders));
+            "lock token %s does not exceed the earlier ones %s".formatted(token, holders));
       }
       holders.add(token);
     }

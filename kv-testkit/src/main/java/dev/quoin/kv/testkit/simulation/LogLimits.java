@@ -9,9 +9,7 @@ import dev.quoin.kv.consensus.raft.loop.GroupOptions;
  * @param groups sets the number of commits between the snapshots of a group
  */
 record LogLimits(long bytes, GroupOptions groups) {
-  /**
-   * Limits so low that logs are compacted by size, and a briefly absent follower needs a snapshot.
-   */
+  /** Limits so low that size triggers compaction and a briefly absent follower needs a snapshot. */
   static final LogLimits TIGHT =
       new LogLimits(64 << 10, GroupOptions.defaults().snapshotEvery(100));
 }

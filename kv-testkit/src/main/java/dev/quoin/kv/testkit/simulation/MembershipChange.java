@@ -7,10 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/**
- * The membership change during a run. While replicas move, groups have learners, and one, two or
- * four voters.
- */
+/** The membership change in a run, which exposes groups with learners and 1, 2 or 4 voters. */
 enum MembershipChange {
   /** The membership does not change. */
   NONE,

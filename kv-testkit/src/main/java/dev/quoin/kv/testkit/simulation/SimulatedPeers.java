@@ -11,10 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A peer transport that applies the faults in {@link Links}. Each link preserves message order,
- * like a TCP connection.
- */
+/** A peer transport that applies the faults in {@link Links}. Like TCP, it preserves order. */
 final class SimulatedPeers implements PeerTransport {
   private static final int SOCKET_BUFFER_MESSAGES = 32;
 

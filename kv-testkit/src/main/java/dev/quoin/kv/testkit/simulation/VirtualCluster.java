@@ -177,13 +177,9 @@ public final class VirtualCluster implements AutoCloseable {
     world.time().execute(thread::resume);
   }
 
-  /**
-   * Runs the simulation until all application threads have ended, and fails if one of them threw.
-   */
+  /** Runs the simulation until all application threads have ended, and fails if any threw. */
   public void join() {
-    until(
-        "the application threads to end",
-        () -> threads.stream().allMatch(SimulatedThread::hasEnded));
+    until("all threads to end", () -> threads.stream().allMatch(SimulatedThread::hasEnded));
     for (SimulatedThread thread : threads) {
       Throwable failure = thread.failure();
       if (failure != null) {

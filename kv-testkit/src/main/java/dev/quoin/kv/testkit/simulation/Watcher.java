@@ -96,7 +96,7 @@ final class Watcher implements Runnable {
         observed.computeIfAbsent(change.key(), unseen -> new TreeMap<>());
     if (!ofKey.isEmpty() && ofKey.lastKey().compareTo(change.version()) >= 0) {
       throw new AssertionError(
-          "a watch delivered %s out of order, after version %s".formatted(change, ofKey.lastKey()));
+          "a watch delivered %s after version %s".formatted(change, ofKey.lastKey()));
     }
     ofKey.put(change.version(), change.value());
   }

@@ -104,7 +104,7 @@ class EventualPoolTest {
     assertThatThrownBy(() -> keyspace.get(key, ReadOptions.of(Consistency.LINEARIZABLE)))
         .hasMessageContaining("expected: LOCAL or QUORUM");
     assertThatThrownBy(() -> keyspace.scan(Scan.all().with(QUORUM)))
-        .hasMessageContaining("expected: LOCAL for a scan");
+        .hasMessageContaining("use LOCAL for a scan");
     assertThatThrownBy(
             () ->
                 kv.transact(
