@@ -30,7 +30,6 @@ public final class Catalog {
   private volatile CatalogState state = CatalogState.EMPTY;
   private long appliedIndex;
 
-  /** Creates an empty catalog that is not bootstrapped. */
   public Catalog() {}
 
   /** Returns a snapshot of {@code state} at log index 1, to seed a new catalog. */
@@ -38,7 +37,6 @@ public final class Catalog {
     return CatalogStateCodec.encode(new CatalogStateCodec.Snapshot(1, state));
   }
 
-  /** Returns the current state. */
   public CatalogState state() {
     return state;
   }
@@ -85,7 +83,7 @@ public final class Catalog {
   private CatalogResult execute(CatalogCommand command) {
     Draft draft = new Draft(state);
     try {
-      long number = number(command, draft);
+      long number = dispatch(command, draft);
       CatalogState next = draft.finish();
       int bytes = next.encode().length();
       if (bytes > MAX_SNAPSHOT_BYTES) {
@@ -101,7 +99,7 @@ public final class Catalog {
     }
   }
 
-  private static long number(CatalogCommand command, Draft draft) {
+  private static long dispatch(CatalogCommand command, Draft draft) {
     if (command instanceof Bootstrap bootstrap) {
       return ClusterCommands.bootstrap(bootstrap, draft);
     }

@@ -25,8 +25,6 @@ public sealed interface CatalogCommand {
    * @param clusterId the cluster's id, which must be a valid name
    * @param nodes the initial nodes, each in incarnation 1
    * @param catalog the ids of the nodes that hold the catalog's replicas
-   * @param pool the initial pool
-   * @param keyspace the initial keyspace
    */
   record Bootstrap(
       String clusterId,
@@ -35,23 +33,14 @@ public sealed interface CatalogCommand {
       CreatePool pool,
       CreateKeyspace keyspace)
       implements CatalogCommand {
-    /** Copies the lists. */
     public Bootstrap {
       nodes = List.copyOf(nodes);
       catalog = List.copyOf(catalog);
     }
   }
 
-  /**
-   * One of a cluster's initial nodes.
-   *
-   * @param name the node's name
-   * @param disk the random nonzero id that the node chose for its empty disk
-   * @param featureLevel the highest feature level that the node supports
-   * @param endpoints the node's endpoints, by protocol name
-   */
+  /** One of a cluster's initial nodes. See {@link RegisterNode} for its fields. */
   record NewNode(String name, long disk, int featureLevel, Map<String, Endpoint> endpoints) {
-    /** Copies the endpoints into a sorted map. */
     public NewNode {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
@@ -62,7 +51,6 @@ public sealed interface CatalogCommand {
    * admitted; a known node with an empty disk gets a new incarnation. The result is the node's
    * incarnation.
    *
-   * @param name the node's name
    * @param incarnation the node's current incarnation, or 0 if its disk was empty
    * @param disk the random nonzero id that the node chose for its empty disk
    * @param featureLevel the highest feature level that the node supports
@@ -71,7 +59,6 @@ public sealed interface CatalogCommand {
   record RegisterNode(
       String name, int incarnation, long disk, int featureLevel, Map<String, Endpoint> endpoints)
       implements CatalogCommand {
-    /** Copies the endpoints into a sorted map. */
     public RegisterNode {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
@@ -83,7 +70,6 @@ public sealed interface CatalogCommand {
   /**
    * Starts moving all replicas off a node. The result is the node's incarnation.
    *
-   * @param name the node's name
    * @param force whether to drain even if fewer than {@code Placement.COPIES} nodes remain
    */
   record DrainNode(String name, boolean force) implements CatalogCommand {}
@@ -94,14 +80,10 @@ public sealed interface CatalogCommand {
   /**
    * Creates a pool with consecutively numbered groups. The result is the first group's number.
    *
-   * @param name the pool's name
-   * @param engine the name of the storage engine for its replicas
    * @param shards for each shard, the ids of the nodes that hold its replicas
-   * @param mode the replication mode
    */
   record CreatePool(String name, String engine, List<List<String>> shards, PoolMode mode)
       implements CatalogCommand {
-    /** Copies the lists. */
     public CreatePool {
       shards = shards.stream().map(List::copyOf).toList();
     }
@@ -115,11 +97,7 @@ public sealed interface CatalogCommand {
   /**
    * Creates a keyspace. The result is its number.
    *
-   * @param name the keyspace's name
-   * @param pool the name of its pool
    * @param rule selects the part of a key that determines its shard
-   * @param keyLimitBytes the maximum key size
-   * @param valueLimitBytes the maximum value size
    * @param maxKeyspaces the command is refused if this many keyspaces already exist; any value but
    *     {@link #NO_LIMIT} needs feature level 6
    */
@@ -155,26 +133,17 @@ public sealed interface CatalogCommand {
   /** Records that a stage of a group's move is complete. The result is the group's number. */
   record FinishStep(long group, Stage stage) implements CatalogCommand {}
 
-  /**
-   * Abandons a group's move whose new replica has not become a member. The result is the group's
-   * number.
-   */
+  /** Abandons a move whose new replica is not a member yet. The result is the group's number. */
   record AbandonMove(long group) implements CatalogCommand {}
 
   /** Irreversibly raises the cluster's feature level. The result is the new level. */
   record RaiseFeatureLevel(int level) implements CatalogCommand {}
 
-  /** Encodes this command. */
   default Bytes encode() {
     return CatalogCommandCodec.encode(this);
   }
 
-  /**
-   * Decodes a command.
-   *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT, with the offset, if the input is malformed;
-   *     or FORMAT_TOO_NEW
-   */
+  /** Decodes a command, or throws INVALID_ARGUMENT (with the offset) or FORMAT_TOO_NEW. */
   static CatalogCommand decode(Bytes input) {
     return CatalogCommandCodec.decode(input);
   }

@@ -58,7 +58,7 @@ final class CatalogCommandCodec {
     } else if (command instanceof AdmitNode admit) {
       out.octet(ADMIT_NODE).text(admit.name());
     } else if (command instanceof DrainNode drain) {
-      out.octet(DRAIN_NODE).text(drain.name()).number(drain.force() ? 1 : 0);
+      out.octet(DRAIN_NODE).text(drain.name()).flag(drain.force());
     } else if (command instanceof RemoveNode remove) {
       out.octet(REMOVE_NODE).text(remove.name());
     } else if (command instanceof CreatePool create) {
@@ -93,7 +93,7 @@ final class CatalogCommandCodec {
           case BOOTSTRAP ->
               new Bootstrap(
                   CatalogFields.text(in, "cluster"),
-                  CatalogFields.list(in, "nodes", CatalogCommandCodec::node),
+                  in.list("nodes", CatalogCommandCodec::node),
                   CatalogFields.texts(in, "catalog"),
                   pool(in, PoolMode.RAFT),
                   keyspace(in, CreateKeyspace.NO_LIMIT));
@@ -141,7 +141,7 @@ final class CatalogCommandCodec {
     return new CreatePool(
         CatalogFields.text(in, "pool"),
         CatalogFields.text(in, "engine"),
-        CatalogFields.list(in, "shards", from -> CatalogFields.texts(from, "replicas")),
+        in.list("shards", from -> CatalogFields.texts(from, "replicas")),
         mode);
   }
 

@@ -6,7 +6,6 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.transport.Endpoint;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,31 +29,35 @@ final class CatalogFields {
   }
 
   static Map<String, Endpoint> endpoints(BinaryReader in) {
-    Map<String, Endpoint> endpoints = new TreeMap<>();
-    String last = "";
-    for (int left = count(in, "endpoints"); left > 0; left--) {
-      String protocol = ascending(in, last, text(in, "wire"));
-      endpoints.put(protocol, new Endpoint(text(in, "host"), in.number("port", 0, MAX_PORT)));
-      last = protocol;
-    }
-    return endpoints;
+    return sortedMap(
+        in,
+        "endpoints",
+        "protocol",
+        protocol -> new Endpoint(text(in, "host"), in.number("port", 0, MAX_PORT)));
   }
 
   static void texts(List<String> texts, BinaryWriter out) {
-    out.number(texts.size());
-    texts.forEach(out::text);
+    out.list(texts, out::text);
   }
 
   static List<String> texts(BinaryReader in, String name) {
-    return list(in, name, from -> text(from, name));
+    return in.list(name, from -> text(from, name));
   }
 
-  static <T> List<T> list(BinaryReader in, String name, Function<BinaryReader, T> read) {
-    List<T> all = new ArrayList<>();
+  /** Reads a map whose keys must ascend. {@code value} reads the rest of the entry for a key. */
+  static <T> Map<String, T> sortedMap(
+      BinaryReader in, String name, String keyName, Function<String, T> value) {
+    Map<String, T> map = new TreeMap<>();
+    String last = "";
     for (int left = count(in, name); left > 0; left--) {
-      all.add(read.apply(in));
+      String key = text(in, keyName);
+      if (last.compareTo(key) >= 0) {
+        throw in.malformed("\"%s\" is out of order after \"%s\"".formatted(key, last));
+      }
+      map.put(key, value.apply(key));
+      last = key;
     }
-    return all;
+    return map;
   }
 
   static void move(Move move, BinaryWriter out) {
@@ -83,14 +86,6 @@ final class CatalogFields {
   /** Reads an element count, which cannot exceed the number of remaining bytes. */
   static int count(BinaryReader in, String name) {
     return in.number(name, 0, in.remaining());
-  }
-
-  /** Checks that {@code next} sorts after {@code last}, and returns it. */
-  static String ascending(BinaryReader in, String last, String next) {
-    if (last.compareTo(next) >= 0) {
-      throw in.malformed("\"%s\" is out of order after \"%s\"".formatted(next, last));
-    }
-    return next;
   }
 
   private static @Nullable String orNull(String text) {

@@ -18,12 +18,7 @@ public sealed interface CatalogResult {
    */
   record Accepted(long epoch, long number) implements CatalogResult {}
 
-  /**
-   * The command was refused and changed nothing.
-   *
-   * @param reason the category of the refusal
-   * @param message a human-readable explanation
-   */
+  /** The command was refused and changed nothing. The message is human-readable. */
   record Refused(Refusal reason, String message) implements CatalogResult {
     /** Returns this refusal as a NOT_APPLIED exception. */
     public KvException toException() {
@@ -31,7 +26,6 @@ public sealed interface CatalogResult {
     }
   }
 
-  /** Encodes this result. */
   default Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(1);
     if (this instanceof Accepted accepted) {
@@ -44,12 +38,7 @@ public sealed interface CatalogResult {
         .finish();
   }
 
-  /**
-   * Decodes a result.
-   *
-   * @throws KvException INVALID_ARGUMENT, with the offset, if the input is malformed; or
-   *     FORMAT_TOO_NEW
-   */
+  /** Decodes a result, or throws INVALID_ARGUMENT (with the offset) or FORMAT_TOO_NEW. */
   static CatalogResult decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "catalog result");
     in.format(1);

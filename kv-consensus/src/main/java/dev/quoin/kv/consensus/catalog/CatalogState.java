@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param featureLevel the enabled feature level, which all nodes support; never decreases
  * @param nodes the nodes by name, including removed ones
  * @param pools the pools by name, including {@link #CATALOG_POOL}
- * @param groups the groups by number
- * @param keyspaces the keyspaces by name
  * @param lastGroup the highest group number ever assigned
  * @param lastKeyspace the highest keyspace number ever assigned
  * @param moves the moves in progress by group; at most one before feature level 6
@@ -83,11 +81,9 @@ public record CatalogState(
   /**
    * A registered node.
    *
-   * @param name the node's name
    * @param incarnation how many times the node has started with an empty disk, from 1; each
    *     incarnation is a separate voter, because it has lost the votes of the earlier ones
    * @param disk the random id that the node chose for its empty disk
-   * @param state the node's lifecycle state
    * @param featureLevel the highest feature level that the node supports
    * @param endpoints the node's endpoints, by protocol name
    */
@@ -98,7 +94,6 @@ public record CatalogState(
       NodeState state,
       int featureLevel,
       Map<String, Endpoint> endpoints) {
-    /** Copies the endpoints into a sorted map. */
     public Node {
       endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));
     }
@@ -118,21 +113,13 @@ public record CatalogState(
       return id != null && id.startsWith(name + "#");
     }
 
-    Node in(NodeState other) {
+    Node withState(NodeState other) {
       return new Node(name, incarnation, disk, other, featureLevel, endpoints);
     }
   }
 
-  /**
-   * A set of shards with a common engine and replication mode.
-   *
-   * @param name the pool's name
-   * @param engine the name of the storage engine for its replicas
-   * @param groups the numbers of its groups, in shard order
-   * @param mode the replication mode
-   */
+  /** A set of shards with a common engine and replication mode. Its groups are in shard order. */
   public record Pool(String name, String engine, List<Long> groups, PoolMode mode) {
-    /** Copies the list. */
     public Pool {
       groups = List.copyOf(groups);
     }
@@ -141,8 +128,6 @@ public record CatalogState(
   /**
    * The replicas of one shard, or of the catalog.
    *
-   * @param number the group's number
-   * @param pool the name of its pool
    * @param originalMembers the ids of its initial nodes, which a joining replica needs
    * @param replicas the ids of the nodes that hold it now
    * @param joined for each replica that was added later, the number of the move that added it
@@ -153,14 +138,12 @@ public record CatalogState(
       List<String> originalMembers,
       List<String> replicas,
       Map<String, Long> joined) {
-    /** Copies the collections. */
     public Group {
       originalMembers = List.copyOf(originalMembers);
       replicas = List.copyOf(replicas);
       joined = Collections.unmodifiableSortedMap(new TreeMap<>(joined));
     }
 
-    /** Returns a new group with the given initial replicas. */
     static Group of(long number, String pool, List<String> replicas) {
       return new Group(number, pool, replicas, replicas, Map.of());
     }
@@ -206,16 +189,9 @@ public record CatalogState(
     }
   }
 
-  /**
-   * A move in progress.
-   *
-   * @param move the replicas to add and remove
-   * @param stage the current stage
-   * @param number the move's unique number, which becomes part of the new replica's member id
-   */
+  /** A move in progress. Its unique number becomes part of the new replica's member id. */
   public record ActiveMove(Move move, Stage stage, long number) {}
 
-  /** Copies the maps into sorted maps. */
   public CatalogState {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     pools = Collections.unmodifiableSortedMap(new TreeMap<>(pools));
@@ -224,17 +200,11 @@ public record CatalogState(
     moves = Collections.unmodifiableSortedMap(new TreeMap<>(moves));
   }
 
-  /** Encodes this state. */
   public Bytes encode() {
     return CatalogStateCodec.encode(new CatalogStateCodec.Snapshot(0, this));
   }
 
-  /**
-   * Decodes a state.
-   *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT, with the offset, if the input is malformed;
-   *     or FORMAT_TOO_NEW
-   */
+  /** Decodes a state, or throws INVALID_ARGUMENT (with the offset) or FORMAT_TOO_NEW. */
   public static CatalogState decode(Bytes input) {
     return CatalogStateCodec.decode(input).state();
   }
@@ -245,9 +215,15 @@ public record CatalogState(
         clusterId, epoch + 1, featureLevel, nodes, pools, groups, others, lastGroup, last, moves);
   }
 
-  /** Returns whether the cluster was bootstrapped. */
   public boolean isBootstrapped() {
     return !clusterId.isEmpty();
+  }
+
+  /** Returns whether a group belongs to an eventual pool. */
+  public boolean isEventual(long group) {
+    Group known = groups.get(group);
+    Pool pool = known == null ? null : pools.get(known.pool());
+    return pool != null && pool.mode() == PoolMode.EVENTUAL;
   }
 
   /**
@@ -259,11 +235,7 @@ public record CatalogState(
         && keyspaces.values().stream().noneMatch(other -> other.number() == keyspace);
   }
 
-  /**
-   * Returns a node's member id in a group that it belongs to or is being added to, or else null.
-   *
-   * @param node the node's id
-   */
+  /** Returns the member id of a node id in a group that it is in or is joining, or else null. */
   public @Nullable NodeId member(long group, String node) {
     Group known = groups.get(group);
     if (known != null && known.replicas().contains(node)) {
@@ -293,11 +265,7 @@ public record CatalogState(
         .toList();
   }
 
-  /**
-   * Returns the move to start next, assuming that those in progress will finish.
-   *
-   * @param isPossible whether a move can make progress now
-   */
+  /** Returns the next move that can start now, assuming that those in progress will finish. */
   public Optional<Move> nextMove(Predicate<Move> isPossible) {
     if (!isBootstrapped()
         || (!moves.isEmpty() && featureLevel < Feature.CONCURRENT_MOVES.level())) {

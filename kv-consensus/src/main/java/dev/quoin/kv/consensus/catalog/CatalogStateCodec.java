@@ -23,12 +23,7 @@ import java.util.TreeMap;
 final class CatalogStateCodec {
   private static final int FORMAT = 1;
 
-  /**
-   * A decoded snapshot.
-   *
-   * @param appliedIndex the log index of the last command that it includes
-   * @param state the state at that index
-   */
+  /** A catalog state and the log index of the last command that it includes. */
   record Snapshot(long appliedIndex, CatalogState state) {}
 
   private CatalogStateCodec() {}
@@ -45,8 +40,7 @@ final class CatalogStateCodec {
     }
     out.number(state.pools().size());
     for (Pool pool : state.pools().values()) {
-      out.text(pool.name()).text(pool.engine()).number(pool.groups().size());
-      pool.groups().forEach(out::number);
+      out.text(pool.name()).text(pool.engine()).list(pool.groups(), out::number);
     }
     out.number(state.groups().size());
     for (Group group : state.groups().values()) {
@@ -94,10 +88,10 @@ final class CatalogStateCodec {
             CatalogFields.text(in, "cluster"),
             in.number(),
             in.number("feature level", 0, Integer.MAX_VALUE),
-            nodes(in),
-            pools(in),
+            CatalogFields.sortedMap(in, "nodes", "node", name -> node(in, name)),
+            CatalogFields.sortedMap(in, "pools", "pool", name -> pool(in, name)),
             groups(in),
-            keyspaces(in),
+            CatalogFields.sortedMap(in, "keyspaces", "keyspace", name -> keyspace(in, name)),
             in.number(),
             in.number("last keyspace", 0, Integer.MAX_VALUE),
             firstMove(in));
@@ -147,22 +141,14 @@ final class CatalogStateCodec {
         moves);
   }
 
-  private static Map<String, Node> nodes(BinaryReader in) {
-    Map<String, Node> nodes = new TreeMap<>();
-    String last = "";
-    for (int left = CatalogFields.count(in, "nodes"); left > 0; left--) {
-      last = CatalogFields.ascending(in, last, CatalogFields.text(in, "node"));
-      nodes.put(
-          last,
-          new Node(
-              last,
-              in.number("incarnation", 1, Integer.MAX_VALUE),
-              in.number(),
-              nodeState(in),
-              in.number("feature level", 0, Integer.MAX_VALUE),
-              CatalogFields.endpoints(in)));
-    }
-    return nodes;
+  private static Node node(BinaryReader in, String name) {
+    return new Node(
+        name,
+        in.number("incarnation", 1, Integer.MAX_VALUE),
+        in.number(),
+        nodeState(in),
+        in.number("feature level", 0, Integer.MAX_VALUE),
+        CatalogFields.endpoints(in));
   }
 
   private static NodeState nodeState(BinaryReader in) {
@@ -175,20 +161,9 @@ final class CatalogStateCodec {
     throw in.malformed("state: " + number);
   }
 
-  private static Map<String, Pool> pools(BinaryReader in) {
-    Map<String, Pool> pools = new TreeMap<>();
-    String last = "";
-    for (int left = CatalogFields.count(in, "pools"); left > 0; left--) {
-      last = CatalogFields.ascending(in, last, CatalogFields.text(in, "pool"));
-      pools.put(
-          last,
-          new Pool(
-              last,
-              CatalogFields.text(in, "engine"),
-              CatalogFields.list(in, "groups", BinaryReader::number),
-              PoolMode.RAFT));
-    }
-    return pools;
+  private static Pool pool(BinaryReader in, String name) {
+    String engine = CatalogFields.text(in, "engine");
+    return new Pool(name, engine, in.list("groups", BinaryReader::number), PoolMode.RAFT);
   }
 
   private static Map<Long, Group> groups(BinaryReader in) {
@@ -211,30 +186,22 @@ final class CatalogStateCodec {
     List<String> replicas = CatalogFields.texts(in, "replicas");
     Map<String, Long> joined = new TreeMap<>();
     for (String replica : replicas) {
-      long under = in.number();
-      if (under != 0 && joined.put(replica, under) != null) {
+      long move = in.number();
+      if (move != 0 && joined.put(replica, move) != null) {
         throw in.malformed("duplicate replica " + replica);
       }
     }
     return new Group(number, pool, originals, replicas, joined);
   }
 
-  private static Map<String, KeyspaceRoute> keyspaces(BinaryReader in) {
-    Map<String, KeyspaceRoute> keyspaces = new TreeMap<>();
-    String last = "";
-    for (int left = CatalogFields.count(in, "keyspaces"); left > 0; left--) {
-      last = CatalogFields.ascending(in, last, CatalogFields.text(in, "keyspace"));
-      keyspaces.put(
-          last,
-          new KeyspaceRoute(
-              last,
-              in.number("number", 1, Integer.MAX_VALUE),
-              CatalogFields.text(in, "pool"),
-              CatalogFields.rule(in),
-              in.number("key limit", 1, Integer.MAX_VALUE),
-              in.number("value limit", 1, Integer.MAX_VALUE)));
-    }
-    return keyspaces;
+  private static KeyspaceRoute keyspace(BinaryReader in, String name) {
+    return new KeyspaceRoute(
+        name,
+        in.number("number", 1, Integer.MAX_VALUE),
+        CatalogFields.text(in, "pool"),
+        CatalogFields.rule(in),
+        in.number("key limit", 1, Integer.MAX_VALUE),
+        in.number("value limit", 1, Integer.MAX_VALUE));
   }
 
   private static Map<Long, ActiveMove> firstMove(BinaryReader in) {

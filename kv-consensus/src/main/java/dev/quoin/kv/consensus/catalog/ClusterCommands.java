@@ -22,10 +22,8 @@ import java.util.TreeSet;
 
 /** Applies the commands that change the cluster, its pools and its keyspaces. */
 final class ClusterCommands {
-  /** The maximum number of shards in a pool. */
   static final int MAX_SHARDS = 4096;
 
-  /** The maximum number of pools in a cluster. */
   static final int MAX_POOLS = 64;
 
   /** The maximum number of keyspaces in a cluster; each is a table in every engine of its pool. */

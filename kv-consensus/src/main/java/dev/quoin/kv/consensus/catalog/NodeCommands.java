@@ -84,7 +84,7 @@ final class NodeCommands {
     if (node.state() == NodeState.REMOVED) {
       throw removed(node);
     }
-    draft.nodes.put(node.name(), node.in(NodeState.UP));
+    draft.nodes.put(node.name(), node.withState(NodeState.UP));
     return node.incarnation();
   }
 
@@ -104,7 +104,7 @@ final class NodeCommands {
           "draining %s would leave %s nodes for replicas; the minimum is %s"
               .formatted(node.name(), left, needed));
     }
-    draft.nodes.put(node.name(), node.in(NodeState.DRAINING));
+    draft.nodes.put(node.name(), node.withState(NodeState.DRAINING));
     return node.incarnation();
   }
 

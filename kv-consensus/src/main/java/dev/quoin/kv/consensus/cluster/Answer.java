@@ -3,11 +3,7 @@ package dev.quoin.kv.consensus.cluster;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 
-/**
- * The response of one or more shards.
- *
- * @param seen the log positions that the response reflects
- */
+/** The response of one or more shards, and the log positions that it reflects. */
 public record Answer(Response response, ReadToken seen) {
   /** Wraps a response that depends on no shard's log. */
   public static Answer of(Response response) {

@@ -77,7 +77,7 @@ public interface Cluster extends AutoCloseable {
 
   /** Returns the unreachable nodes and degraded groups, as seen from this node. */
   default ClusterHealth health() {
-    return ClusterHealth.WELL;
+    return ClusterHealth.HEALTHY;
   }
 
   /** Returns warnings for the operator, as one sentence per topic. */
@@ -106,9 +106,7 @@ public interface Cluster extends AutoCloseable {
 
   /**
    * Sets the source of the status report that other nodes fetch with {@link #report}. The format is
-   * up to the caller. Does nothing by default.
-   *
-   * @param report produces the report; may block
+   * up to the caller, and the supplier may block. Does nothing by default.
    */
   default void reports(Supplier<Bytes> report) {}
 

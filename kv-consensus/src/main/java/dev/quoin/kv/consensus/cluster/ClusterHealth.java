@@ -18,7 +18,7 @@ import java.util.Set;
 public record ClusterHealth(
     List<String> unreachable, List<Long> degraded, List<Long> withoutMajority, int rejectedPeers) {
   /** A fully healthy cluster. */
-  public static final ClusterHealth WELL = new ClusterHealth(List.of(), List.of(), List.of(), 0);
+  public static final ClusterHealth HEALTHY = new ClusterHealth(List.of(), List.of(), List.of(), 0);
 
   /** Computes the health from the ids of the reachable nodes, including this one. */
   public static ClusterHealth of(CatalogState state, Set<String> present, int rejectedPeers) {

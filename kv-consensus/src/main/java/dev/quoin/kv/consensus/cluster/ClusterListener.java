@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * nothing by default.
  */
 public interface ClusterListener {
-  /** A listener that ignores all events. */
   ClusterListener NONE = new ClusterListener() {};
 
   /** Called after a sync of the shared log, with its duration. */

@@ -48,12 +48,7 @@ public record ClusterOptions(
   private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
   private static final Duration MAX_HEARTBEAT = Duration.ofSeconds(1);
 
-  /**
-   * The settings of the initial pool and keyspace, both named {@code default}.
-   *
-   * @param shards the number of shards in the pool
-   * @param valueLimitBytes the maximum value size in the keyspace
-   */
+  /** The shard count of the initial pool, and the maximum value size of the initial keyspace. */
   public record InitialLayout(int shards, int valueLimitBytes) {
     /** The name of the pool and of the keyspace. */
     public static final String NAME = "default";
@@ -71,11 +66,7 @@ public record ClusterOptions(
     }
   }
 
-  /**
-   * Returns the default options for a node.
-   *
-   * @param endpoint the peer endpoint, both to listen on and to advertise
-   */
+  /** Returns the default options for a node that listens on and advertises {@code endpoint}. */
   public static ClusterOptions of(
       String node, Path directory, Map<String, Endpoint> founders, Endpoint endpoint) {
     return new ClusterOptions(
@@ -93,7 +84,6 @@ public record ClusterOptions(
         DEFAULT_MAX_CLOCK_SKEW);
   }
 
-  /** Returns a copy with another initial pool and keyspace. */
   public ClusterOptions first(InitialLayout other) {
     return new ClusterOptions(
         node,
@@ -110,7 +100,6 @@ public record ClusterOptions(
         maxClockSkew);
   }
 
-  /** Returns a copy with another heartbeat interval. */
   public ClusterOptions heartbeat(Duration other) {
     return new ClusterOptions(
         node,

@@ -14,14 +14,10 @@ import java.util.Map;
  * The dependencies of a cluster node. Immutable. For example: {@code ClusterParts.of(log, engine,
  * peers).platform(other)}.
  *
- * @param platform the clock, scheduler, random source and file system
  * @param loops starts the event loop of the Raft groups
  * @param log opens the log that the node's replicas share
  * @param engine opens the storage engine of each replica
- * @param engineSettings the engine's settings, by name
- * @param storage receives storage engine events
  * @param peers the transport between nodes; the node closes it
- * @param listener receives replication events
  */
 public record ClusterParts(
     Platform platform,
@@ -32,7 +28,6 @@ public record ClusterParts(
     StorageListener storage,
     PeerTransport peers,
     ClusterListener listener) {
-  /** Copies the settings. */
   public ClusterParts {
     engineSettings = Map.copyOf(engineSettings);
   }
@@ -42,7 +37,7 @@ public record ClusterParts(
       PhysicalLogFactory log, StorageEngineFactory engine, PeerTransport peers) {
     return new ClusterParts(
         Platform.system(),
-        (name, maker) -> LoopThreads.start(Threads.system(), name, maker),
+        (name, factory) -> LoopThreads.start(Threads.system(), name, factory),
         log,
         engine,
         Map.of(),
@@ -51,12 +46,10 @@ public record ClusterParts(
         ClusterListener.NONE);
   }
 
-  /** Returns a copy with another event loop starter. */
   public ClusterParts loops(LoopDriver.Starter other) {
     return new ClusterParts(platform, other, log, engine, engineSettings, storage, peers, listener);
   }
 
-  /** Returns a copy with another platform. */
   public ClusterParts platform(Platform other) {
     return new ClusterParts(other, loops, log, engine, engineSettings, storage, peers, listener);
   }
@@ -66,7 +59,6 @@ public record ClusterParts(
     return new ClusterParts(platform, loops, log, engine, settings, other, peers, listener);
   }
 
-  /** Returns a copy with another cluster listener. */
   public ClusterParts listener(ClusterListener other) {
     return new ClusterParts(platform, loops, log, engine, engineSettings, storage, peers, other);
   }

@@ -10,10 +10,8 @@ import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
 /**
- * A request's context and the shard map that it is served with. Immutable.
- *
- * @param map the shard map that this node had when the request arrived
- * @param seen the log positions that the caller has already seen
+ * A request's context, the shard map that this node had when the request arrived, and the log
+ * positions that the caller has already seen. Immutable.
  */
 public record RoutingContext(RequestContext context, ShardMap map, ReadToken seen) {
   /** Throws INVALID_ARGUMENT if the context has a malformed read token. */

@@ -22,10 +22,8 @@ import java.util.concurrent.Executor;
  */
 final class AntiEntropySession {
   /**
-   * The dependencies that all sessions share.
-   *
-   * @param diskExecutor runs tasks that may block on the disk
-   * @param busy the peers with a session in progress
+   * The dependencies that all sessions share. {@code diskExecutor} runs tasks that may block on the
+   * disk, and {@code busy} holds the peers with a session in progress.
    */
   record Context(
       EventualCalls calls,
@@ -87,7 +85,7 @@ final class AntiEntropySession {
                             name(),
                             replica.group(),
                             config.epoch(),
-                            Repair.total(localSums),
+                            ContentDigest.total(localSums),
                             peer.fetchedUntil,
                             deadline())
                         .thenCompose(response -> onComparison(localSums, response)))

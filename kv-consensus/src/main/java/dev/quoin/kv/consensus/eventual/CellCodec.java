@@ -4,7 +4,6 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.core.state.Cell;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -47,16 +46,15 @@ public final class CellCodec {
   }
 
   static List<Cell> read(BinaryReader in) {
-    int count = in.number("writes", 0, in.remaining());
-    List<Cell> cells = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
-      Cell cell =
-          new Cell(keyspace, in.bytes("key", MAX_FIELD_BYTES), in.bytes("entry", MAX_FIELD_BYTES));
-      // Parse the header now so that a corrupted write is rejected before it is stored.
-      cell.header();
-      cells.add(cell);
-    }
-    return cells;
+    return in.list("writes", CellCodec::cell);
+  }
+
+  private static Cell cell(BinaryReader in) {
+    int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
+    Cell cell =
+        new Cell(keyspace, in.bytes("key", MAX_FIELD_BYTES), in.bytes("entry", MAX_FIELD_BYTES));
+    // Parse the header now so that a corrupted write is rejected before it is stored.
+    cell.header();
+    return cell;
   }
 }

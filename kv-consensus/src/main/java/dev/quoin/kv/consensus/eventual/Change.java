@@ -26,9 +26,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The effect of a command on an eventual shard, as a function of its stamp.
+ * The effect of a command on an eventual shard.
  *
- * @param keyspace the keyspace's number
  * @param keys the keys that the command writes
  * @param cells builds the writes for a stamp
  * @param result builds the caller's result for a version

@@ -6,7 +6,6 @@ import java.util.List;
 /**
  * The members of a group at a catalog epoch.
  *
- * @param epoch the catalog's epoch
  * @param since the first epoch known to have these members; requests from earlier epochs are
  *     rejected, because they might count an obsolete majority
  */

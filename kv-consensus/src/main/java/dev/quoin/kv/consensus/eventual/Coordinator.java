@@ -23,8 +23,10 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -54,11 +56,7 @@ public final class Coordinator {
   private final Clock clock;
   private final Executor diskExecutor;
 
-  /**
-   * Creates a coordinator.
-   *
-   * @param diskExecutor runs tasks that may block on the disk
-   */
+  /** Creates a coordinator that runs tasks that may block on the disk on {@code diskExecutor}. */
   public Coordinator(
       EventualCalls calls,
       PeerDirectory others,
@@ -75,10 +73,8 @@ public final class Coordinator {
   }
 
   /**
-   * Executes a write.
-   *
-   * @return the result, with the write's hybrid time as its index; a failure says whether the write
-   *     may have been applied
+   * Executes a write. The result's index is the write's hybrid time. A failure says whether the
+   * write may have been applied.
    */
   public CompletableFuture<Applied> write(
       EventualReplica own, EventualWrite write, long deadlineNanos) {
@@ -158,7 +154,7 @@ public final class Coordinator {
               Change corrected = change.withExistence(newest != null && isUnexpired(newest));
               ValueHeader stamp = stamp(write);
               List<Cell> cells = change.cells().apply(stamp);
-              return store(own, config, cells, Map.of(), deadlineNanos)
+              return store(own, config, cells, Set.of(), deadlineNanos)
                   .thenApply(done -> applied(corrected, stamp))
                   .exceptionallyCompose(
                       failure -> CompletableFuture.failedFuture(asInDoubt(failure)));
@@ -223,35 +219,27 @@ public final class Coordinator {
         node -> calls.find(node, own.group(), config.epoch(), keyspace, keys, deadlineNanos));
   }
 
-  /**
-   * Stores writes durably on a quorum.
-   *
-   * @param holders the ids of the replicas that already have the writes
-   */
+  /** Stores writes durably on a quorum. {@code holders} are the ids of replicas that have them. */
   private CompletableFuture<Map<String, Boolean>> store(
       EventualReplica own,
       Configuration config,
       List<Cell> cells,
-      Map<String, Boolean> holders,
+      Set<String> holders,
       long deadlineNanos) {
     CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
     return callQuorum(
         own,
         config,
-        holders.containsKey(others.self()) ? done : own.store(cells).thenApply(stored -> true),
+        holders.contains(others.self()) ? done : own.store(cells).thenApply(stored -> true),
         node ->
-            holders.keySet().stream().anyMatch(id -> node.equals(Members.name(id)))
+            holders.stream().anyMatch(id -> node.equals(Members.name(id)))
                 ? done
                 : calls
                     .store(node, own.group(), config.epoch(), cells, deadlineNanos)
                     .thenApply(stored -> true));
   }
 
-  /**
-   * Executes a query.
-   *
-   * @param consistency LOCAL to read this replica, or QUORUM to read the newest version on a quorum
-   */
+  /** Executes a query on this replica (LOCAL) or on the newest version in a quorum (QUORUM). */
   public CompletableFuture<ReadResult> read(
       EventualReplica own, Query query, Consistency consistency, long deadlineNanos) {
     List<Bytes> keys = query.keys();
@@ -296,8 +284,7 @@ public final class Coordinator {
   }
 
   private static boolean isDamaged(Throwable failure) {
-    Throwable cause = Futures.unwrap(failure);
-    return cause instanceof KvException why && why.code() == ErrorCode.DAMAGED;
+    return Futures.unwrap(failure) instanceof KvException why && why.code() == ErrorCode.DAMAGED;
   }
 
   /** Repairs damaged local entries from a quorum read, and repeats the query. */
@@ -340,14 +327,9 @@ public final class Coordinator {
       List<@Nullable Cell> newest,
       Map<String, List<@Nullable Cell>> found,
       long deadlineNanos) {
-    Map<String, Boolean> holders = new HashMap<>();
-    found.forEach(
-        (id, versions) -> {
-          if (versions.equals(newest)) {
-            holders.put(id, true);
-          }
-        });
-    if (config.members().isMajority(holders.keySet())) {
+    Set<String> holders = new HashSet<>(found.keySet());
+    holders.removeIf(id -> !newest.equals(found.get(id)));
+    if (config.members().isMajority(holders)) {
       return CompletableFuture.completedFuture(newest);
     }
     return store(own, config, present(newest), holders, deadlineNanos).thenApply(done -> newest);

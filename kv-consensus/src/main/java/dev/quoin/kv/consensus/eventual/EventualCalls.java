@@ -7,6 +7,7 @@ import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.consensus.peer.Kind;
 import dev.quoin.kv.consensus.peer.PeerCalls;
 import dev.quoin.kv.core.state.Cell;
+import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages.Page;
 import dev.quoin.kv.core.state.ContentPages.Position;
 import dev.quoin.kv.core.state.ContentPages.Summary;
@@ -52,10 +53,8 @@ public final class EventualCalls {
   private final Executor diskExecutor;
 
   /**
-   * Creates the client side; {@link Repair} starts the server side.
-   *
-   * @param replicas returns the local replica of a group, or null
-   * @param diskExecutor runs tasks that may block on the disk
+   * Creates the client side; {@link Repair} starts the server side. {@code replicas} returns a
+   * local replica or null, and {@code diskExecutor} runs tasks that may block on the disk.
    */
   public EventualCalls(
       PeerCalls calls, LongFunction<@Nullable EventualReplica> replicas, Executor diskExecutor) {
@@ -79,8 +78,8 @@ public final class EventualCalls {
   /** Fetches another replica's newest write of each key, or null for a key that has none. */
   CompletableFuture<List<@Nullable Cell>> find(
       String node, long group, long epoch, int keyspace, List<Bytes> keys, long deadlineNanos) {
-    BinaryWriter request = request(group, epoch).number(keyspace).number(keys.size());
-    keys.forEach(request::bytes);
+    BinaryWriter request = request(group, epoch).number(keyspace);
+    request.list(keys, request::bytes);
     return calls
         .call(node, Kind.FIND, request.finish(), deadlineNanos)
         .thenApply(
@@ -143,12 +142,8 @@ public final class EventualCalls {
       int pageBytes,
       long deadlineNanos) {
     BinaryWriter request = request(group, epoch);
-    place(summary.from(), request);
-    Position to = summary.to();
-    request.number(to == null ? 0 : 1);
-    if (to != null) {
-      place(to, request);
-    }
+    position(summary.from(), request);
+    optionalPosition(summary.to(), request);
     request.bytes(bytes(summary.known())).bytes(UnsafeBytes.wrap(buckets.toByteArray()));
     return calls
         .call(node, Kind.MISSING, request.number(salt).number(pageBytes).finish(), deadlineNanos)
@@ -156,18 +151,25 @@ public final class EventualCalls {
             response -> {
               BinaryReader in = new BinaryReader(response, "anti-entropy page");
               in.format(FORMAT);
-              Position next = in.flag("more") ? place(in) : null;
+              Position next = in.flag("more") ? position(in) : null;
               List<Cell> cells = CellCodec.read(in);
               in.end();
               return new Page(cells, next);
             });
   }
 
-  private static void place(Position place, BinaryWriter out) {
-    out.number(place.keyspace()).bytes(place.key());
+  private static void position(Position position, BinaryWriter out) {
+    out.number(position.keyspace()).bytes(position.key());
   }
 
-  private static Position place(BinaryReader in) {
+  private static void optionalPosition(@Nullable Position position, BinaryWriter out) {
+    out.flag(position != null);
+    if (position != null) {
+      position(position, out);
+    }
+  }
+
+  private static Position position(BinaryReader in) {
     return new Position(
         in.number("keyspace", 0, Integer.MAX_VALUE), in.bytes("key", MAX_KEY_BYTES));
   }
@@ -190,18 +192,13 @@ public final class EventualCalls {
     return numbers;
   }
 
-  /**
-   * Starts serving the requests of other replicas.
-   *
-   * @param repair records how far each peer has synced with the local replicas
-   * @param clock observes the stamps of incoming writes
-   */
-  void serve(Repair repair, Stamps clock) {
+  /** Starts serving the requests of other replicas. */
+  void serve(Repair repair, Stamps stamps) {
     serve(
         Kind.STORE,
         (replica, in, from) -> {
           List<Cell> cells = CellCodec.read(in);
-          clock.observe(cells);
+          stamps.observe(cells);
           return replica.store(cells).thenApply(done -> Bytes.EMPTY);
         });
     serve(
@@ -222,25 +219,25 @@ public final class EventualCalls {
           repair.recordPeerProgress(replica, from, in.number());
           long[] sums = replica.store().pages().sums();
           if (sums == null) {
-            repair.sumUp(replica);
+            repair.startComputingDigest(replica);
             throw KvException.notApplied(
                 ErrorCode.UNAVAILABLE,
                 "the digest of group " + replica.group() + " is still being computed");
           }
-          boolean isSame = total == Repair.total(sums);
+          boolean isSame = total == ContentDigest.total(sums);
           BinaryWriter out = new BinaryWriter().octet(FORMAT);
-          out.number(replica.configuration().epoch()).number(clock.now());
+          out.number(replica.configuration().epoch()).number(stamps.now());
           return CompletableFuture.completedFuture(
               out.optional(isSame ? null : bytes(sums)).finish());
         });
-    serve(Kind.MISSING, (replica, in, from) -> missing(replica, in, clock.wall()));
-    calls.serve(Kind.PUSH_WRITES, (from, input) -> receivePush(input, clock));
+    serve(Kind.MISSING, (replica, in, from) -> missing(replica, in, stamps.wall()));
+    calls.serve(Kind.PUSH_WRITES, (from, input) -> receivePush(input, stamps));
   }
 
   private static CompletableFuture<Bytes> missing(
       EventualReplica replica, BinaryReader in, long now) {
-    Position from = place(in);
-    Position to = in.flag("end") ? place(in) : null;
+    Position from = position(in);
+    Position to = in.flag("end") ? position(in) : null;
     Bytes known = in.bytes("known", MAX_KNOWN_BYTES);
     List<Integer> numbers = new ArrayList<>();
     for (ByteBuffer left = known.asByteBuffer(); left.remaining() >= Integer.BYTES; ) {
@@ -255,22 +252,18 @@ public final class EventualCalls {
             .pages()
             .missing(new Summary(from, to, numbers), buckets, salt, now, pageBytes);
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
-    Position next = page.next();
-    out.number(next == null ? 0 : 1);
-    if (next != null) {
-      place(next, out);
-    }
+    optionalPosition(page.next(), out);
     CellCodec.write(page.cells(), out);
     return CompletableFuture.completedFuture(out.finish());
   }
 
-  private CompletableFuture<Bytes> receivePush(Bytes input, Stamps clock) {
+  private CompletableFuture<Bytes> receivePush(Bytes input, Stamps stamps) {
     BinaryReader in = new BinaryReader(input, "pushed write batch");
     in.format(FORMAT);
     for (int left = in.number("groups", 0, in.remaining()); left > 0; left--) {
       EventualReplica replica = replicas.apply(in.number());
       List<Cell> cells = CellCodec.read(in);
-      clock.observe(cells);
+      stamps.observe(cells);
       if (replica != null) {
         var unused = replica.store(cells);
       }

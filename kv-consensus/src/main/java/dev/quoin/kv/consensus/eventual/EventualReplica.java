@@ -113,7 +113,7 @@ public final class EventualReplica implements AutoCloseable {
       LastWriteWinsStore store =
           LastWriteWinsStore.open(engine, StoreLayout.unlogged(engine), grace);
       GroupLog log = parts.log().group(spec.number());
-      checkNoLostWrites(log, store.position());
+      log.checkNoDataLost(store.position());
       SeededGroup.identify(log, spec.self());
       for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
         store.merge(CellCodec.decode(log.entry(index).data()));
@@ -127,18 +127,6 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  private static void checkNoLostWrites(GroupLog log, long position) {
-    long applied = log.state().applied();
-    if (position < applied) {
-      throw KvException.notApplied(
-          ErrorCode.DAMAGED,
-          "the engine of group %s ends at entry %s, but entry %s was durable, so its files were lost "
-                  .formatted(log.group(), position, applied)
-              + "or replaced; start the node with an empty directory");
-    }
-  }
-
-  /** Returns the group's number. */
   public long group() {
     return spec.number();
   }
@@ -148,7 +136,6 @@ public final class EventualReplica implements AutoCloseable {
     return spec.self();
   }
 
-  /** Returns the name of the group's pool. */
   public String pool() {
     return spec.pool();
   }
@@ -170,12 +157,10 @@ public final class EventualReplica implements AutoCloseable {
     return canReadInline;
   }
 
-  /** Returns the replica's data. */
   public LastWriteWinsStore store() {
     return store;
   }
 
-  /** Returns the group's current members. */
   Configuration configuration() {
     return configuration;
   }
@@ -323,10 +308,7 @@ public final class EventualReplica implements AutoCloseable {
     }
   }
 
-  /**
-   * Does the periodic work: purges tombstones and dropped keyspaces, and syncs the engine so that
-   * the log can be truncated.
-   */
+  /** Purges tombstones and dropped keyspaces, and syncs the engine to allow log truncation. */
   private void maintain() {
     long now = parts.platform().clock().nanos();
     maintainedNanos = now;

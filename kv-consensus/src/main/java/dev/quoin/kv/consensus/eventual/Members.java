@@ -10,18 +10,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of the nodes that hold a group, in order of preference as coordinator. During a move
- * there are two sets, and a quorum needs a majority of each, as in Raft's joint consensus, so that
- * any two quorums intersect.
- *
- * @param before the members before the move
- * @param after the members after the move
+ * The ids of the nodes that hold a group, in order of preference as coordinator. There is one set
+ * before a move and one after it. A quorum needs a majority of each, as in Raft's joint consensus,
+ * so that any two quorums intersect.
  */
 public record Members(List<String> before, List<String> after) {
-  /** Copies the lists. */
   public Members {
     before = List.copyOf(before);
     after = List.copyOf(after);
@@ -34,12 +29,8 @@ public record Members(List<String> before, List<String> after) {
       return new Members(List.of(), List.of());
     }
     ActiveMove active = state.moves().get(group);
-    @Nullable String add = null;
-    @Nullable String remove = null;
-    if (active != null) {
-      add = active.move().add();
-      remove = active.move().remove();
-    }
+    String add = active == null ? null : active.move().add();
+    String remove = active == null ? null : active.move().remove();
     Set<String> before = new TreeSet<>(known.replicas());
     Set<String> after = new TreeSet<>(known.replicas());
     if (add != null) {

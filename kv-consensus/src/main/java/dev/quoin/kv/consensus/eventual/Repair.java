@@ -4,7 +4,6 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.eventual.RepairState.PeerState;
 import dev.quoin.kv.consensus.replica.snapshot.Throttle;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
-import dev.quoin.kv.core.state.ContentDigest;
 import dev.quoin.kv.core.state.ContentPages;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -49,7 +48,6 @@ public final class Repair {
     /** The totals of no replicas; the identity of {@link #plus}. */
     public static final Totals NONE = new Totals(Long.MAX_VALUE, 0, 0);
 
-    /** Returns the combined totals. */
     public Totals plus(Totals other) {
       return new Totals(
           Math.min(comparedNanos, other.comparedNanos),
@@ -65,11 +63,7 @@ public final class Repair {
   private final Map<Long, RepairState> states = new ConcurrentHashMap<>();
   private final Set<PeerState> busy = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates the scheduler and starts serving the requests of other replicas.
-   *
-   * @param diskExecutor runs tasks that may block on the disk
-   */
+  /** Starts serving other replicas. Blocking disk work runs on {@code diskExecutor}. */
   public Repair(
       EventualCalls calls,
       PeerDirectory others,
@@ -97,12 +91,8 @@ public final class Repair {
     return sums;
   }
 
-  static long total(long[] sums) {
-    return ContentDigest.total(sums);
-  }
-
   /** Starts computing a replica's digest in the background, unless that is in progress. */
-  void sumUp(EventualReplica replica) {
+  void startComputingDigest(EventualReplica replica) {
     RepairState state = state(replica.group());
     if (!state.isComputingDigest) {
       state.isComputingDigest = true;

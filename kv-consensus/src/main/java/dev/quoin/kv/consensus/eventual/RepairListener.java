@@ -3,10 +3,8 @@ package dev.quoin.kv.consensus.eventual;
 /** Receives the results of anti-entropy. May be called on any thread and must not block. */
 public interface RepairListener {
   /**
-   * Called after a session that transferred any data.
+   * Called after a session with peer {@code node} that transferred any data.
    *
-   * @param group the group's number
-   * @param node the name of the peer
    * @param entries the number of missing writes that were fetched, possibly 0
    * @param bytes the bytes transferred in both directions
    */

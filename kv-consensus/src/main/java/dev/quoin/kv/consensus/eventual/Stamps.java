@@ -22,11 +22,7 @@ public final class Stamps {
   private final Clock time;
   private final int node;
 
-  /**
-   * Creates a clock.
-   *
-   * @param name this node's name, whose hash breaks ties between writes with the same time
-   */
+  /** Creates a node's clock. The hash of its name breaks ties between writes with the same time. */
   public Stamps(Clock clock, String name) {
     this.time = clock;
     this.clock = new HybridLogicalClock(clock, 0);

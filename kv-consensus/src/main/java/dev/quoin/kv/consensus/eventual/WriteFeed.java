@@ -75,7 +75,6 @@ public final class WriteFeed {
   private final Clock clock;
   private final Map<String, PeerQueue> queues = new ConcurrentHashMap<>();
 
-  /** Creates a feed with empty queues. */
   public WriteFeed(EventualCalls calls, PeerDirectory others, Clock clock) {
     this.calls = calls;
     this.others = others;

@@ -49,11 +49,7 @@ public final class DiskSpace {
     refresh();
   }
 
-  /**
-   * Measures the free space again.
-   *
-   * @throws KvException IO_ERROR if the directory was removed, since later writes would be lost
-   */
+  /** Measures the free space. Throws IO_ERROR if the directory is gone, as writes would be lost. */
   public void refresh() {
     try {
       usable = files.usableBytes(directory);

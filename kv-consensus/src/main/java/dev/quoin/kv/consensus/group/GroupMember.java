@@ -51,12 +51,7 @@ public final class GroupMember {
     this.self = (NodeId) group.node().getLocalEndpoint();
   }
 
-  /**
-   * Creates a member whose group is not started yet.
-   *
-   * @param factory creates the group, which must use the given report listener
-   * @param listener is notified of leader changes
-   */
+  /** Creates a member that is not started. {@code factory} must use the given report listener. */
   public static GroupMember of(
       Function<RaftNodeReportListener, RaftGroup> factory, LeadershipListener listener) {
     return new GroupMember(factory, listener);
@@ -67,7 +62,6 @@ public final class GroupMember {
    * the group's state in the log, if there is any.
    *
    * @param machine see {@link RaftGroup.Parts}
-   * @param listener is notified of leader changes
    * @throws KvException DAMAGED if the group's state in the log is incomplete
    */
   public static GroupMember of(
@@ -96,12 +90,10 @@ public final class GroupMember {
         listener);
   }
 
-  /** Returns the group. */
   public RaftGroup group() {
     return group;
   }
 
-  /** Returns this member's id. */
   public NodeId self() {
     return self;
   }
@@ -120,7 +112,6 @@ public final class GroupMember {
     return self.equals(leader());
   }
 
-  /** Returns the current term. */
   public int term() {
     return group.node().getTerm().getTerm();
   }
@@ -186,26 +177,9 @@ public final class GroupMember {
     return last;
   }
 
-  /**
-   * Replicates an operation if this node is the leader.
-   *
-   * @return the result from the local state machine
-   */
+  /** Replicates an operation if this node is the leader, and returns the state machine's result. */
   public CompletableFuture<Object> propose(Operation operation) {
-    CompletableFuture<Object> result = new CompletableFuture<>();
-    var unused =
-        group
-            .node()
-            .replicate(operation)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    result.complete(done.getResult());
-                  } else {
-                    result.completeExceptionally(RaftFailures.of(group.id(), failure));
-                  }
-                });
-    return result;
+    return translate(group.node().replicate(operation), done -> done.getResult());
   }
 
   /** Adds a learner, which receives all entries but neither votes nor counts toward a quorum. */
@@ -231,7 +205,8 @@ public final class GroupMember {
     if (leads() && isInEffect(committed, node, mode)) {
       return CompletableFuture.completedFuture(null);
     }
-    return translate(group.node().changeMembership(node, mode, committed.getLogIndex()));
+    return translate(
+        group.node().changeMembership(node, mode, committed.getLogIndex()), done -> null);
   }
 
   private static boolean isInEffect(
@@ -248,16 +223,17 @@ public final class GroupMember {
    * succeeds, or times out after a few heartbeats.
    */
   public CompletableFuture<Void> transferLeadership(NodeId node) {
-    return translate(group.node().transferLeadership(node));
+    return translate(group.node().transferLeadership(node), done -> null);
   }
 
-  private CompletableFuture<Void> translate(CompletableFuture<?> raft) {
-    CompletableFuture<Void> result = new CompletableFuture<>();
+  private <T, R extends @Nullable Object> CompletableFuture<R> translate(
+      CompletableFuture<T> raft, Function<T, R> value) {
+    CompletableFuture<R> result = new CompletableFuture<>();
     var unused =
         raft.whenComplete(
             (done, failure) -> {
               if (failure == null) {
-                result.complete(null);
+                result.complete(value.apply(done));
               } else {
                 result.completeExceptionally(RaftFailures.of(group.id(), failure));
               }

@@ -19,22 +19,14 @@ import java.util.concurrent.Executor;
 /**
  * The dependencies that all replicas on a node share.
  *
- * @param platform provides time, threads and files
  * @param directory the parent of each replica's directory
  * @param log the node's shared log, which {@code loop} syncs
- * @param diskSpace tracks the node's free disk space
  * @param payloads limits the memory used by log entries
  * @param history limits the change history kept for watches
- * @param loop runs the Raft nodes
- * @param applyExecutor runs the tasks that apply committed entries
- * @param router routes Raft messages to other nodes
  * @param peers makes the calls between replicas that are not part of Raft
- * @param opener opens storage engines
  * @param throttle limits the rate of snapshot transfers
  * @param raft the Raft settings, which must be the same on all nodes
- * @param replica the limits of each replica
  * @param listener receives replica events; the node must stop if a replica fails
- * @param snapshots receives snapshot transfer events
  */
 public record GroupParts(
     Platform platform,

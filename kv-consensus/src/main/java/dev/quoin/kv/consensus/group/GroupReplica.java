@@ -120,7 +120,6 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
   /**
    * Opens or creates the replica. Blocks. The replica is inactive until {@link #start}.
    *
-   * @param leadership is notified of leader changes
    * @throws KvException if the engine cannot be opened; DAMAGED if the log or engine has lost data
    */
   public static GroupReplica open(GroupSpec spec, GroupParts parts, LeadershipListener leadership) {
@@ -130,7 +129,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     ReplicaEngine engine = new ReplicaEngine(replicaDir, parts.opener());
     boolean opened = false;
     try {
-      checkNoDataLost(parts.log().group(spec.number()), engine.applied());
+      parts.log().group(spec.number()).checkNoDataLost(engine.applied());
       GroupReplica replica = new GroupReplica(spec, parts, replicaDir, engine, leadership);
       opened = true;
       return replica;
@@ -141,25 +140,12 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     }
   }
 
-  /** Rejects an engine that has lost data, which Raft would still count as replicated here. */
-  private static void checkNoDataLost(GroupLog log, long applied) {
-    long durable = log.state().applied();
-    if (applied < durable) {
-      throw KvException.notApplied(
-          ErrorCode.DAMAGED,
-          "group %s: the engine ends at entry %s but had synced entry %s, so its files were lost or"
-                  .formatted(log.group(), applied, durable)
-              + " replaced; restart the node with an empty data directory");
-    }
-  }
-
   /** Starts participating in the group. The future fails if the Raft node cannot start. */
   public CompletableFuture<?> start() {
     parts.router().join(member.group());
     return member.group().start();
   }
 
-  /** Returns this replica's membership in the group. */
   public GroupMember member() {
     return member;
   }
@@ -316,7 +302,7 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
         ready,
         machine -> {
           if (consistency != Consistency.EVENTUAL && machine.isLocked(query)) {
-            throw replica.held();
+            throw replica.lockConflict();
           }
           Response response = machine.read(query, replica.now(), late);
           // Take the index after the read, so that it covers everything the read saw.
@@ -361,7 +347,6 @@ public final class GroupReplica implements LocalShard, AutoCloseable {
     return transfer.isInFlight() ? -1 : replica.appliedIndex();
   }
 
-  /** Returns the replica's current status. */
   public ReplicaStatus status() {
     NodeId leader = member.leader();
     return new ReplicaStatus(

@@ -1,8 +1,8 @@
 /**
  * Assembles this node's replica of a group from Raft, the shared log and an engine.
  *
- * <p>Start at {@link dev.quoin.kv.consensus.group.GroupMember}, the Raft side of a replica. May use
- * everything in this module except {@code consensus.cluster}.
+ * <p>Start at {@link dev.quoin.kv.consensus.group.GroupReplica}. May use everything in this module
+ * except {@code consensus.cluster}.
  */
 @NullMarked
 package dev.quoin.kv.consensus.group;

@@ -53,7 +53,6 @@ public final class GroupLog {
     this.entryIndex = entryIndex;
   }
 
-  /** Returns the group number. */
   public long group() {
     return group;
   }
@@ -167,6 +166,18 @@ public final class GroupLog {
     }
   }
 
+  /** Throws DAMAGED if the engine has lost entries, which the group would still count as stored. */
+  public void checkNoDataLost(long applied) {
+    long durable = state().applied();
+    if (applied < durable) {
+      throw KvException.notApplied(
+          ErrorCode.DAMAGED,
+          "group %s: the engine ends at entry %s but had synced entry %s, so its files were lost or"
+                  .formatted(group, applied, durable)
+              + " replaced; restart the node with an empty data directory");
+    }
+  }
+
   /**
    * Reads an entry.
    *
@@ -198,11 +209,7 @@ public final class GroupLog {
     return LongStream.rangeClosed(from, to).mapToObj(this::entry);
   }
 
-  /**
-   * Returns the term of an entry.
-   *
-   * @throws KvException NOT_FOUND if the log does not have the entry
-   */
+  /** Returns the term of an entry, or throws NOT_FOUND if the log does not have it. */
   public synchronized int term(long index) {
     positionOf(index);
     return entryIndex.term(index);
@@ -256,10 +263,7 @@ public final class GroupLog {
     releaseEntries();
   }
 
-  /**
-   * Keeps the entries from {@code index} on readable even if a snapshot covers them. The setting is
-   * not persisted.
-   */
+  /** Keeps entries from {@code index} on readable even if a snapshot covers them. Not persisted. */
   public synchronized void retainFrom(long index) {
     retained = index;
     releaseEntries();

@@ -86,9 +86,8 @@ sealed interface LogRecord {
   }
 
   /**
-   * Decodes a record. Byte strings in the result are views of the input.
-   *
-   * @throws KvException INVALID_ARGUMENT if it is malformed; FORMAT_TOO_NEW if its type is unknown
+   * Decodes a record. Byte strings in the result are views of the input. Throws INVALID_ARGUMENT if
+   * it is malformed, or FORMAT_TOO_NEW if its type is unknown.
    */
   static LogRecord decode(Bytes record) {
     BinaryReader in = new BinaryReader(record, "record");

@@ -8,12 +8,9 @@ import dev.quoin.kv.KvException;
  * An entry of a group's log.
  *
  * @param index the log index, starting at 1
- * @param term the term of the leader that created the entry
  * @param kind the type of {@code data}, from 0 to 255, as defined by the caller
- * @param data the payload
  */
 public record LoggedEntry(long index, int term, int kind, Bytes data) {
-  /** Validates the index, term and kind. */
   public LoggedEntry {
     if (index < 1 || term < 0 || kind < 0 || kind > 255) {
       throw KvException.notApplied(

@@ -91,18 +91,19 @@ final class Recovery {
 
   private GroupLog toGroupLog(long group, ReplayedGroup replayed) {
     GroupState state = replayed.state;
-    EntryIndex run = new EntryIndex(state.base() + 1);
+    EntryIndex entryIndex = new EntryIndex(state.base() + 1);
     replayed.entries.forEach(
         (index, location) -> {
-          if (index != run.next()) {
-            throw missingEntry(group, run.next(), "the next entry found is " + index);
+          if (index != entryIndex.next()) {
+            throw missingEntry(group, entryIndex.next(), "the next entry found is " + index);
           }
-          run.add(location.position(), location.term(), location.bytes());
+          entryIndex.add(location.position(), location.term(), location.bytes());
         });
-    if (run.next() <= state.snapshot().index()) {
-      throw missingEntry(group, run.next(), "the snapshot index is " + state.snapshot().index());
+    if (entryIndex.next() <= state.snapshot().index()) {
+      throw missingEntry(
+          group, entryIndex.next(), "the snapshot index is " + state.snapshot().index());
     }
-    return new GroupLog(group, log, appender, state, replayed.statePosition, run);
+    return new GroupLog(group, log, appender, state, replayed.statePosition, entryIndex);
   }
 
   private static KvException missingEntry(long group, long missing, String detail) {

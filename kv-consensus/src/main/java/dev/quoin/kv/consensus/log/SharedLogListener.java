@@ -7,7 +7,6 @@ import dev.quoin.kv.KvException;
  * while a group's log is locked, so they must not block, throw or call the log.
  */
 public interface SharedLogListener {
-  /** A listener that ignores all events. */
   SharedLogListener NONE = new SharedLogListener() {};
 
   /**

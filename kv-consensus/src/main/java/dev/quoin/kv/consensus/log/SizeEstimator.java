@@ -38,13 +38,12 @@ final class SizeEstimator {
 
   /** Returns the number of bytes before {@code position}, rounded down to the previous sample. */
   synchronized long bytesBefore(long position) {
-    Sample first = samples.peekFirst();
     long found = 0;
     for (Sample sample : samples) {
       if (sample.position > position) {
         break;
       }
-      found = sample.before - (first == null ? 0 : first.before);
+      found = sample.before - samples.getFirst().before;
     }
     return found;
   }

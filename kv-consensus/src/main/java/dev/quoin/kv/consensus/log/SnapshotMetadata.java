@@ -23,10 +23,8 @@ public record SnapshotMetadata(long index, int term, Bytes members, List<Bytes> 
    */
   public static final int MAX_CHUNKS_BYTES = 4 << 20;
 
-  /** The maximum number of chunks. */
   public static final int MAX_CHUNKS = 1 << 10;
 
-  /** Validates the number and size of the chunks. */
   public SnapshotMetadata {
     chunks = List.copyOf(chunks);
     int bytes = chunks.stream().mapToInt(Bytes::length).sum();

@@ -55,11 +55,7 @@ record CallMessage(int type, long id, int kind, Bytes payload) {
     return head.finish().concat(payload);
   }
 
-  /**
-   * Decodes a message.
-   *
-   * @throws KvException INVALID_ARGUMENT if the input is malformed; FORMAT_TOO_NEW
-   */
+  /** Decodes a message, or throws INVALID_ARGUMENT (malformed input) or FORMAT_TOO_NEW. */
   static CallMessage decode(Bytes bytes) {
     BinaryReader in = new BinaryReader(bytes, "peer message");
     in.format(FORMAT);

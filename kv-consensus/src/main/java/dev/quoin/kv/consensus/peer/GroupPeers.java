@@ -8,11 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The calls between a group's replicas that are not part of Raft. Nodes are addressed by name. */
 public interface GroupPeers {
-  /**
-   * Requests a read index from the presumed leader of a group.
-   *
-   * @return see {@link LocalShard#readIndex}; fails with a NOT_APPLIED KvException
-   */
+  /** Calls {@link LocalShard#readIndex} on a group's presumed leader. Fails as NOT_APPLIED. */
   CompletableFuture<Long> readIndex(String node, long group, long deadlineNanos);
 
   /** Sends an entry's trace contexts to another replica, on a best-effort basis. */

@@ -20,11 +20,7 @@ public interface LocalShard {
   /** Executes a command. Fails with UNAVAILABLE (NOT_APPLIED) if this replica is not the leader. */
   CompletableFuture<Applied> submit(Submission submission, long deadlineNanos);
 
-  /**
-   * Executes a write on this replica of an eventual shard.
-   *
-   * @return the result, with the write's hybrid timestamp as the index
-   */
+  /** Executes a write on an eventual shard. The result's index is the write's hybrid timestamp. */
   default CompletableFuture<Applied> write(EventualWrite write, long deadlineNanos) {
     return submit(Submission.of(write.command()), deadlineNanos);
   }

@@ -108,10 +108,8 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
   private volatile Function<String, @Nullable String> relays = node -> null;
 
   /**
-   * Creates an instance with no links or services.
-   *
-   * @param self the name of this node
-   * @param channel the group number to pass to {@link PeerLink#send} for all messages
+   * Creates node {@code self}'s instance, with no links or services. All messages pass {@code
+   * channel} to {@link PeerLink#send} as their group number.
    */
   public PeerCalls(String self, long channel, Platform platform) {
     this.self = self;
@@ -123,12 +121,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
     services.put(Kind.RELAY, (from, request) -> relay(request));
   }
 
-  /**
-   * Sets the links to a node. The caller remains responsible for closing them.
-   *
-   * @param urgent carries small messages
-   * @param bulk carries large messages
-   */
+  /** Sets the links to a node for small and for large messages. The caller must close them. */
   public void connect(String node, PeerLink urgent, PeerLink bulk) {
     peers.put(node, new Peer(node, urgent, bulk, clock.nanos()));
   }
@@ -142,11 +135,7 @@ public final class PeerCalls implements PeerHandler, AutoCloseable {
         "node " + node + " was disconnected before it responded");
   }
 
-  /**
-   * Routes requests around broken links.
-   *
-   * @param via returns the node through which a node is reached, or null to use the direct link
-   */
+  /** Routes requests around broken links. {@code via} returns a node's relay, or null for none. */
   public void relays(Function<String, @Nullable String> via) {
     relays = via;
   }

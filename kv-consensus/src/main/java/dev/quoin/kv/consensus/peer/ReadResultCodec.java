@@ -116,8 +116,7 @@ final class ReadResultCodec {
   }
 
   private static void put(List<Entry> entries, BinaryWriter out) {
-    out.number(entries.size());
-    entries.forEach(entry -> put(entry, out));
+    out.list(entries, entry -> put(entry, out));
   }
 
   private static void put(Entry entry, BinaryWriter out) {

@@ -45,7 +45,6 @@ public final class ShardCalls implements GroupPeers {
   private final PeerCalls calls;
   private final Clock clock;
 
-  /** Creates a client that sends its requests through {@code calls}. */
   public ShardCalls(PeerCalls calls, Clock clock) {
     this.calls = calls;
     this.clock = clock;

@@ -11,9 +11,7 @@ import java.util.concurrent.TimeUnit;
  * A request to a shard, encoded as a format byte followed by these fields. It carries the remaining
  * time instead of a deadline, because the clocks of two nodes are unrelated.
  *
- * @param group the group number
  * @param remainingMicros the time until the deadline, or 0 if the request has none
- * @param consistency the consistency level of a read
  * @param seen the minimum index that a SEQUENTIAL read must observe
  * @param body the encoded submission, query or snapshot location; may be empty
  */

@@ -23,12 +23,10 @@ import org.jspecify.annotations.Nullable;
  * could serve are rejected, not forwarded.
  */
 public final class ShardService {
-  /** Serves a request on the replica that it addresses. */
   private interface Handler {
     CompletableFuture<Bytes> serve(LocalShard shard, ShardRequest request);
   }
 
-  /** Serves a request for a replica's snapshot. */
   private interface SnapshotHandler {
     CompletableFuture<Bytes> serve(SnapshotPeer state, Bytes body);
   }
@@ -41,11 +39,7 @@ public final class ShardService {
     this.shards = shards;
   }
 
-  /**
-   * Registers the shard services with {@code calls}.
-   *
-   * @param shards returns the local replica of a group, or null; must be thread-safe
-   */
+  /** Registers the services. Thread-safe {@code shards} returns a local replica, or null. */
   public static void start(
       PeerCalls calls, Clock clock, LongFunction<@Nullable LocalShard> shards) {
     ShardService service = new ShardService(calls, shards);

@@ -39,7 +39,6 @@ public final class Leaders {
    * the one with the highest number is chosen, so the catalog, whose leader runs this algorithm,
    * moves last.
    *
-   * @param groups the groups and their replicas
    * @param leaders the current leader of each group; groups without a leader are ignored
    * @param nodes the nodes that are eligible to lead: live and not shutting down
    */

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
  * A change to a group's replicas. The new replica is added before the old one is removed, so the
  * group never has fewer copies in between.
  *
- * @param group the group's number
  * @param add the node that gets a replica, or null to only remove one
  * @param remove the node that loses its replica, or null to only add one
  */

@@ -57,21 +57,15 @@ public final class Placement {
   }
 
   /**
-   * Returns the groups, sorted by number, with the replicas that they should have.
-   *
-   * @param groups the groups with their current replicas; a new group has none
-   * @param nodes the nodes that may hold replicas
-   * @param copies the desired number of replicas per group
+   * Returns the groups, sorted by number, with the {@code copies} replicas that each should have on
+   * {@code nodes}. A new group is passed with no replicas.
    */
   public static List<PlacedGroup> place(
       Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
     return new Placement(groups, nodes, copies).placed();
   }
 
-  /**
-   * Returns the moves from the current placement to the desired one, starting with the groups that
-   * have the fewest usable replicas.
-   */
+  /** Returns the moves to the desired placement, groups with the fewest usable replicas first. */
   public static List<Move> moves(
       Collection<PlacedGroup> groups, Collection<String> nodes, int copies) {
     return new Placement(groups, nodes, copies).moves();
@@ -227,7 +221,6 @@ public final class Placement {
     total.add(node, change);
   }
 
-  /** A group that is being placed. */
   private static final class Slot {
     final PlacedGroup group;
     final List<String> preferences;

@@ -3,10 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.core.operation.Result;
 
 /**
- * The outcome of an applied command.
- *
- * @param index a log index at which the command's effect is visible: that of its entry, or a later
- *     one if the result of an earlier attempt was returned
- * @param result the command's result
+ * The result of an applied command, and a log index at which its effect is visible: that of its
+ * entry, or a later one if the result of an earlier attempt was returned.
  */
 public record Applied(long index, Result result) {}

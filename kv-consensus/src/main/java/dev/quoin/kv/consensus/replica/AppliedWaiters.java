@@ -23,13 +23,7 @@ final class AppliedWaiters {
   private volatile long applied;
   private @Nullable KvException stopped;
 
-  /**
-   * Creates an empty set of waiters.
-   *
-   * @param applied the current applied index
-   * @param limit the maximum number of waiters
-   * @param onWait runs whenever a read starts to wait
-   */
+  /** Starts at index {@code applied}. {@code onWait} runs whenever a read starts to wait. */
   AppliedWaiters(long applied, int limit, Runnable onWait) {
     this.applied = applied;
     this.limit = limit;

@@ -11,13 +11,11 @@ import dev.quoin.kv.core.operation.Result;
 import dev.quoin.kv.core.state.KeyspaceStateMachine;
 import dev.quoin.kv.core.state.LogEntry;
 import dev.quoin.kv.spi.runtime.Clock;
-import dev.quoin.kv.spi.runtime.Scheduler;
 import dev.quoin.kv.spi.runtime.SerialTask;
 import dev.quoin.kv.spi.trace.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -77,38 +75,30 @@ final class Applier {
    *
    * @param history receives the applied changes
    * @param hybridClock is advanced to the timestamps of applied entries
-   * @param applying runs apply tasks, never inline
-   * @param scheduler runs engine syncs
-   * @param traces records spans for traced entries
    * @param onFailure runs once if applying fails
    */
   Applier(
       KeyspaceStateMachine machine,
-      ReplicaLog log,
+      ReplicaParts parts,
       AppliedWaiters waiters,
       ChangeHistory history,
       HybridLogicalClock hybridClock,
-      Executor applying,
-      Scheduler scheduler,
-      Clock clock,
-      ReplicaOptions options,
-      ReplicaListener listener,
       EntryTraces traces,
       Consumer<Throwable> onFailure) {
     this.machine = machine;
-    this.log = log;
+    this.log = parts.log();
     this.waiters = waiters;
     this.history = history;
     this.hybridClock = hybridClock;
-    this.clock = clock;
-    this.options = options;
-    this.listener = listener;
+    this.clock = parts.platform().clock();
+    this.options = parts.options();
+    this.listener = parts.listener();
     this.traces = traces;
     this.onFailure = onFailure;
     this.applied = machine.appliedIndex();
     this.queue = new ApplyQueue(applied, options.queuedBytes());
-    this.turns = new SerialTask(applying, this::turn);
-    this.syncs = new SerialTask(scheduler::execute, this::syncTurn);
+    this.turns = new SerialTask(parts.applyExecutor(), this::turn);
+    this.syncs = new SerialTask(parts.platform().scheduler()::execute, this::syncTurn);
     this.syncedAtNanos = clock.nanos();
   }
 
@@ -143,13 +133,7 @@ final class Applier {
     turns.run();
   }
 
-  /**
-   * Replaces the state between two batches, unless {@code index} has been applied by then.
-   *
-   * @param index the applied index of the new state
-   * @param other closes the engine and opens the new state; runs on the apply thread
-   * @return a future that completes once {@code index} is applied, or never after {@link #stop}
-   */
+  /** Implements {@link Replica#replace}. */
   CompletableFuture<Void> replace(long index, Supplier<KeyspaceStateMachine> other) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     replacement.set(new Replacement(index, other, done));

@@ -59,9 +59,8 @@ final class ApplyQueue {
   }
 
   /**
-   * Removes and returns the entry at {@code index}, or returns null if it is not in memory.
-   *
-   * @param skipped receives the earlier entries, which no longer need to be applied
+   * Removes and returns the entry at {@code index}, or returns null if it is not in memory. Moves
+   * earlier entries, which no longer need to be applied, to {@code skipped}.
    */
   synchronized @Nullable Committed take(long index, List<Committed> skipped) {
     Committed head = entries.peek();

@@ -73,8 +73,7 @@ public final class EntryCodec {
 
   /**
    * Decodes the entry at log index {@code index}. Its byte strings are views of {@code payload}.
-   *
-   * @throws KvException DAMAGED if the payload is malformed; FORMAT_TOO_NEW
+   * Throws DAMAGED if the payload is malformed, or FORMAT_TOO_NEW.
    */
   public static LogEntry decode(long index, Bytes payload) {
     ByteBuffer in = payload.asByteBuffer();

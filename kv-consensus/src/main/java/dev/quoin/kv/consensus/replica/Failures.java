@@ -21,7 +21,7 @@ final class Failures {
   }
 
   /** Returns the retryable failure for keys that an undecided transaction has locked. */
-  static KvException held() {
+  static KvException lockConflict() {
     return KvException.notApplied(
         ErrorCode.CONFLICT, "a key is locked by a transaction in progress; retry the operation");
   }

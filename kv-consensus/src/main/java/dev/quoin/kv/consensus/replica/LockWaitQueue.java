@@ -154,8 +154,7 @@ final class LockWaitQueue {
   }
 
   private static boolean isLockConflict(Throwable failure) {
-    Throwable cause = Futures.unwrap(failure);
-    return cause instanceof KvException why
+    return Futures.unwrap(failure) instanceof KvException why
         && why.code() == ErrorCode.CONFLICT
         && why.outcome() == Outcome.NOT_APPLIED;
   }
@@ -262,7 +261,7 @@ final class LockWaitQueue {
       queue.removeAll(failed);
       isEmpty = queue.isEmpty();
     }
-    failed.forEach(each -> each.result.completeExceptionally(Failures.held()));
+    failed.forEach(each -> each.result.completeExceptionally(Failures.lockConflict()));
   }
 
   /**

@@ -23,10 +23,8 @@ public final class PendingEntry {
   private volatile long index;
 
   /**
-   * Creates an in-flight entry.
-   *
-   * @param onDecided runs once, when the entry commits or fails
-   * @param onEnded runs once, just before the commands are completed
+   * Creates an in-flight entry. {@code onDecided} runs once, when the entry commits or fails, and
+   * {@code onEnded} runs once, just before the commands are completed.
    */
   PendingEntry(
       List<PendingCommand> commands, Runnable onDecided, Consumer<List<PendingCommand>> onEnded) {
@@ -114,7 +112,7 @@ public final class PendingEntry {
     onEnded.accept(commands);
     for (int i = 0; i < commands.size(); i++) {
       if (results != null && results.get(i).result() instanceof Result.Locked) {
-        commands.get(i).result().completeExceptionally(Failures.held());
+        commands.get(i).result().completeExceptionally(Failures.lockConflict());
       } else if (results != null) {
         commands.get(i).result().complete(results.get(i));
       } else if (failure != null) {

@@ -59,12 +59,7 @@ final class Proposals {
 
   private final ArrayDeque<PendingEntry> proposed = new ArrayDeque<>();
 
-  /**
-   * Creates an instance that accepts commands.
-   *
-   * @param loop runs tasks on the group's Raft loop, never inline
-   * @param hybridClock assigns the timestamps of entries
-   */
+  /** Creates an instance. {@code loop} must run tasks on the group's Raft loop, never inline. */
   Proposals(
       Proposer proposer,
       Executor loop,

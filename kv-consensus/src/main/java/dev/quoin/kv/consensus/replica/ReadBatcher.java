@@ -37,10 +37,8 @@ final class ReadBatcher {
   private @Nullable KvException stopped;
 
   /**
-   * Creates a batcher.
-   *
-   * @param loop runs tasks on the group's Raft loop, never inline
-   * @param limit the maximum number of reads that wait for a round
+   * Creates a batcher that lets at most {@code limit} reads wait for a round. {@code loop} must run
+   * tasks on the group's Raft loop, never inline.
    */
   ReadBatcher(
       ReadIndex source,
@@ -57,10 +55,7 @@ final class ReadBatcher {
     this.turns = new SerialTask(loop, this::turn);
   }
 
-  /**
-   * Returns a future that completes once this replica has applied everything that any read or write
-   * observed before this call.
-   */
+  /** Completes once this replica has applied all that any earlier read or write observed. */
   CompletableFuture<Long> ready(long deadlineNanos) {
     Read read = new Read(deadlineNanos, new CompletableFuture<>());
     KvException refusal;

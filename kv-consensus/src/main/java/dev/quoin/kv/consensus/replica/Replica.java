@@ -3,6 +3,7 @@ package dev.quoin.kv.consensus.replica;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
 import dev.quoin.kv.core.export.EngineExport;
 import dev.quoin.kv.core.history.ChangeHistory;
@@ -73,20 +74,7 @@ public final class Replica implements AutoCloseable {
         new ChangeHistory(
             parts.history(), parts.platform(), StoredChange.endOf(machine.appliedIndex()));
     this.traces = new EntryTraces(parts.platform().tracer());
-    this.applier =
-        new Applier(
-            machine,
-            parts.log(),
-            waiters,
-            history,
-            hybridClock,
-            parts.applyExecutor(),
-            parts.platform().scheduler(),
-            clock,
-            options,
-            listener,
-            traces,
-            this::fail);
+    this.applier = new Applier(machine, parts, waiters, history, hybridClock, traces, this::fail);
   }
 
   /** Returns whether committed entries are waiting for disk space, which makes reads lag. */
@@ -192,9 +180,7 @@ public final class Replica implements AutoCloseable {
 
   private static KvException replaced(@Nullable KvException cause) {
     String why = "the replica is closed or is installing a snapshot";
-    return cause == null
-        ? KvException.notApplied(ErrorCode.UNAVAILABLE, why)
-        : KvException.notApplied(ErrorCode.UNAVAILABLE, why, cause);
+    return new KvException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, why, cause);
   }
 
   /** Returns changes for a watch. See {@link ChangeHistory#read}. */
@@ -207,7 +193,6 @@ public final class Replica implements AutoCloseable {
     return Optional.ofNullable(applier.machine());
   }
 
-  /** Returns the history of recent changes. */
   public ChangeHistory history() {
     return history;
   }
@@ -290,10 +275,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /**
-   * Protects leases from forward jumps of the group's time. Call it every 10-50 ms, once the
-   * cluster has feature level 7.
-   */
+  /** Protects leases from forward time jumps. From feature level 7, call it every 10 to 50 ms. */
   public void protectLeases() {
     KeyspaceStateMachine machine = applier.machine();
     if (machine != null && machine.hasExpiring()) {
@@ -321,9 +303,9 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns the failure for a read of locked keys, and proposes any deferred lock releases. */
-  public KvException held() {
+  public KvException lockConflict() {
     proposals.flush();
-    return Failures.held();
+    return Failures.lockConflict();
   }
 
   private void applyNow() {

@@ -5,7 +5,6 @@ package dev.quoin.kv.consensus.replica;
  * and must not block.
  */
 public interface ReplicaListener {
-  ;
 
   /**
    * Called when applying entries or syncing the engine fails. The replica has stopped, because it
@@ -16,13 +15,7 @@ public interface ReplicaListener {
   /** Called when {@code commands} commands are proposed as one entry of {@code bytes} bytes. */
   default void proposed(int commands, int bytes) {}
 
-  /**
-   * Called after a batch of entries is applied.
-   *
-   * @param entries the number of entries in the batch
-   * @param lag the number of committed entries that remain to be applied
-   * @param nanos the time taken
-   */
+  /** Called after a batch is applied. {@code lag} committed entries remain to be applied. */
   default void applied(int entries, long lag, long nanos) {}
 
   /** Called after an engine sync, with the last durable index and the time taken. */

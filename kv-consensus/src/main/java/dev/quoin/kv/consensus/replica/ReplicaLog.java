@@ -13,9 +13,6 @@ public interface ReplicaLog {
    */
   @Nullable Bytes read(long index);
 
-  /**
-   * Records that the engine has durably applied all entries up to {@code index}, so the log may
-   * release them.
-   */
+  /** Lets the log release entries up to {@code index}, which the engine has durably applied. */
   void appliedDurably(long index);
 }

@@ -52,7 +52,6 @@ public record ReplicaOptions(
     positive("sessions", sessions);
   }
 
-  /** Returns the default limits. */
   public static ReplicaOptions defaults() {
     return DEFAULTS;
   }

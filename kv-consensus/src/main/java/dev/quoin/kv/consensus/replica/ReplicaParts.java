@@ -8,14 +8,10 @@ import java.util.concurrent.Executor;
  * The dependencies of a replica.
  *
  * @param log the group's log, from which committed entries are reread
- * @param proposer proposes entries to the log
  * @param readIndex runs quorum rounds for linearizable reads
  * @param loop runs tasks on the group's Raft loop, never inline
  * @param applyExecutor runs apply tasks, never inline
  * @param history limits the change history kept for watches
- * @param platform provides time, and threads for slow work
- * @param options the replica's limits
- * @param listener receives the replica's events
  */
 public record ReplicaParts(
     ReplicaLog log,

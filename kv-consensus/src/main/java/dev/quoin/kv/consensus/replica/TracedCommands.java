@@ -16,11 +16,8 @@ public final class TracedCommands {
   private TracedCommands() {}
 
   /**
-   * Runs a step within a span, which becomes the parent of the command's later spans.
-   *
-   * @param span the step's span, which ends when the step completes
-   * @param traced the command of {@code submission}
-   * @param step performs the step
+   * Runs a step within a span, which becomes the parent of the command's later spans and ends when
+   * the step completes. {@code traced} is the command of {@code submission}.
    */
   public static CompletableFuture<Applied> record(
       Span span,

@@ -21,7 +21,6 @@ public record TracedEntry(long timestamp, List<String> traces) {
   /** The maximum UTF-8 length of a {@link dev.quoin.kv.core.operation.Command.Traced} context. */
   public static final int MAX_TRACE_BYTES = 4096;
 
-  /** Copies the list. */
   public TracedEntry {
     traces = List.copyOf(traces);
   }
@@ -34,16 +33,11 @@ public record TracedEntry(long timestamp, List<String> traces) {
 
   /** Encodes a format byte, the timestamp, the number of contexts and each context as text. */
   public Bytes encode() {
-    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(timestamp).number(traces.size());
-    traces.forEach(out::text);
-    return out.finish();
+    BinaryWriter out = new BinaryWriter().octet(FORMAT).number(timestamp);
+    return out.list(traces, out::text).finish();
   }
 
-  /**
-   * Decodes the result of {@link #encode}.
-   *
-   * @throws dev.quoin.kv.KvException INVALID_ARGUMENT if the input is malformed; FORMAT_TOO_NEW
-   */
+  /** Decodes the result of {@link #encode}, or throws INVALID_ARGUMENT or FORMAT_TOO_NEW. */
   public static TracedEntry decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "traced entry");
     in.format(FORMAT);

@@ -10,7 +10,6 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -83,10 +82,8 @@ public final class Coordinators {
 
   private static List<TransactionId> decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "transactions");
-    List<TransactionId> ids = new ArrayList<>();
-    for (int left = in.number("count", 0, in.remaining()); left > 0; left--) {
-      ids.add(new TransactionId(in.number(), in.number()));
-    }
+    List<TransactionId> ids =
+        in.list("count", from -> new TransactionId(from.number(), from.number()));
     in.end();
     return ids;
   }

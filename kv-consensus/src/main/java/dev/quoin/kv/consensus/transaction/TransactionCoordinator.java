@@ -115,10 +115,9 @@ public final class TransactionCoordinator {
     private final Runnable stopCoordinating;
 
     /**
-     * Creates an attempt.
-     *
-     * @param failedCheck the check that must still fail for the "otherwise" branch to commit, or
-     *     {@link Result.Transacted#ALL_HOLD} for the "then" branch
+     * Creates an attempt at the "then" branch if {@code failedCheck} is {@link
+     * Result.Transacted#ALL_HOLD}, or else at the "otherwise" branch, for which that check must
+     * still fail.
      */
     Attempt(RoutingContext routing, Request.Transact request, long decider, int failedCheck) {
       this.routing = routing;
@@ -286,10 +285,7 @@ public final class TransactionCoordinator {
       return expected.equals(measured.get(check)) == (failedCheck == Result.Transacted.ALL_HOLD);
     }
 
-    /**
-     * Returns the decider's share of a range check: the expected totals minus those of the other
-     * participants.
-     */
+    /** Returns the decider's share of a range check: the totals minus the other groups' shares. */
     private Precondition deciderShare(Precondition.OfRange check, int index) {
       Check.RangeUnchanged all = (Check.RangeUnchanged) request.checks().get(index);
       Result.Measured others = measured.getOrDefault(index, new Result.Measured(0, 0));

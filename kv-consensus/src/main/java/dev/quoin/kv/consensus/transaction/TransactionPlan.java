@@ -20,18 +20,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * The division of one branch of a transaction among its participant groups.
- *
- * @param parts each participant's work, by group number; the last participant is the decider
- */
+/** Each participant's work in one branch of a transaction, by group. The last is the decider. */
 public record TransactionPlan(SortedMap<Long, Part> parts) {
   /**
    * The work of one participant.
    *
-   * @param checks the preconditions to evaluate in this group
    * @param checkIndexes for each precondition, the index of the request's check that it comes from
-   * @param steps the operations to execute in this group
    * @param stepIndexes for each operation, its index in the branch
    */
   record Part(
@@ -74,7 +68,6 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
     return plan;
   }
 
-  /** Returns the work of a participant. */
   Part of(long group) {
     return Objects.requireNonNull(parts.get(group));
   }
@@ -131,7 +124,6 @@ public record TransactionPlan(SortedMap<Long, Part> parts) {
     return new TransactOperation(then.checks(), then.steps(), otherwise.steps());
   }
 
-  /** Returns the groups that a check reads. */
   private static List<Long> groups(RoutingContext routing, Check check) {
     KeyspaceRoute keyspace = routing.keyspace(check.keyspace());
     return check instanceof Check.Unchanged one

@@ -56,11 +56,7 @@ public final class UnresolvedTransactions {
     this.shards = shards;
   }
 
-  /**
-   * Starts the recovery work that is due.
-   *
-   * @param orphans selects the transactions that have no coordinator
-   */
+  /** Starts the work that is due. {@code orphans} selects the transactions with no coordinator. */
   public void tick(
       Collection<GroupReplica> replicas,
       Function<List<TransactionId>, CompletableFuture<List<TransactionId>>> orphans) {

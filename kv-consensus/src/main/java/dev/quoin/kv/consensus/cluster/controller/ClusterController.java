@@ -27,11 +27,10 @@ public final class ClusterController {
   /** How many heartbeats the cluster must be stable for before leadership is rebalanced. */
   private static final int STABLE_HEARTBEATS = 30;
 
-  private final NodeDirectory directory;
-
   /** How long the bootstrap waits for a founder's first heartbeat. */
   private static final Duration FOUNDER_TIMEOUT = Duration.ofSeconds(5);
 
+  private final NodeDirectory directory;
   private final ClusterOptions options;
   private final String engine;
   private final Replication replication;

@@ -43,11 +43,7 @@ final class LeaderBalancer {
   private Map<Long, String> lastSeen = Map.of();
   private long changedNanos;
 
-  /**
-   * Creates the balancer and starts serving transfer requests from other nodes.
-   *
-   * @param stablePeriod how long the cluster must be stable before a transfer
-   */
+  /** Starts serving transfer requests. Rebalancing needs {@code stablePeriod} without changes. */
   LeaderBalancer(
       Clock clock,
       Duration stablePeriod,

@@ -63,12 +63,7 @@ public final class LeadershipHandover {
     return done;
   }
 
-  /**
-   * The replication progress of a group's voters, as seen by its leader.
-   *
-   * @param matches the match index of each other voter
-   * @param committed the commit index
-   */
+  /** A leader's view of its group: the match index of each other voter, and the commit index. */
   record LogPositions(Map<NodeId, Long> matches, long committed) {
     static LogPositions of(GroupMember member) {
       Map<NodeId, Long> matches = new TreeMap<>(Comparator.comparing(NodeId::text));

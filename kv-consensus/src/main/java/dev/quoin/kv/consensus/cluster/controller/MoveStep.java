@@ -31,23 +31,16 @@ sealed interface MoveStep {
   /** Waits; there is nothing to do yet. */
   record Await() implements MoveStep {}
 
-  /**
-   * The state of the replica being added.
-   *
-   * @param ready whether it has caught up with the leader
-   * @param lost whether its node has been unreachable for too long
-   */
+  /** Whether the new replica has caught up, and whether its node is unreachable for too long. */
   record NewReplica(boolean ready, boolean lost) {}
 
   /**
    * Returns the next step.
    *
-   * @param stage the move's stage in the catalog
    * @param added the member to add, or null
    * @param removed the member to remove, or null
    * @param self the group's leader, which is the caller
    * @param members all members of the group, including learners
-   * @param voters the voting members
    */
   static MoveStep next(
       Stage stage,

@@ -59,11 +59,7 @@ public final class CatalogReplica implements StateMachine, AutoCloseable {
             leadership);
   }
 
-  /**
-   * Opens or creates the replica and starts its Raft member.
-   *
-   * @param view receives every committed state
-   */
+  /** Opens or creates the replica and starts it. It passes each committed state to {@code view}. */
   static CatalogReplica start(
       GroupParts parts,
       NodeId self,

@@ -7,7 +7,6 @@ import dev.quoin.kv.consensus.cluster.membership.NodeHeartbeat;
 import dev.quoin.kv.consensus.cluster.membership.PeerNodes;
 import dev.quoin.kv.consensus.eventual.Members;
 import dev.quoin.kv.consensus.eventual.PeerDirectory;
-import dev.quoin.kv.spi.routing.PoolMode;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,10 +54,7 @@ public final class EventualRing implements PeerDirectory {
 
   /** Returns whether a group belongs to an eventual pool. */
   public boolean isEventual(long group) {
-    CatalogState state = view.state();
-    CatalogState.Group known = state.groups().get(group);
-    CatalogState.Pool pool = known == null ? null : state.pools().get(known.pool());
-    return pool != null && pool.mode() == PoolMode.EVENTUAL;
+    return view.state().isEventual(group);
   }
 
   /** Returns the name of a group's coordinator, or null if no replica is reachable. */

@@ -10,7 +10,6 @@ import dev.quoin.kv.consensus.group.LeadershipListener;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.store.RestoredGroup;
 import dev.quoin.kv.consensus.replica.snapshot.ReplicaDirectory;
-import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,8 +59,6 @@ public final class HostedGroups implements AutoCloseable {
    * Deletes the leftovers of interrupted removals. Replicas are opened later, by {@link #follow}.
    *
    * @param self this node's id, including its incarnation
-   * @param eventual holds the replicas of eventual shards
-   * @param leaderships creates the leadership listener for a group
    * @param failed receives a failure to open or remove a replica, which is fatal to the node
    */
   static HostedGroups open(
@@ -131,7 +128,10 @@ public final class HostedGroups implements AutoCloseable {
     NodeId stored = RestoredGroup.member(parts.log().group(group));
     CatalogState.Group known = state.groups().get(group);
     if (stored != null && !stored.equals(wanted)) {
-      if (known != null && isEventual(known) && !eventual.has(group) && hasEnded(group, stored)) {
+      if (known != null
+          && state.isEventual(group)
+          && !eventual.has(group)
+          && hasEnded(group, stored)) {
         // Open the obsolete replica to hand it off: it may hold writes that no other replica has.
         open(group, known, stored);
       } else if (hasEnded(group, stored) && eventual.isHandedOff(group, state)) {
@@ -142,16 +142,11 @@ public final class HostedGroups implements AutoCloseable {
     }
   }
 
-  private boolean isEventual(CatalogState.Group group) {
-    CatalogState.Pool pool = state.pools().get(group.pool());
-    return pool != null && pool.mode() == PoolMode.EVENTUAL;
-  }
-
   private void open(long group, CatalogState.Group known, NodeId member) {
     List<NodeId> originals = known.originalMembers().stream().map(NodeId::new).toList();
     GroupSpec spec = new GroupSpec(group, known.pool(), member, originals);
     CatalogState now = state;
-    run(group, isEventual(known) ? () -> eventual.open(spec, now) : () -> open(spec));
+    run(group, now.isEventual(group) ? () -> eventual.open(spec, now) : () -> open(spec));
   }
 
   private boolean isOpen(long group) {

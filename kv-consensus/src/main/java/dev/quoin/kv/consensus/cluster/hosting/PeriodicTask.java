@@ -19,10 +19,8 @@ public final class PeriodicTask implements AutoCloseable {
   }
 
   /**
-   * Starts running a task.
-   *
-   * @param task does the work and returns the delay until its next run
-   * @param failed receives the exception if the task throws, after which it does not run again
+   * Starts a task, which returns the delay until its next run. If the task throws, {@code failed}
+   * receives the exception and the task does not run again.
    */
   public static PeriodicTask start(
       Scheduler scheduler, Supplier<Duration> task, Consumer<Throwable> failed) {

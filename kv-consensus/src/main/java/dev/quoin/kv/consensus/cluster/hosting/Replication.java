@@ -64,11 +64,6 @@ public final class Replication implements AutoCloseable {
   /**
    * The node-level services that replication uses.
    *
-   * @param view the latest known catalog
-   * @param router routes Raft messages between replicas
-   * @param shards calls replicas on other nodes
-   * @param peers carries requests between nodes
-   * @param ring chooses the coordinators of eventual shards
    * @param leadershipChanged runs on the Raft loop when a group's leader changes
    * @param failed receives errors that are fatal to the node
    */
@@ -86,7 +81,7 @@ public final class Replication implements AutoCloseable {
   private final Context context;
   private final ClusterListener listener;
   private final Closers opened = new Closers();
-  private final DiskSpace room;
+  private final DiskSpace diskSpace;
   private final GroupParts parts;
   private final EventualGroups eventual;
   private final HostedGroups groups;
@@ -103,7 +98,7 @@ public final class Replication implements AutoCloseable {
       PhysicalLog physical = given.log().open(directory.log(), given.platform());
       opened.add(physical::close);
       SharedLog log = SharedLog.open(physical, options.logBytes(), SharedLogListener.NONE);
-      this.room = new DiskSpace(given.platform().files(), options.directory(), physical);
+      this.diskSpace = new DiskSpace(given.platform().files(), options.directory(), physical);
       LoopDriver driver = startLoop(options, given, log);
       opened.add(driver::close);
       this.parts =
@@ -111,7 +106,7 @@ public final class Replication implements AutoCloseable {
               given.platform(),
               directory.groups(),
               log,
-              room,
+              diskSpace,
               new PayloadBudget(PAYLOAD_BYTES),
               HistoryBudget.defaults(),
               driver.loop(),
@@ -135,13 +130,13 @@ public final class Replication implements AutoCloseable {
       PeriodicTask maintenance =
           PeriodicTask.start(
               given.platform().scheduler(),
-              new LogMaintenance(log, options.logBytes(), room, groups, context.ring())::step,
+              new LogMaintenance(log, options.logBytes(), diskSpace, groups, context.ring())::step,
               context.failed());
       opened.add(maintenance::close);
       PeriodicTask reclaimer =
           PeriodicTask.start(
               given.platform().scheduler(),
-              new SpaceReclaimer(room, groups, given.platform().clock())::step,
+              new SpaceReclaimer(diskSpace, groups, given.platform().clock())::step,
               context.failed());
       opened.add(reclaimer::close);
       complete = true;
@@ -172,7 +167,7 @@ public final class Replication implements AutoCloseable {
 
           @Override
           public boolean hasRoom(long bytes) {
-            return room.hasRoom(bytes);
+            return diskSpace.hasRoom(bytes);
           }
 
           @Override
@@ -197,12 +192,12 @@ public final class Replication implements AutoCloseable {
         .loops()
         .start(
             "quoin-" + options.node(),
-            lane ->
+            syncExecutor ->
                 new RaftLoop(
                     given.platform().clock(),
                     scale,
                     barrier,
-                    lane,
+                    syncExecutor,
                     context.router().outbox(),
                     loops));
   }
@@ -279,7 +274,7 @@ public final class Replication implements AutoCloseable {
 
   /** Returns whether this node's disk is full, so that it should give up leadership. */
   public boolean lacksRoom() {
-    return room.isFull() || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
+    return diskSpace.isFull() || groups.all().stream().anyMatch(GroupReplica::isStalledOnDisk);
   }
 
   public HostedGroups groups() {
@@ -344,9 +339,9 @@ public final class Replication implements AutoCloseable {
           var unused = member.refresh();
           catchingUp.put(group, member.commitIndex());
         } else {
-          long learnt = replica.caughtUpIndex();
-          if (learnt >= 0) {
-            catchingUp.put(group, learnt);
+          long applied = replica.caughtUpIndex();
+          if (applied >= 0) {
+            catchingUp.put(group, applied);
           }
         }
       }
@@ -414,7 +409,11 @@ public final class Replication implements AutoCloseable {
 
   /** Keeps a node's shared log near its target size. Not thread-safe. */
   private record LogMaintenance(
-      SharedLog log, long targetBytes, DiskSpace room, HostedGroups groups, PeerDirectory nodes) {
+      SharedLog log,
+      long targetBytes,
+      DiskSpace diskSpace,
+      HostedGroups groups,
+      PeerDirectory nodes) {
     private static final Duration IDLE = Duration.ofMillis(500);
 
     /** The log may grow to this multiple of its target size while a member is absent. */
@@ -422,9 +421,9 @@ public final class Replication implements AutoCloseable {
 
     /** Runs one step and returns the delay until the next. Blocks. */
     Duration step() {
-      room.refresh();
+      diskSpace.refresh();
       groups.all().forEach(replica -> truncate(replica.member()));
-      if (room.canCompact()) {
+      if (diskSpace.canCompact()) {
         return log.compact() ? Duration.ZERO : IDLE;
       }
       log.dropObsolete();

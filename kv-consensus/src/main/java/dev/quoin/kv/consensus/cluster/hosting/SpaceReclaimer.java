@@ -23,30 +23,30 @@ final class SpaceReclaimer {
 
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
 
-  private final DiskSpace room;
+  private final DiskSpace diskSpace;
   private final HostedGroups groups;
   private final Clock clock;
 
   /** The applied index of each group at its last compaction. */
   private final Map<Long, Long> compacted = new HashMap<>();
 
-  SpaceReclaimer(DiskSpace room, HostedGroups groups, Clock clock) {
-    this.room = room;
+  SpaceReclaimer(DiskSpace diskSpace, HostedGroups groups, Clock clock) {
+    this.diskSpace = diskSpace;
     this.groups = groups;
     this.clock = clock;
   }
 
   /** Runs one step and returns the delay until the next. Blocks. */
   Duration step() {
-    if (!room.isLow()) {
-      room.setReusable(0);
+    if (!diskSpace.isLow()) {
+      diskSpace.setReusable(0);
       return PERIOD;
     }
     long began = clock.nanos();
     long reusable = 0;
     for (GroupReplica replica : groups.all()) {
       try {
-        if (room.isFull() && markIfChanged(replica)) {
+        if (diskSpace.isFull() && markIfChanged(replica)) {
           replica.engine().compact();
         }
         reusable += replica.engine().statistics().details().getOrDefault(REUSABLE, 0L);
@@ -55,7 +55,7 @@ final class SpaceReclaimer {
         LOG.log(System.Logger.Level.DEBUG, "reclaiming disk space failed and will be retried", e);
       }
     }
-    room.setReusable(reusable);
+    diskSpace.setReusable(reusable);
     return PERIOD.plusNanos(PAUSE_FACTOR * (clock.nanos() - began));
   }
 

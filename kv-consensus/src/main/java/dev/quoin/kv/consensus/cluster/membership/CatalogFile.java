@@ -31,9 +31,7 @@ public final class CatalogFile {
     try {
       if (files.exists(file)) {
         ByteBuffer fields = MetaRecord.open(KEY, Bytes.copyOf(files.readAll(file)));
-        byte[] content = new byte[fields.remaining()];
-        fields.get(content);
-        CatalogState state = CatalogState.decode(Bytes.copyOf(content));
+        CatalogState state = CatalogState.decode(Bytes.copyOf(fields));
         savedEpoch = state.epoch();
         return state;
       }

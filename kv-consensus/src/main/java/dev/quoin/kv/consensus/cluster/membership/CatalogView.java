@@ -39,18 +39,18 @@ public final class CatalogView {
   }
 
   /** Adopts a committed state if it is newer than the current one. */
-  public void learn(CatalogState decided) {
+  public void learn(CatalogState committed) {
     List<Waiter> reached = new ArrayList<>();
     synchronized (this) {
-      if (decided.epoch() <= state.epoch()) {
+      if (committed.epoch() <= state.epoch()) {
         return;
       }
       state.keyspaces().values().stream()
-          .filter(known -> !known.equals(decided.keyspaces().get(known.name())))
+          .filter(known -> !known.equals(committed.keyspaces().get(known.name())))
           .forEach(lifetimes::dropped);
-      decided.keyspaces().values().forEach(lifetimes::created);
-      state = decided;
-      waiters.removeIf(waiter -> waiter.epoch <= decided.epoch() && reached.add(waiter));
+      committed.keyspaces().values().forEach(lifetimes::created);
+      state = committed;
+      waiters.removeIf(waiter -> waiter.epoch <= committed.epoch() && reached.add(waiter));
     }
     reached.forEach(waiter -> waiter.reached.complete(null));
   }

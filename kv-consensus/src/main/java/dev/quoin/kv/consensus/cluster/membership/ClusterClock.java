@@ -35,10 +35,8 @@ public final class ClusterClock implements Clock {
   private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
 
   /**
-   * The clock values that a node reports in its heartbeat.
-   *
-   * @param systemMillis its uncorrected system time
-   * @param leadMillis how far the hybrid time of its replicas is ahead of the agreed time
+   * The clock values in a node's heartbeat: its uncorrected system time, and how far the hybrid
+   * time of its replicas is ahead of the agreed time.
    */
   record Reading(long systemMillis, long leadMillis) {}
 
@@ -126,10 +124,8 @@ public final class ClusterClock implements Clock {
   }
 
   /**
-   * Recomputes the agreed time. Must not be called concurrently.
-   *
-   * @param members the nodes whose clocks are considered
-   * @param hybridMillis the latest hybrid time of this node's replicas
+   * Recomputes the agreed time from the clocks of {@code members}. {@code hybridMillis} is the
+   * latest hybrid time of this node's replicas. Must not be called concurrently.
    */
   public void update(Set<String> members, long hybridMillis) {
     long now = system.nanos();

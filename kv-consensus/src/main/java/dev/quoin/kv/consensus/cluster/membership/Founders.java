@@ -36,11 +36,8 @@ public final class Founders {
   private Founders() {}
 
   /**
-   * Returns the next step.
-   *
-   * @param self this node, which is not in a cluster yet
-   * @param founders the names of the configured founders
-   * @param others the identities of the live peers, by name
+   * Returns the next step for node {@code self}, which is not in a cluster yet, given the names of
+   * the configured founders and the identities of the live peers, by name.
    */
   public static Step next(
       NodeIdentity self,

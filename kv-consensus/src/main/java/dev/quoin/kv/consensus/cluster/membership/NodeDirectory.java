@@ -155,11 +155,7 @@ public final class NodeDirectory implements AutoCloseable {
     write(SOURCE, new byte[0]);
   }
 
-  /**
-   * Checks that the directory is not left over from an interrupted import or restore.
-   *
-   * @throws KvException INVALID_ARGUMENT or IO_ERROR
-   */
+  /** Throws INVALID_ARGUMENT or IO_ERROR if an import or restore was interrupted here. */
   public void checkComplete() {
     Path source = directory.path().resolve(SOURCE);
     if (!identity.clusterId().isEmpty() || !files.exists(source)) {
@@ -188,11 +184,7 @@ public final class NodeDirectory implements AutoCloseable {
     return identity;
   }
 
-  /**
-   * Durably stores a new identity.
-   *
-   * @throws KvException IO_ERROR or NO_SPACE, in which case the node must not use the identity
-   */
+  /** Durably stores a new identity. After IO_ERROR or NO_SPACE, the node must not use it. */
   public void save(NodeIdentity other) {
     write(IDENTITY, other.encode().toByteArray());
     identity = other;

@@ -13,13 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status that a node sends to its peers several times a second. Immutable.
  *
- * @param identity the sender's identity
- * @param endpoint its advertised peer endpoint
+ * @param endpoint the sender's advertised peer endpoint
  * @param epoch the epoch of its catalog
  * @param leaving whether it must not be given leadership, because it is shutting down, has failed
  *     or has a full disk
- * @param leads the term of each group that it leads
  * @param featureLevel the highest feature level that it supports
+ * @param leads the term of each group that it leads
  * @param catchingUp the applied index of each group in which it is still catching up
  * @param time its clock reading, or null if its release does not report one
  */
@@ -34,8 +33,8 @@ public record NodeHeartbeat(
     ClusterClock.@Nullable Reading time) {
   private static final int FORMAT = 1;
 
-  // Older nodes reject extra fields, so these values are sent as entries of the learner map, under
-  // negative group numbers.
+  // Older nodes reject extra fields, so these values are sent as entries of the catchingUp map,
+  // under negative group numbers.
   private static final long FEATURE_LEVEL = -1;
   private static final long SYSTEM_MILLIS = -2;
   private static final long LEAD_MILLIS = -3;

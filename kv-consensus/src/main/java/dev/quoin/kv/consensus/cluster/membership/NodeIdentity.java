@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity of a node, as stored in its directory. Immutable.
  *
- * @param node the node's name
  * @param disk a random nonzero id, chosen when the directory was empty
  * @param clusterId the id of its cluster, or empty if it has not found one yet
  * @param incarnation how many times the node has started with an empty directory, from 1; 0 until
@@ -59,16 +58,9 @@ public record NodeIdentity(
     return MetaRecord.seal(KEY, ByteBuffer.allocate(fields.length()).put(fields.asByteBuffer()));
   }
 
-  /**
-   * Decodes an identity.
-   *
-   * @throws dev.quoin.kv.KvException DAMAGED, INVALID_ARGUMENT or FORMAT_TOO_NEW
-   */
+  /** Decodes an identity, or throws DAMAGED, INVALID_ARGUMENT or FORMAT_TOO_NEW. */
   static NodeIdentity decode(Bytes record) {
-    ByteBuffer fields = MetaRecord.open(KEY, record);
-    byte[] content = new byte[fields.remaining()];
-    fields.get(content);
-    BinaryReader in = new BinaryReader(Bytes.copyOf(content), "node identity");
+    BinaryReader in = new BinaryReader(Bytes.copyOf(MetaRecord.open(KEY, record)), "node identity");
     NodeIdentity identity =
         new NodeIdentity(
             in.text("name", MAX_TEXT_BYTES),

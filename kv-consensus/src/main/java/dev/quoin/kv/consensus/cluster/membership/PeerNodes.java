@@ -121,16 +121,12 @@ public final class PeerNodes implements AutoCloseable {
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
   private final List<LinkUser> users = new CopyOnWriteArrayList<>();
   private final List<Consumer<NodeHeartbeat>> listeners = new CopyOnWriteArrayList<>();
-  private volatile boolean hasNews;
+  private volatile boolean isAnnouncing;
 
   /** The alternative addresses that have already been logged. */
   private final Set<String> loggedAddresses = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates an instance with no peers.
-   *
-   * @param self supplies this node's current heartbeat
-   */
+  /** Creates an instance with no peers. {@code self} supplies this node's current heartbeat. */
   public PeerNodes(
       String node,
       Platform platform,
@@ -285,15 +281,15 @@ public final class PeerNodes implements AutoCloseable {
 
   /** Makes the next {@link #tick} send a heartbeat to every peer, to announce a change quickly. */
   public void announce() {
-    hasNews = true;
+    isAnnouncing = true;
   }
 
   /** Sends the heartbeats that are due. Should be called every 10 to 50 ms. */
   public void tick() {
     calls.tick();
     long now = clock.nanos();
-    boolean all = hasNews;
-    hasNews = false;
+    boolean all = isAnnouncing;
+    isAnnouncing = false;
     for (Peer peer : peers.values()) {
       Duration period = peer.last == null ? FIRST_PERIOD : PERIOD;
       if (all || now - peer.lastSentNanos >= period.toNanos()) {
@@ -378,7 +374,6 @@ public final class PeerNodes implements AutoCloseable {
     }
   }
 
-  /** Closes all links. */
   @Override
   public synchronized void close() {
     calls.close();

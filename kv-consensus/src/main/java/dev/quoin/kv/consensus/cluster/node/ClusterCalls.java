@@ -37,11 +37,7 @@ final class ClusterCalls implements PeerNodes.LinkUser, AutoCloseable {
   private final ShardCalls shards;
   private final Coordinators coordinators;
 
-  /**
-   * Creates the clients and starts serving other nodes.
-   *
-   * @param replication supplies this node's replicas, or null until the node is a member
-   */
+  /** Starts serving other nodes. {@code replication} supplies null until the node is a member. */
   ClusterCalls(
       ClusterOptions options,
       Platform platform,

@@ -51,11 +51,6 @@ final class NodeLifecycle implements AutoCloseable {
   /**
    * The components that exist before the node joins a cluster.
    *
-   * @param directory stores the node's identity
-   * @param channels dispatches incoming peer messages
-   * @param peerNodes the other nodes
-   * @param clock the cluster's agreed time
-   * @param view the latest known catalog
    * @param report produces this node's status report for other nodes
    * @param leadersChanged runs when a group's leader changes; must not block
    * @param failed receives errors that are fatal to the node
@@ -308,9 +303,7 @@ final class NodeLifecycle implements AutoCloseable {
     }
   }
 
-  /**
-   * Routes Raft messages to peers whose heartbeat gave their cluster and incarnation. Thread-safe.
-   */
+  /** Routes Raft messages to peers once a heartbeat has identified them. Thread-safe. */
   private static final class RaftRoutes implements PeerNodes.LinkUser {
     private final MessageRouter router;
     private final String clusterId;

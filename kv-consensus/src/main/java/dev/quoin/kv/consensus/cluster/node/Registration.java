@@ -35,10 +35,8 @@ final class Registration {
   private volatile long pauseUntilNanos;
 
   /**
-   * Creates the registration; {@link #tick} sends it.
-   *
-   * @param reached this node's advertised peer endpoint
-   * @param failed receives the error if the catalog rejects this node, which is fatal
+   * Creates the registration of advertised peer endpoint {@code reached}; {@link #tick} sends it.
+   * {@code failed} receives the error if the catalog rejects this node, which is fatal.
    */
   Registration(
       NodeDirectory directory, Endpoint reached, Platform platform, Consumer<Throwable> failed) {

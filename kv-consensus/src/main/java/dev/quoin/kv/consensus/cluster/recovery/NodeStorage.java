@@ -8,11 +8,7 @@ import dev.quoin.kv.spi.storage.StorageEngineFactory;
 import java.nio.file.Path;
 import java.util.Map;
 
-/**
- * The factories with which offline tools open the files of a stopped node.
- *
- * @param settings the storage engine's settings
- */
+/** The factories and engine settings with which offline tools open a stopped node's files. */
 public record NodeStorage(
     Platform platform,
     PhysicalLogFactory log,

@@ -150,11 +150,11 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
 
   private static CatalogState catalogOf(GroupLog log) {
     Catalog catalog = new Catalog();
-    SnapshotMetadata mark = log.state().snapshot();
-    if (mark.index() > 0) {
-      catalog.restore(mark.chunks().stream().reduce(Bytes.EMPTY, Bytes::concat));
+    SnapshotMetadata metadata = log.state().snapshot();
+    if (metadata.index() > 0) {
+      catalog.restore(metadata.chunks().stream().reduce(Bytes.EMPTY, Bytes::concat));
     }
-    for (long index = mark.index() + 1; index <= log.lastIndex(); index++) {
+    for (long index = metadata.index() + 1; index <= log.lastIndex(); index++) {
       Bytes command = new GroupLogView(log).read(index);
       if (command != null) {
         catalog.apply(index, command);
@@ -175,8 +175,8 @@ public final class QuorumLossRecovery implements Image, AutoCloseable {
   }
 
   private static int lastTerm(GroupLog log) {
-    SnapshotMetadata mark = log.state().snapshot();
-    return log.lastIndex() > mark.index() ? log.term(log.lastIndex()) : mark.term();
+    SnapshotMetadata metadata = log.state().snapshot();
+    return log.lastIndex() > metadata.index() ? log.term(log.lastIndex()) : metadata.term();
   }
 
   private void read(CatalogState.Group group, PoolMode mode) {

@@ -37,11 +37,7 @@ public final class CatalogClient {
   private final GroupLeaders leads;
   private final Supplier<@Nullable CatalogReplica> replica;
 
-  /**
-   * Creates the client and starts serving the catalog requests of other nodes.
-   *
-   * @param replica supplies this node's catalog replica, or null if it has none
-   */
+  /** Starts serving other nodes. {@code replica} supplies the local catalog replica, or null. */
   public CatalogClient(
       PeerCalls calls,
       Platform platform,

@@ -52,14 +52,7 @@ public final class EventualShard implements Shard {
   /** An upper bound on the clock skew between two nodes. */
   private static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
-  /**
-   * The dependencies that all eventual shards share.
-   *
-   * @param here returns the local replica of a group, or null
-   * @param ring chooses the coordinator
-   * @param others calls replicas on other nodes
-   * @param stamps this node's hybrid clock
-   */
+  /** The dependencies of all eventual shards. {@code here} returns a local replica, or null. */
   public record Context(
       LongFunction<@Nullable LocalShard> here,
       EventualRing ring,
@@ -74,11 +67,7 @@ public final class EventualShard implements Shard {
   private final boolean localOnly;
   private final long clientStamp;
 
-  /**
-   * Creates the router for one shard.
-   *
-   * @param replicas supplies the names of the other live nodes that hold a replica
-   */
+  /** Creates a router. {@code replicas} supplies the names of other live nodes with a replica. */
   public EventualShard(long group, Supplier<List<String>> replicas, Context context) {
     this(group, replicas, context, false, RequestContext.NO_STAMP);
   }
@@ -199,10 +188,7 @@ public final class EventualShard implements Shard {
     }
   }
 
-  /**
-   * Sends a write to the coordinator, and falls back to the local replica or, if there is none, to
-   * the other replicas.
-   */
+  /** Sends a write to the coordinator, then to the local replica or else to the other replicas. */
   private final class Forwarding {
     private final List<String> nodes = new ArrayList<>();
     private final @Nullable LocalShard local;

@@ -30,11 +30,7 @@ final class NodeSession {
   private long last;
   private long acknowledged;
 
-  /**
-   * Creates a session that is opened on first use.
-   *
-   * @param register submits the session's registration to the group
-   */
+  /** Creates a session that is opened on first use, by passing a command to {@code register}. */
   NodeSession(RandomSource random, Function<Submission, CompletableFuture<?>> register) {
     this.random = random;
     this.register = register;

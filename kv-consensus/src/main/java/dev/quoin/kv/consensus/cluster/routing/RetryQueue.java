@@ -70,7 +70,6 @@ public final class RetryQueue implements AutoCloseable {
     return attempt.future;
   }
 
-  /** Returns the deadline that lies {@code time} from now. */
   long deadlineAfter(Duration time) {
     return clock.nanos() + time.toNanos();
   }
@@ -160,8 +159,7 @@ public final class RetryQueue implements AutoCloseable {
       KvException why = Failure.of(failure);
       inDoubt |= why.outcome() != Outcome.NOT_APPLIED;
       long now = clock.nanos();
-      // A conflict with a prepared transaction clears soon, so retry it without checking for an
-      // obstacle.
+      // A conflict with a prepared transaction clears soon, so skip the check for an obstacle.
       boolean isLocked = why.code() == ErrorCode.CONFLICT && why.outcome() == Outcome.NOT_APPLIED;
       boolean isUnavailable =
           why.code() == ErrorCode.UNAVAILABLE || why.code() == ErrorCode.DEADLINE_EXCEEDED;

@@ -33,13 +33,8 @@ public final class RoutedShard implements Shard {
   /**
    * The dependencies that all Raft shards share.
    *
-   * @param groups the local replicas
-   * @param leads finds the leader of a group
    * @param others calls replicas on other nodes
-   * @param retries queues requests while there is no leader
-   * @param quorums detects groups that cannot elect a leader
    * @param random generates session ids
-   * @param tracer traces forwarded commands
    */
   public record Context(
       HostedGroups groups,
@@ -70,11 +65,7 @@ public final class RoutedShard implements Shard {
   /** When this node's last request to keep previous values is assumed to expire. */
   private volatile long previousUntilNanos;
 
-  /**
-   * Creates the router for one shard.
-   *
-   * @param replicas supplies the names of the other live nodes that hold a replica
-   */
+  /** Creates a router. {@code replicas} supplies the names of other live nodes with a replica. */
   public RoutedShard(long group, Supplier<List<String>> replicas, Context context) {
     this.group = group;
     this.replicas = replicas;

@@ -22,7 +22,6 @@ public record NodeId(String text) implements RaftEndpoint {
   private static final char JOINED = '@';
   private static final int MAX_DIGITS = 18;
 
-  /** Validates the length. */
   public NodeId {
     int bytes = Bytes.utf8(text).length();
     if (bytes == 0 || bytes > MAX_BYTES) {

@@ -27,26 +27,17 @@ public final class Operation {
     return new Operation(payload, null);
   }
 
-  /**
-   * Returns an operation to propose.
-   *
-   * @param local an attachment for {@link #takeLocal}, which is neither replicated nor persisted
-   */
+  /** Returns an operation whose attachment, for {@link #takeLocal}, stays in this process. */
   public static Operation proposed(Bytes payload, Object local) {
     return new Operation(payload, local);
   }
 
-  /**
-   * Returns the replicated bytes.
-   *
-   * @throws dev.quoin.kv.KvException if they were evicted and cannot be reloaded
-   */
+  /** Returns the replicated bytes. Throws KvException if evicted bytes cannot be reloaded. */
   public Bytes payload() {
     Bytes inMemory = payload;
     return inMemory == null ? loader.get() : inMemory;
   }
 
-  /** Returns the length of the payload in bytes. */
   public int length() {
     return length;
   }

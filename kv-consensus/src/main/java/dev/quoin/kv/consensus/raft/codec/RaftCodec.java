@@ -31,7 +31,6 @@ public final class RaftCodec {
   /** The maximum payload of an entry: one 16 MiB command plus overhead, or several smaller ones. */
   public static final int MAX_PAYLOAD_BYTES = 17 << 20;
 
-  /** The maximum number of members in a group. */
   public static final int MAX_MEMBERS = 64;
 
   /** The kind number of an {@link Operation}. */
@@ -44,12 +43,10 @@ public final class RaftCodec {
 
   private RaftCodec() {}
 
-  /** Writes an endpoint. */
   public static void endpoint(BinaryWriter out, RaftEndpoint endpoint) {
     out.text(nodeId(endpoint).text());
   }
 
-  /** Reads an endpoint. */
   public static NodeId endpoint(BinaryReader in) {
     String text = in.text("node id", NodeId.MAX_BYTES);
     if (text.isEmpty()) {
@@ -58,7 +55,6 @@ public final class RaftCodec {
     return new NodeId(text);
   }
 
-  /** Writes an optional endpoint. */
   public static void optionalEndpoint(BinaryWriter out, @Nullable RaftEndpoint endpoint) {
     out.number(endpoint == null ? 0 : 1);
     if (endpoint != null) {
@@ -66,18 +62,15 @@ public final class RaftCodec {
     }
   }
 
-  /** Reads an optional endpoint. */
   public static @Nullable NodeId optionalEndpoint(BinaryReader in) {
     return in.flag("endpoint presence flag") ? endpoint(in) : null;
   }
 
   /** Writes endpoints in iteration order. */
   public static void endpoints(BinaryWriter out, Collection<RaftEndpoint> endpoints) {
-    out.number(endpoints.size());
-    endpoints.forEach(endpoint -> endpoint(out, endpoint));
+    out.list(endpoints, endpoint -> endpoint(out, endpoint));
   }
 
-  /** Reads a list of endpoints. */
   public static List<RaftEndpoint> endpoints(BinaryReader in) {
     int count = in.number("endpoints", 0, MAX_MEMBERS);
     List<RaftEndpoint> endpoints = new ArrayList<>();
@@ -87,13 +80,11 @@ public final class RaftCodec {
     return endpoints;
   }
 
-  /** Writes a group's membership. */
   public static void members(BinaryWriter out, RaftGroupMembersView view) {
     out.number(view.getLogIndex());
     new Members(view.getMembers(), view.getVotingMembers()).encode(out);
   }
 
-  /** Reads a group's membership. */
   public static RaftGroupMembersView members(BinaryReader in) {
     long index = index(in);
     Members members = Members.decode(in);
@@ -105,13 +96,11 @@ public final class RaftCodec {
         .build();
   }
 
-  /** Writes a log entry. */
   public static void logEntry(BinaryWriter out, LogEntry entry) {
     out.number(entry.getIndex()).number(entry.getTerm());
     out.octet(kindOf(entry.getOperation())).bytes(encode(entry.getOperation()));
   }
 
-  /** Reads a log entry. */
   public static LogEntry logEntry(BinaryReader in) {
     long index = index(in);
     int term = term(in);
@@ -119,7 +108,6 @@ public final class RaftCodec {
     return logEntry(index, term, decode(kind, in.bytes("operation", MAX_PAYLOAD_BYTES)));
   }
 
-  /** Creates a log entry. */
   public static LogEntry logEntry(long index, int term, Object operation) {
     return MODELS
         .createLogEntryBuilder()
@@ -129,11 +117,7 @@ public final class RaftCodec {
         .build();
   }
 
-  /**
-   * Returns the kind of an operation: {@link #COMMAND} or {@link #MEMBERS}.
-   *
-   * @throws KvException INVALID_ARGUMENT if it is neither
-   */
+  /** Returns {@link #COMMAND} or {@link #MEMBERS}, or throws INVALID_ARGUMENT for another type. */
   public static int kindOf(Object operation) {
     if (operation instanceof Operation) {
       return COMMAND;
@@ -170,7 +154,6 @@ public final class RaftCodec {
     return operation instanceof Operation known ? known.length() : encode(operation).length();
   }
 
-  /** Decodes an operation of the given kind. */
   public static Object decode(int kind, Bytes bytes) {
     BinaryReader in = new BinaryReader(bytes, "operation");
     return switch (kind) {
@@ -192,7 +175,6 @@ public final class RaftCodec {
     };
   }
 
-  /** Reads a log index. */
   public static long index(BinaryReader in) {
     long index = in.number();
     if (index < 0) {
@@ -201,7 +183,6 @@ public final class RaftCodec {
     return index;
   }
 
-  /** Reads a term. */
   public static int term(BinaryReader in) {
     return in.number("term", 0, Integer.MAX_VALUE);
   }

@@ -29,7 +29,6 @@ public record GroupOptions(int snapshotEvery, int maxPending, int maxPerRequest)
     }
   }
 
-  /** Returns the default options. */
   public static GroupOptions defaults() {
     return DEFAULTS;
   }
@@ -40,7 +39,6 @@ public record GroupOptions(int snapshotEvery, int maxPending, int maxPerRequest)
     return new GroupOptions(commits, maxPending, perRequest);
   }
 
-  /** Returns a copy with the given limit on uncommitted entries. */
   public GroupOptions maxPending(int entries) {
     return new GroupOptions(snapshotEvery, entries, maxPerRequest);
   }

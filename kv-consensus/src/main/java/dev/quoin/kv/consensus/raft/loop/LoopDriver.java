@@ -5,7 +5,6 @@ import java.util.function.Function;
 
 /** Runs the turns and syncs of a {@link RaftLoop}, on threads or in a simulation. */
 public interface LoopDriver extends AutoCloseable {
-  /** Returns the loop. */
   RaftLoop loop();
 
   /**
@@ -19,10 +18,8 @@ public interface LoopDriver extends AutoCloseable {
   @FunctionalInterface
   interface Starter {
     /**
-     * Creates a loop and starts driving it.
-     *
-     * @param name the loop's name in diagnostics, such as thread names
-     * @param factory creates the loop, given the executor for its syncs
+     * Creates a loop and starts driving it. {@code factory} is given the executor for the loop's
+     * syncs, and {@code name} appears in diagnostics, such as thread names.
      */
     LoopDriver start(String name, Function<Executor, RaftLoop> factory);
   }

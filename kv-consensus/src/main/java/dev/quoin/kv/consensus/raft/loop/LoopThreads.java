@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,8 @@ public final class LoopThreads implements LoopDriver {
   }
 
   /**
-   * Creates a loop and starts its two threads.
-   *
-   * @param name the prefix of the thread names, which end in {@code -loop-1} and {@code -loop-2}
-   * @param factory creates the loop, given the executor for its syncs
+   * Implements {@link Starter} with two threads, whose names are {@code name} followed by {@code
+   * -loop-1} and {@code -loop-2}.
    */
   public static LoopThreads start(
       Threads threads, String name, Function<Executor, RaftLoop> factory) {
@@ -157,11 +156,6 @@ public final class LoopThreads implements LoopDriver {
     }
   }
 
-  /** Computes how long a worker may sleep. */
-  private interface SleepTime {
-    long nanos();
-  }
-
   /** The sleep state of one of the two threads. */
   private static final class Worker {
     private volatile @Nullable Thread thread;
@@ -174,9 +168,9 @@ public final class LoopThreads implements LoopDriver {
     private int syncsSeen;
 
     /** Sets {@link #sleeping} before computing the timeout, so that no wakeup is lost. */
-    void sleepFor(SleepTime timeout) {
+    void sleepFor(LongSupplier timeoutNanos) {
       sleeping = true;
-      long nanos = timeout.nanos();
+      long nanos = timeoutNanos.getAsLong();
       if (nanos > 0) {
         LockSupport.parkNanos(this, nanos);
       }

@@ -266,8 +266,6 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
     /** The flow control number that marks a relayed request. No leader ever reaches it. */
     private static final long RELAYED = Long.MAX_VALUE;
 
-    private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
-
     private final NodeState state;
     private int rejections;
 
@@ -296,9 +294,7 @@ final class MicroRaftAdapter implements RaftNodeExecutor, Transport {
           .build();
     }
 
-    /**
-     * Returns whether a learner relayed the message, in which case its sender is not the leader.
-     */
+    /** Returns whether a learner relayed the message, so that its sender is not the leader. */
     static boolean isRelayed(RaftMessage message) {
       return message instanceof AppendEntriesRequest request
           && request.getFlowControlSequenceNumber() == RELAYED;

@@ -270,10 +270,7 @@ final class NodeState {
     flushed = task;
   }
 
-  /**
-   * Forgets an offered snapshot before any chunk has arrived, since the next leader may offer an
-   * older one.
-   */
+  /** Forgets an offered snapshot with no chunks yet; the next leader may offer an older one. */
   void forgetOffer() {
     state().snapshotChunkCollector(null);
   }

@@ -157,12 +157,10 @@ public final class RaftGroup {
         });
   }
 
-  /** Returns the group number. */
   public long id() {
     return id;
   }
 
-  /** Returns the loop that runs this group. */
   public RaftLoop loop() {
     return loop;
   }

@@ -61,8 +61,6 @@ public final class RaftLoop implements Executor {
    *     heartbeat period into 100 ms
    * @param barrier the log that the groups' stores write to
    * @param syncExecutor runs syncs outside of turns, one at a time
-   * @param outbox sends messages to other nodes
-   * @param listener is notified of syncs and of a halt
    */
   public RaftLoop(
       Clock clock,
@@ -108,8 +106,8 @@ public final class RaftLoop implements Executor {
   }
 
   /**
-   * Runs one turn and returns whether it did any work. Never blocks or throws. Must be called by
-   * one thread at a time.
+   * Runs one turn and returns whether it did any work. Never throws, and blocks only for {@link
+   * #syncNow}. Must be called by one thread at a time.
    */
   public boolean runTurn() {
     if (haltedBy.get() != null) {

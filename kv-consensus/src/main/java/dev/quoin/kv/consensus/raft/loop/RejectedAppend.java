@@ -4,14 +4,10 @@ import io.microraft.RaftEndpoint;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 
 /**
- * A follower's rejection of an AppendEntries request, with a hint for the leader's retry.
+ * A follower's rejection of an AppendEntries request, with a hint for the leader's retry. The two
+ * sequence numbers are copied from the request.
  *
- * @param groupId the group
- * @param sender the follower
- * @param term the follower's term
  * @param expectedNextIndex the rejected previous index plus one
- * @param querySequenceNumber copied from the request
- * @param flowControlSequenceNumber copied from the request
  * @param retryFrom a hint: the highest previous index that the follower may accept
  */
 public record RejectedAppend(
@@ -35,7 +31,6 @@ public record RejectedAppend(
         retryFrom);
   }
 
-  /** Returns a copy with another expected next index. */
   RejectedAppend expecting(long nextIndex) {
     return new RejectedAppend(
         groupId,

@@ -64,17 +64,14 @@ final class SyncGate {
     this.outbox = outbox;
   }
 
-  /** Holds a message until everything written so far is durable. */
   void hold(RaftEndpoint target, RaftMessage message) {
     held.add(new Held(target, message));
   }
 
-  /** Marks a node's current log entries as flushed once they are durable. */
   void flush(NodeState node) {
     unflushed.add(node);
   }
 
-  /** Runs a task once everything written so far is durable. */
   void whenDurable(Runnable task) {
     waiting.add(task);
   }
@@ -162,7 +159,6 @@ final class SyncGate {
     return barrier.hasRoom(bytes);
   }
 
-  /** Returns whether everything written so far is known to be durable. */
   boolean isDurable() {
     return barrier.written() <= synced;
   }

@@ -30,7 +30,6 @@ final class Timers {
     this.gridNanos = gridNanos;
   }
 
-  /** Runs a task once after a delay. */
   void schedule(Runnable task, long now, long delayNanos) {
     add(task, now + Math.max(0, delayNanos));
   }

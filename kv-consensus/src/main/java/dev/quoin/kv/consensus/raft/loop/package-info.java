@@ -5,7 +5,7 @@
  * <p>Start at {@link dev.quoin.kv.consensus.raft.loop.RaftLoop}; {@link
  * dev.quoin.kv.consensus.raft.loop.RaftGroup} is one group on it. A loop has no thread: {@link
  * dev.quoin.kv.consensus.raft.loop.LoopThreads}, a test or a simulation drives it. May use
- * MicroRaft, {@code spi.runtime} and {@code dev.quoin.kv}; only {@link
+ * MicroRaft, {@code raft.codec}, {@code spi.runtime} and {@code kv-api}; only {@link
  * dev.quoin.kv.consensus.raft.loop.NodeState} uses MicroRaft's internals.
  */
 @NullMarked

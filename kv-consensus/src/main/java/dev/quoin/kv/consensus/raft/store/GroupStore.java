@@ -38,11 +38,7 @@ public final class GroupStore implements RaftStore {
   private final PayloadBudget budget;
   private final SnapshotChunks chunks = new SnapshotChunks();
 
-  /**
-   * Creates a store on a group's part of the shared log.
-   *
-   * @param budget limits the memory that the entries of all groups use
-   */
+  /** Creates a store on a group's part of the shared log. All groups share {@code budget}. */
   public GroupStore(GroupLog log, PayloadBudget budget) {
     this.log = log;
     this.budget = budget;
@@ -142,9 +138,7 @@ public final class GroupStore implements RaftStore {
   private static final class SnapshotChunks {
     private final TreeMap<Long, @Nullable Bytes[]> byIndex = new TreeMap<>();
 
-    /**
-     * Adds a chunk. If that completes its snapshot, removes and returns the snapshot; else null.
-     */
+    /** Adds a chunk. Removes and returns its snapshot if that is now complete; else null. */
     @Nullable SnapshotMetadata add(SnapshotChunk chunk) {
       long index = chunk.getIndex();
       int number = chunk.getSnapshotChunkIndex();

@@ -16,7 +16,6 @@ public final class PayloadBudget {
   private final ArrayDeque<Charged> oldestFirst = new ArrayDeque<>();
   private long bytes;
 
-  /** Creates an unused budget. */
   public PayloadBudget(long limitBytes) {
     this.limitBytes = limitBytes;
   }

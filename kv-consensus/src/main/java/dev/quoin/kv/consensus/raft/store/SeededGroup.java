@@ -17,12 +17,7 @@ public final class SeededGroup {
 
   private SeededGroup() {}
 
-  /**
-   * Writes the initial state of one replica.
-   *
-   * @param index the last index that the snapshot covers
-   * @param chunks the snapshot's chunks
-   */
+  /** Writes the initial state of one replica, with a snapshot that covers up to {@code index}. */
   public static void write(
       GroupLog log, NodeId self, List<NodeId> voters, long index, List<Bytes> chunks) {
     identify(log, self);

@@ -1,8 +1,6 @@
 package dev.quoin.kv.consensus.raft.transport;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.raft.codec.NodeId;
 import dev.quoin.kv.consensus.raft.codec.RaftCodec;
 import dev.quoin.kv.spi.codec.BinaryReader;
@@ -43,21 +41,10 @@ record Frame(NodeId from, NodeId to, List<Envelope> envelopes) {
     MessageCodec.encode(out, message, entries);
   }
 
-  /**
-   * Decodes a frame. Its payloads are views of the input.
-   *
-   * @throws KvException INVALID_ARGUMENT if the input is malformed; FORMAT_TOO_NEW
-   */
+  /** Decodes a frame into views of the input, or throws INVALID_ARGUMENT or FORMAT_TOO_NEW. */
   static Frame decode(Bytes bytes) {
     BinaryReader in = new BinaryReader(bytes, "Raft frame");
-    int format = in.octet();
-    if (format > FORMAT) {
-      throw KvException.notApplied(
-          ErrorCode.FORMAT_TOO_NEW, "Raft frame format: " + format + " (expected: " + FORMAT + ")");
-    }
-    if (format != FORMAT) {
-      throw in.malformed("format: " + format + " (expected: " + FORMAT + ")");
-    }
+    in.format(FORMAT);
     NodeId from = RaftCodec.endpoint(in);
     NodeId to = RaftCodec.endpoint(in);
     List<Envelope> envelopes = new ArrayList<>();

@@ -65,16 +65,17 @@ final class MessageCodec {
       out.number(installing.getQuerySequenceNumber());
       out.number(installing.getFlowControlSequenceNumber());
     } else if (message instanceof PreVoteRequest vote) {
-      lastEntry(begin(out, PRE_VOTE, vote), vote.getLastLogTerm(), vote.getLastLogIndex());
+      begin(out, PRE_VOTE, vote).number(vote.getLastLogTerm()).number(vote.getLastLogIndex());
     } else if (message instanceof PreVoteResponse voted) {
       begin(out, PRE_VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
     } else if (message instanceof VoteRequest vote) {
-      lastEntry(begin(out, VOTE, vote), vote.getLastLogTerm(), vote.getLastLogIndex());
-      out.number(vote.isSticky() ? 1 : 0);
+      begin(out, VOTE, vote).number(vote.getLastLogTerm()).number(vote.getLastLogIndex());
+      out.flag(vote.isSticky());
     } else if (message instanceof VoteResponse voted) {
       begin(out, VOTE_RESPONSE, voted).number(voted.isGranted() ? 1 : 0);
     } else if (message instanceof TriggerLeaderElectionRequest lead) {
-      lastEntry(begin(out, TRIGGER_ELECTION, lead), lead.getLastLogTerm(), lead.getLastLogIndex());
+      begin(out, TRIGGER_ELECTION, lead);
+      out.number(lead.getLastLogTerm()).number(lead.getLastLogIndex());
     } else {
       throw new IllegalArgumentException(
           "message type: " + message.getClass().getName() + " (expected: a MicroRaft 0.7 message)");
@@ -85,17 +86,12 @@ final class MessageCodec {
     return out.octet(kind).number((Long) message.getGroupId()).number(message.getTerm());
   }
 
-  private static void lastEntry(BinaryWriter out, int term, long index) {
-    out.number(term).number(index);
-  }
-
   private static long retryFrom(AppendEntriesFailureResponse rejected) {
     return rejected instanceof RejectedAppend hinted
         ? hinted.retryFrom()
         : Math.max(0, rejected.getExpectedNextIndex() - 2);
   }
 
-  /** Reads a message from {@code sender}. */
   static RaftMessage decode(BinaryReader in, RaftEndpoint sender) {
     int kind = in.octet();
     Long group = in.number();

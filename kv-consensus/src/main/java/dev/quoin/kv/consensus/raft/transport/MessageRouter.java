@@ -43,10 +43,8 @@ public final class MessageRouter implements PeerHandler {
   private final Map<NodeId, Links> peers = new ConcurrentHashMap<>();
 
   /**
-   * Creates a router with no links or groups.
-   *
-   * @param self this node, with its incarnation
-   * @param channel the group number to pass to {@link PeerLink#send} for all frames
+   * Creates a router with no links or groups. {@code self} includes the incarnation. All frames
+   * pass {@code channel} to {@link PeerLink#send} as their group number.
    */
   public MessageRouter(NodeId self, long channel) {
     this.self = self;

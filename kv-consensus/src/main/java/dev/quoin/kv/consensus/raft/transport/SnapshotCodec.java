@@ -12,7 +12,6 @@ import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes an InstallSnapshot request. Its optional chunk shares the request's index, term, chunk
@@ -65,7 +64,7 @@ final class SnapshotCodec {
         .build();
   }
 
-  private static @Nullable SnapshotChunk chunk(
+  private static SnapshotChunk chunk(
       BinaryReader in,
       Bytes payload,
       long index,

@@ -9,10 +9,8 @@ import java.util.List;
  * @param id identifies the snapshot on the peer
  * @param index the snapshot includes at least the entries up to this index
  * @param bytes the approximate size of its keys and values
- * @param tables the names of its tables
  */
 public record Difference(long id, long index, long bytes, List<String> tables) {
-  /** Copies the list. */
   public Difference {
     tables = List.copyOf(tables);
   }

@@ -25,31 +25,22 @@ public final class DifferenceCodec {
 
   private DifferenceCodec() {}
 
-  /** Encodes the description of an open snapshot. */
   public static Bytes encode(Difference difference) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(difference.id());
-    out.number(difference.index()).number(difference.bytes()).number(difference.tables().size());
-    difference.tables().forEach(out::text);
-    return out.finish();
+    out.number(difference.index()).number(difference.bytes());
+    return out.list(difference.tables(), out::text).finish();
   }
 
-  /** Decodes the description of an open snapshot. */
   public static Difference difference(Bytes input) {
     BinaryReader in = open(input, "difference");
     long id = in.number();
     long index = in.number();
     long bytes = in.number();
-    // A name takes at least one byte, which bounds the allocation for corrupt input.
-    int count = in.number("tables", 0, in.remaining());
-    List<String> tables = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      tables.add(in.text("table", MAX_NAME_BYTES));
-    }
+    List<String> tables = in.list("tables", from -> from.text("table", MAX_NAME_BYTES));
     in.end();
     return new Difference(id, index, bytes, tables);
   }
 
-  /** Encodes a request for a page. */
   public static Bytes encode(DifferencePage.Location location) {
     return new BinaryWriter()
         .octet(FORMAT)
@@ -60,7 +51,6 @@ public final class DifferenceCodec {
         .finish();
   }
 
-  /** Decodes a request for a page. */
   public static DifferencePage.Location location(Bytes input) {
     BinaryReader in = open(input, "snapshot page request");
     long id = in.number();
@@ -73,22 +63,16 @@ public final class DifferenceCodec {
     return location;
   }
 
-  /** Encodes a page. */
   public static Bytes encode(DifferencePage page) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).optional(page.end());
-    out.number(page.written().size());
-    page.written().forEach(entry -> out.bytes(entry.key()).bytes(entry.value()));
+    out.list(page.written(), entry -> out.bytes(entry.key()).bytes(entry.value()));
     out.bytes(page.kept()).number(Integer.toUnsignedLong(page.keptKeys())).number(page.bytes());
     Bytes body = out.finish();
     byte[] checksum = ByteBuffer.allocate(Integer.BYTES).putInt(checksum(body)).array();
     return UnsafeBytes.wrap(checksum).concat(body);
   }
 
-  /**
-   * Decodes a page.
-   *
-   * @throws KvException DAMAGED if its checksum does not match
-   */
+  /** Decodes a page, or throws DAMAGED if its checksum does not match. */
   public static DifferencePage page(Bytes input) {
     int head = Math.min(Integer.BYTES, input.length());
     Bytes body = input.slice(head, input.length());

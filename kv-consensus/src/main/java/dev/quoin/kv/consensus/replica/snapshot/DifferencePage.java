@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record DifferencePage(
     @Nullable Bytes end, List<Stored> written, Bytes kept, int keptKeys, long bytes) {
-  /** Copies the list. */
   public DifferencePage {
     written = List.copyOf(written);
   }
@@ -30,11 +29,9 @@ public record DifferencePage(
   }
 
   /**
-   * Identifies a page, with everything that the sender needs to build it.
+   * Identifies a page of snapshot {@code id}, with everything that the sender needs to build it.
    *
-   * @param id the snapshot's id
    * @param since the receiver's applied index
-   * @param table the name of the table
    * @param after the key after which the page starts, or null for the first page
    */
   public record Location(long id, long since, String table, @Nullable Bytes after) {}

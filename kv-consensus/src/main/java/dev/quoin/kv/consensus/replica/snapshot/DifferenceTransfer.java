@@ -22,7 +22,7 @@ final class DifferenceTransfer extends Transfer {
 
   private @Nullable StorageEngine incoming;
 
-  /** The transfer's progress, here and below, is accessed only by the running step. */
+  /** This field and the next are accessed only by the running step. */
   private long compared;
 
   private long transferred;
@@ -35,8 +35,7 @@ final class DifferenceTransfer extends Transfer {
   void start() throws IOException {
     Path directory = parts.engine().home().clearIncoming();
     parts.engine().checkpoint(directory);
-    ReplicaEngine.Opener opener = parts.engine().opener();
-    StorageEngine local = opener.open(directory);
+    StorageEngine local = parts.engine().opener().open(directory);
     incoming = local;
     long since = KeyspaceStateMachine.open(local, StoreLayout.unlogged(local)).appliedIndex();
     open(
@@ -76,11 +75,7 @@ final class DifferenceTransfer extends Transfer {
       this.tables = difference.tables().iterator();
     }
 
-    /**
-     * Requests the next page, or finishes the transfer.
-     *
-     * @param cost the bytes to charge to the throttle for the previous page
-     */
+    /** Requests the next page, or finishes. {@code cost} is the last page's throttle charge. */
     void next(int cost) throws IOException {
       if (table == null && tables.hasNext()) {
         table = tables.next();

@@ -21,7 +21,7 @@ final class FileTransfer extends Transfer {
   private final ReplicaDirectory home;
   private final FileStore files;
 
-  /** The transfer's progress, here and below, is accessed only by the running step. */
+  /** This field and the next four are accessed only by the running step. */
   private @Nullable SnapshotManifest manifest;
 
   private int file;

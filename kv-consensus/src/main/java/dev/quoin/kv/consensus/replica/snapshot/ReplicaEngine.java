@@ -15,11 +15,7 @@ import java.util.function.LongSupplier;
 public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable {
   /** Opens storage engines of one type. */
   public interface Opener {
-    /**
-     * Opens or creates an engine.
-     *
-     * @throws dev.quoin.kv.KvException if the engine's factory fails
-     */
+    /** Opens or creates an engine. Throws KvException if the engine's factory fails. */
     StorageEngine open(Path directory);
   }
 
@@ -30,11 +26,7 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   private volatile LongSupplier applied;
   private volatile long diskBytes;
 
-  /**
-   * Opens the active engine.
-   *
-   * @throws dev.quoin.kv.KvException if the engine or its state machine cannot be opened
-   */
+  /** Opens the active engine and its state machine, or throws KvException. */
   public ReplicaEngine(ReplicaDirectory home, Opener opener) {
     this.home = home;
     this.opener = opener;
@@ -51,9 +43,9 @@ public final class ReplicaEngine implements SnapshotSource.Origin, AutoCloseable
   private KeyspaceStateMachine machineOf(StorageEngine opened) {
     boolean usable = false;
     try {
-      KeyspaceStateMachine made = KeyspaceStateMachine.open(opened, StoreLayout.unlogged(opened));
+      KeyspaceStateMachine loaded = KeyspaceStateMachine.open(opened, StoreLayout.unlogged(opened));
       usable = true;
-      return made;
+      return loaded;
     } finally {
       if (!usable) {
         opened.close();

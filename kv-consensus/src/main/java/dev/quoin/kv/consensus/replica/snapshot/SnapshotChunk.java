@@ -5,24 +5,16 @@ import dev.quoin.kv.UnsafeBytes;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/**
- * A piece of a snapshot file.
- *
- * @param location the chunk's location in the snapshot
- * @param content the chunk's bytes
- * @param checksum a CRC32C of the location and content, computed by the sender
- */
+/** A piece of a snapshot file, with the sender's CRC32C of its location and content. */
 public record SnapshotChunk(Location location, Bytes content, int checksum) {
   /** The maximum size of a chunk. */
   public static final int MAX_BYTES = 512 << 10;
 
   /**
-   * Identifies a chunk, with everything that the sender needs to read it.
+   * Identifies a chunk of snapshot {@code id}.
    *
-   * @param id the snapshot's id
    * @param file the file's index in the manifest
-   * @param position the offset in the file
-   * @param length the length in bytes
+   * @param position the byte offset in the file
    */
   public record Location(long id, int file, long position, int length) {}
 

@@ -23,22 +23,15 @@ public final class SnapshotCodec {
 
   private SnapshotCodec() {}
 
-  /** Encodes a manifest. */
   public static Bytes encode(SnapshotManifest manifest) {
     BinaryWriter out = begin(MANIFEST).number(manifest.id()).number(manifest.index());
-    out.number(manifest.files().size());
-    for (SnapshotFile file : manifest.files()) {
-      out.text(file.name()).number(file.length());
-    }
-    return out.finish();
+    return out.list(manifest.files(), file -> out.text(file.name()).number(file.length())).finish();
   }
 
-  /** Encodes a request for a chunk. */
   public static Bytes encode(SnapshotChunk.Location location) {
     return put(begin(LOCATION), location).finish();
   }
 
-  /** Encodes a chunk. */
   public static Bytes encode(SnapshotChunk chunk) {
     return put(begin(CHUNK), chunk.location())
         .number(Integer.toUnsignedLong(chunk.checksum()))
@@ -46,7 +39,6 @@ public final class SnapshotCodec {
         .finish();
   }
 
-  /** Decodes a manifest. */
   public static SnapshotManifest manifest(Bytes input) {
     BinaryReader in = open(input, MANIFEST, "snapshot manifest");
     long id = in.number();
@@ -62,7 +54,6 @@ public final class SnapshotCodec {
     return new SnapshotManifest(id, index, files);
   }
 
-  /** Decodes a request for a chunk. */
   public static SnapshotChunk.Location location(Bytes input) {
     BinaryReader in = open(input, LOCATION, "snapshot chunk request");
     SnapshotChunk.Location location = location(in);
@@ -70,7 +61,6 @@ public final class SnapshotCodec {
     return location;
   }
 
-  /** Decodes a chunk. */
   public static SnapshotChunk chunk(Bytes input) {
     BinaryReader in = open(input, CHUNK, "snapshot chunk");
     SnapshotChunk.Location location = location(in);

@@ -20,10 +20,8 @@ public final class SnapshotInstall implements AutoCloseable {
   private final Transfer difference;
 
   /**
-   * Prepares an attempt.
-   *
-   * @param engine the engine to be replaced; the peer's engine must be of the same type
-   * @param index the minimum index that the snapshot must cover
+   * Prepares to fetch a snapshot that covers at least {@code index} and is to replace {@code
+   * engine}. The peer's engine must be of the same type.
    */
   public SnapshotInstall(
       ReplicaEngine engine,

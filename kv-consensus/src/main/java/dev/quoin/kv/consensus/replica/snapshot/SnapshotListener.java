@@ -5,24 +5,12 @@ import java.nio.file.Path;
 
 /** Receives snapshot events, for metrics. Methods run on transfer threads and must not block. */
 public interface SnapshotListener {
-  /** A listener that ignores all events. */
   SnapshotListener NONE = new SnapshotListener() {};
 
-  /**
-   * Called after a checkpoint is created for sending.
-   *
-   * @param index the minimum index that it covers
-   * @param bytes its size
-   * @param nanos the time taken
-   */
+  /** Called after a checkpoint that covers at least {@code index} is created for sending. */
   default void taken(long index, long bytes, long nanos) {}
 
-  /**
-   * Called after a received chunk is written to disk.
-   *
-   * @param bytes the bytes received so far
-   * @param totalBytes the size of the snapshot
-   */
+  /** Called after a received chunk is written, with the bytes so far and the snapshot's size. */
   default void received(long bytes, long totalBytes) {}
 
   /**

@@ -7,10 +7,8 @@ import java.util.List;
  *
  * @param id identifies the snapshot on its source
  * @param index the snapshot includes at least the entries up to this index
- * @param files the snapshot's files
  */
 public record SnapshotManifest(long id, long index, List<SnapshotFile> files) {
-  /** Copies the list. */
   public SnapshotManifest {
     files = List.copyOf(files);
   }

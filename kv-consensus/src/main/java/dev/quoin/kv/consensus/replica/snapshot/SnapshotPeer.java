@@ -5,32 +5,17 @@ import java.util.concurrent.CompletableFuture;
 /** A local or remote replica that serves snapshots. Futures fail with KvExceptions. */
 public interface SnapshotPeer {
   /**
-   * Opens a snapshot for a full transfer. Several callers may get the same snapshot.
-   *
-   * @param index the minimum index that the snapshot must cover
-   * @return the manifest; fails with UNAVAILABLE if the peer has not applied {@code index}
+   * Opens a snapshot that covers at least {@code index} for a full transfer; several callers may
+   * get the same one. Fails with UNAVAILABLE if the peer has not applied {@code index}.
    */
   CompletableFuture<SnapshotManifest> open(long index);
 
-  /**
-   * Reads a chunk of a snapshot.
-   *
-   * @return the chunk; fails with NOT_FOUND if the peer no longer has the snapshot
-   */
+  /** Reads a chunk. Fails with NOT_FOUND if the peer no longer has the snapshot. */
   CompletableFuture<SnapshotChunk> read(SnapshotChunk.Location location);
 
-  /**
-   * Opens a snapshot for an incremental transfer.
-   *
-   * @param index the minimum index that the snapshot must cover
-   * @return its description; fails with UNAVAILABLE if the peer has not applied {@code index}
-   */
+  /** Like {@link #open}, but opens a separate snapshot for an incremental transfer. */
   CompletableFuture<Difference> compare(long index);
 
-  /**
-   * Reads a page of an incremental transfer.
-   *
-   * @return the page; fails with NOT_FOUND if the peer no longer has the snapshot
-   */
+  /** Reads a page of an incremental transfer. Fails with NOT_FOUND like {@link #read}. */
   CompletableFuture<DifferencePage> page(DifferencePage.Location location);
 }

@@ -1,6 +1,5 @@
 package dev.quoin.kv.consensus.replica.snapshot;
 
-import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
@@ -52,12 +51,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
 
   private record Checkpoint(SnapshotManifest manifest, Path directory, List<StorageFile> files) {}
 
-  /**
-   * Creates a source with no checkpoint.
-   *
-   * @param home the directory in which checkpoints are created
-   * @param keep how long a snapshot is kept after its last read
-   */
+  /** Creates a source that keeps each snapshot for {@code keep} after its last read. */
   public SnapshotSource(
       ReplicaDirectory home,
       Origin origin,
@@ -202,8 +196,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
           ErrorCode.DAMAGED,
           "the snapshot file is shorter than its manifest says; cannot read chunk " + location);
     }
-    Bytes bytes = UnsafeBytes.wrap(content.array());
-    return SnapshotChunk.of(location, bytes);
+    return SnapshotChunk.of(location, UnsafeBytes.wrap(content.array()));
   }
 
   private static void checkLocation(SnapshotChunk.Location location, List<SnapshotFile> files) {
@@ -229,7 +222,7 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   }
 
   /** Returns whether a checkpoint is available on disk. */
-  public synchronized boolean holds() {
+  public synchronized boolean hasCheckpoint() {
     return current != null;
   }
 
@@ -237,10 +230,9 @@ public final class SnapshotSource implements SnapshotPeer, AutoCloseable {
   private void releaseCheckpoint() {
     Checkpoint old = current;
     current = null;
-    if (old == null) {
-      return;
+    if (old != null) {
+      platform.scheduler().execute(() -> remove(old.directory(), old.files()));
     }
-    platform.scheduler().execute(() -> remove(old.directory(), old.files()));
   }
 
   private void remove(Path directory, List<StorageFile> opened) {

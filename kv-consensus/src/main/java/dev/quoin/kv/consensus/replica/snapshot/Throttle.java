@@ -9,7 +9,6 @@ public final class Throttle {
   private final long bytesPerSecond;
   private long freeAtNanos;
 
-  /** Creates an idle throttle. */
   public Throttle(Clock clock, long bytesPerSecond) {
     if (bytesPerSecond < 1) {
       throw new IllegalArgumentException("bytesPerSecond: " + bytesPerSecond + " (expected: > 0)");

@@ -22,10 +22,6 @@ abstract class Transfer {
    * The dependencies of a transfer.
    *
    * @param engine the engine to be replaced
-   * @param peer the replica that serves the snapshot
-   * @param throttle limits the transfer rate
-   * @param scheduler runs the steps
-   * @param listener receives progress events
    * @param index the minimum index that the snapshot must cover
    * @param done completes with the snapshot's applied index once it is verified and durable;
    *     completing it externally cancels the transfer
@@ -39,7 +35,6 @@ abstract class Transfer {
       long index,
       CompletableFuture<Long> done) {}
 
-  /** Processes a response from the peer. */
   interface PartHandler<T> {
     void take(T part) throws IOException;
   }

@@ -106,11 +106,11 @@ class SnapshotTest {
       assertThat(first.join()).isEqualTo(second.join());
       ahead.clock.forwardMillis(29_999);
       ahead.source.tick();
-      assertThat(ahead.source.holds()).isTrue();
+      assertThat(ahead.source.hasCheckpoint()).isTrue();
       ahead.clock.forwardMillis(1);
       ahead.source.tick();
       ahead.scheduler.runAll();
-      assertThat(ahead.source.holds()).isFalse();
+      assertThat(ahead.source.hasCheckpoint()).isFalse();
       assertThat(files.list(directory.resolve("a")))
           .extracting(path -> path.getFileName().toString())
           .containsExactly("engine-1");
