@@ -112,9 +112,7 @@ public final class ClusterAdmin {
   }
 
   private void change(Request request) {
-    Response.Done done =
-        Calls.await(calls.call(timeoutNanos, request, Response.Done.class, it -> it));
-    assert done != null;
+    var unused = Calls.await(calls.call(timeoutNanos, request, Response.Done.class, done -> done));
   }
 
   /**
@@ -124,16 +122,12 @@ public final class ClusterAdmin {
   public Map<String, Optional<List<ReplicaStatus>>> replicas() {
     ShardMap map = map();
     Map<String, CallFuture<List<ReplicaStatus>>> futures = new LinkedHashMap<>();
+    Request request = new Request.ListReplicas();
+    long nanos = Math.min(timeoutNanos, NODE_TIMEOUT.toNanos());
     for (ShardMap.Node node : map.nodes().values()) {
-      Request request = new Request.ListReplicas();
       futures.put(
           node.name(),
-          callNode(
-              node,
-              Math.min(timeoutNanos, NODE_TIMEOUT.toNanos()),
-              request,
-              Response.Replicas.class,
-              Response.Replicas::replicas));
+          callNode(node, nanos, request, Response.Replicas.class, Response.Replicas::replicas));
     }
     Map<String, Optional<List<ReplicaStatus>>> all = new LinkedHashMap<>();
     futures.forEach((node, pending) -> all.put(node, resultOf(pending)));

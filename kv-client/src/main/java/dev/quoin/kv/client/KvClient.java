@@ -134,12 +134,10 @@ public final class KvClient implements Kv, BackupSource {
 
   @Override
   public Set<String> keyspaces() {
-    return Calls.await(
-        calls.call(
-            Arguments.nanos(timeout),
-            new Request.ListKeyspaces(),
-            Response.Names.class,
-            names -> Collections.unmodifiableSet(new TreeSet<>(names.names()))));
+    return call(
+        new Request.ListKeyspaces(),
+        Response.Names.class,
+        names -> Collections.unmodifiableSet(new TreeSet<>(names.names())));
   }
 
   /**
@@ -170,12 +168,7 @@ public final class KvClient implements Kv, BackupSource {
    *     responds; {@code CLOSED} if the client is closed
    */
   public Map<String, String> describe() {
-    return Calls.await(
-        calls.call(
-            Arguments.nanos(timeout),
-            new Request.Describe(),
-            Response.Described.class,
-            Response.Described::facts));
+    return call(new Request.Describe(), Response.Described.class, Response.Described::facts);
   }
 
   /**
@@ -185,21 +178,16 @@ public final class KvClient implements Kv, BackupSource {
    *     responds; {@code CLOSED} if the client is closed
    */
   public void ping() {
-    Response.Done done =
-        Calls.await(
-            calls.call(
-                Arguments.nanos(timeout), new Request.Ping(), Response.Done.class, it -> it));
-    assert done != null;
+    var unused = call(new Request.Ping(), Response.Done.class, done -> done);
   }
 
   @Override
   public Bytes export(Bytes call) {
-    return Calls.await(
-        calls.call(
-            Arguments.nanos(timeout),
-            new Request.Export(call),
-            Response.Exported.class,
-            Response.Exported::answer));
+    return call(new Request.Export(call), Response.Exported.class, Response.Exported::answer);
+  }
+
+  private <R extends Response, T> T call(Request request, Class<R> kind, Function<R, T> decoder) {
+    return Calls.await(calls.call(Arguments.nanos(timeout), request, kind, decoder));
   }
 
   /** Returns the cluster administration API, which is usable until this client is closed. */

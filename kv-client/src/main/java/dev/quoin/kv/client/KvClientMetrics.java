@@ -116,10 +116,7 @@ public final class KvClientMetrics implements ClientListener {
     gauge(owner, name, node(endpoint).and(tags), it -> valueOf(it, endpoint, value));
   }
 
-  /**
-   * Registers a gauge. An earlier client's gauge with the same ID is removed first, or the registry
-   * would keep it.
-   */
+  /** Registers a gauge, first removing any earlier one, which the registry would keep. */
   private void gauge(KvClient owner, String name, Tags tags, ToDoubleFunction<KvClient> value) {
     registry.removeByPreFilterId(new Meter.Id(PREFIX + name, tags, null, null, Meter.Type.GAUGE));
     gauges.add(Gauge.builder(PREFIX + name, owner, value).tags(tags).register(registry));

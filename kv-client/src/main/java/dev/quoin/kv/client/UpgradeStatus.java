@@ -74,8 +74,7 @@ public record UpgradeStatus(
             .max(Comparator.comparingLong(each -> Long.parseLong(each.getOrDefault("epoch", "0"))))
             .orElse(Map.of());
     Map<String, Integer> registered = registeredLevels(newest);
-    // A node that is waiting to be added is not in the map, but can still block a higher feature
-    // level.
+    // A node waiting to be added is not in the map, but can still block a higher feature level.
     TreeSet<String> names = new TreeSet<>(facts.keySet());
     names.addAll(registered.keySet());
     List<Member> nodes = new ArrayList<>();
@@ -156,8 +155,7 @@ public record UpgradeStatus(
     Map<String, Integer> counts = new TreeMap<>();
     for (ClusterStatus.Group group : groups) {
       String obstacle = obstacle(group);
-      // Until a move completes, the replica being replaced counts towards the majority, even if it
-      // is lost.
+      // Until a move completes, the old replica counts towards the majority, even if it is lost.
       String move = ClusterStatus.MOVE_FACT + group.number();
       if (obstacle == null && facts.values().stream().anyMatch(each -> each.containsKey(move))) {
         obstacle = "a replica is moving";

@@ -175,10 +175,7 @@ public final class Batcher implements Interceptor {
     return batch;
   }
 
-  /**
-   * Returns the run of consecutive writes that contains {@code first}, or the leading run if {@code
-   * first} is a read.
-   */
+  /** Returns the consecutive writes around {@code first}, or the leading run if it is a read. */
   private static List<BatchedCall> consecutiveRun(List<BatchedCall> writes, BatchedCall first) {
     int start = Math.max(0, writes.indexOf(first));
     while (start > 0 && follows(writes.get(start - 1), writes.get(start))) {

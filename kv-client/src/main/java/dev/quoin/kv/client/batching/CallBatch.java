@@ -13,10 +13,7 @@ import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
 import java.util.List;
 
-/**
- * Calls that are sent as one request. Distributes the response, or the failure, to the individual
- * calls.
- */
+/** Calls sent as one request. Distributes the response or failure to the individual calls. */
 final class CallBatch implements Reply {
   private final Batcher batcher;
   private final List<BatchedCall> calls;
@@ -45,14 +42,12 @@ final class CallBatch implements Reply {
    */
   private RequestContext context() {
     long deadline = calls.get(0).context.deadlineNanos();
+    long epoch = calls.get(0).context.mapEpoch();
+    Bytes token = null;
     for (BatchedCall call : calls) {
       if (call.context.deadlineNanos() - deadline < 0) {
         deadline = call.context.deadlineNanos();
       }
-    }
-    long epoch = calls.get(0).context.mapEpoch();
-    Bytes token = null;
-    for (BatchedCall call : calls) {
       epoch = Math.min(epoch, call.context.mapEpoch());
       token = ReadTokens.join(token, call.context.readToken());
     }

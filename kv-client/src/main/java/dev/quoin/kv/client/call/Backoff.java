@@ -20,11 +20,11 @@ public final class Backoff {
     this.random = random;
   }
 
-  /** Returns the delay after the given number of consecutive failures, which is at least 1. */
+  /** Returns the delay after one or more consecutive failures. */
   public long pauseNanos(int failures) {
     int doublings = Math.min(failures - 1, MAX_DOUBLINGS);
-    long whole = firstNanos > maxNanos >> doublings ? maxNanos : firstNanos << doublings;
-    long half = whole / 2;
-    return half + Math.floorMod(random.nextLong(), whole - half + 1);
+    long ceiling = firstNanos > maxNanos >> doublings ? maxNanos : firstNanos << doublings;
+    long half = ceiling / 2;
+    return half + Math.floorMod(random.nextLong(), ceiling - half + 1);
   }
 }

@@ -173,11 +173,8 @@ public final class Bulkhead implements Interceptor {
 
   private void admitWaiting() {
     while (waiting.size() > 0 && tryAcquire()) {
-      WaitingCalls.WaitingCall first = waiting.poll();
-      if (first == null) {
+      if (!waiting.startFirst(this::dispatch)) {
         release();
-      } else {
-        first.start(this::dispatch);
       }
     }
   }
@@ -192,7 +189,6 @@ public final class Bulkhead implements Interceptor {
     return KvException.notApplied(ErrorCode.CLOSED, "the client is closed");
   }
 
-  /** An in-flight call. */
   private final class Admitted extends StagedCall implements Reply {
     private final RequestContext context;
     private final Request request;

@@ -15,10 +15,7 @@ import java.util.function.Function;
 
 /** Starts calls at the head of the interceptor chain and returns their results as futures. */
 public final class Calls {
-  /**
-   * The executor for blocking calls. Their futures have no dependent actions, so any thread may
-   * complete them.
-   */
+  /** The executor for blocking calls, whose futures have no dependent actions to run. */
   public static final Executor DIRECT = Runnable::run;
 
   private final Interceptor first;
@@ -48,10 +45,6 @@ public final class Calls {
     return new CallFuture<>(decoder, callbacks);
   }
 
-  private RequestContext within(long timeoutNanos) {
-    return RequestContext.until(clock.nanos() + timeoutNanos);
-  }
-
   /** Returns a copy for blocking calls that go through {@code chain} instead. */
   public Calls via(Interceptor chain) {
     return new Calls(chain, clock, callTracer);
@@ -65,14 +58,13 @@ public final class Calls {
 
   /** Starts a call that can have several types of response. */
   public <T> CallFuture<T> call(long timeoutNanos, Request request, Function<Response, T> decoder) {
-    RequestContext context = within(timeoutNanos);
-    return future(decoder).start(reply -> callTracer.call(first, context, request, reply));
+    return call(first, timeoutNanos, request, decoder);
   }
 
   /** Starts a compound call, which {@code chain} splits into several requests. */
   public <T> CallFuture<T> call(
       Interceptor chain, long timeoutNanos, Request request, Function<Response, T> decoder) {
-    RequestContext context = within(timeoutNanos);
+    RequestContext context = RequestContext.until(clock.nanos() + timeoutNanos);
     return future(decoder).start(reply -> callTracer.call(chain, context, request, reply));
   }
 

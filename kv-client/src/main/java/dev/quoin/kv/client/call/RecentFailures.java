@@ -1,7 +1,6 @@
 package dev.quoin.kv.client.call;
 
 import dev.quoin.kv.KvException;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,9 +11,7 @@ import java.util.Map;
 public final class RecentFailures {
   private static final int MAX_FAILURES = 4;
 
-  /**
-   * Keyed by the message of the root cause, because one cause can recur with different wrappers.
-   */
+  /** Keyed by the root cause's message, because one cause can recur with different wrappers. */
   private final Map<String, KvException> failures = new LinkedHashMap<>();
 
   public synchronized void add(KvException failure) {
@@ -22,9 +19,7 @@ public final class RecentFailures {
     failures.remove(key);
     failures.put(key, failure);
     if (failures.size() > MAX_FAILURES) {
-      Iterator<String> oldest = failures.keySet().iterator();
-      oldest.next();
-      oldest.remove();
+      failures.remove(failures.keySet().iterator().next());
     }
   }
 

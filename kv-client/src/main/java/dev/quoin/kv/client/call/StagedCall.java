@@ -9,9 +9,7 @@ public class StagedCall implements Pending {
   private int stage;
   private boolean cancelled;
 
-  /**
-   * Ends the previous stage and returns the number of the new one, to be passed to {@link #attach}.
-   */
+  /** Ends the previous stage and returns the new stage's number for {@link #attach}. */
   public final synchronized int nextStage() {
     current = Pending.ENDED;
     return ++stage;

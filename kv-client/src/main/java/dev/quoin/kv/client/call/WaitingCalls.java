@@ -28,11 +28,7 @@ public final class WaitingCalls {
   /** The queue's size, readable without the lock because every call checks it. */
   private volatile int size;
 
-  /**
-   * Creates an empty queue.
-   *
-   * @param awaited what the calls are waiting for, as shown in error messages
-   */
+  /** Creates a queue whose error messages say that the calls were waiting for {@code awaited}. */
   public WaitingCalls(Platform platform, String awaited) {
     this.platform = platform;
     this.awaited = awaited;
@@ -85,7 +81,22 @@ public final class WaitingCalls {
     return first;
   }
 
-  /** Fails all queued calls. */
+  /** Passes the oldest call to {@code next}. Returns false if the queue is empty. */
+  public boolean startFirst(Interceptor next) {
+    WaitingCall first = poll();
+    if (first != null) {
+      first.start(next);
+    }
+    return first != null;
+  }
+
+  /** Passes the calls now queued to {@code next}, once each, even if they queue again. */
+  public void startAll(Interceptor next) {
+    for (int left = size; left > 0; left--) {
+      startFirst(next);
+    }
+  }
+
   public void failAll(KvException failure) {
     fail(request -> true, failure);
   }
@@ -136,7 +147,6 @@ public final class WaitingCalls {
       this.reply = reply;
     }
 
-    /** Passes the call to {@code next}. */
     public void start(Interceptor next) {
       attach(nextStage(), next.call(context, request, reply));
     }

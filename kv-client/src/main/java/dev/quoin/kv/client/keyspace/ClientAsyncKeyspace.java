@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,14 +71,8 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public CallFuture<Optional<Entry>> get(Bytes key, ReadOptions options) {
     Objects.requireNonNull(options, "options");
-    return checked(
-        key,
-        () ->
-            calls.call(
-                timeoutNanos,
-                new Request.Get(name, key, options),
-                Response.Found.class,
-                found -> Optional.ofNullable(found.entry())));
+    Request request = new Request.Get(name, key, options);
+    return call(key, request, Response.Found.class, found -> Optional.ofNullable(found.entry()));
   }
 
   @Override
@@ -99,18 +92,15 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public CallFuture<Version> put(Bytes key, Bytes value, PutOptions options) {
     Request request = putRequest(key, value, options);
-    return checked(
+    return call(
         key,
-        () ->
-            calls.call(
-                timeoutNanos,
-                request,
-                response -> {
-                  if (response instanceof Response.ConditionFailed failed) {
-                    throw failed.toException(name, key, options.expectedVersion());
-                  }
-                  return Calls.as(Response.Written.class, response, request).version();
-                }));
+        request,
+        response -> {
+          if (response instanceof Response.ConditionFailed failed) {
+            throw failed.toException(name, key, options.expectedVersion());
+          }
+          return Calls.as(Response.Written.class, response, request).version();
+        });
   }
 
   @Override
@@ -126,17 +116,13 @@ public final class ClientAsyncKeyspace implements Edits.Async {
 
   private CallFuture<Optional<Version>> putIf(Bytes key, Bytes value, PutOptions options) {
     Request request = putRequest(key, value, options);
-    return checked(
+    return call(
         key,
-        () ->
-            calls.call(
-                timeoutNanos,
-                request,
-                response ->
-                    response instanceof Response.ConditionFailed
-                        ? Optional.<Version>empty()
-                        : Optional.of(
-                            Calls.as(Response.Written.class, response, request).version())));
+        request,
+        response ->
+            response instanceof Response.ConditionFailed
+                ? Optional.<Version>empty()
+                : Optional.of(Calls.as(Response.Written.class, response, request).version()));
   }
 
   private Request putRequest(Bytes key, Bytes value, PutOptions options) {
@@ -149,41 +135,34 @@ public final class ClientAsyncKeyspace implements Edits.Async {
   @Override
   public CallFuture<Optional<Instant>> expiry(Bytes key) {
     Request request = new Request.GetExpiry(name, key, ReadOptions.DEFAULT);
-    return checked(
+    return call(
         key,
-        () ->
-            calls.call(
-                timeoutNanos,
-                request,
-                Response.Lifetime.class,
-                found ->
-                    found.expiresAtMillis() == 0
-                        ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(found.expiresAtMillis()))));
+        request,
+        Response.Lifetime.class,
+        found ->
+            found.expiresAtMillis() == 0
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(found.expiresAtMillis())));
   }
 
   @Override
-  public <T> CallFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> answer) {
-    Request request = new Request.Update(name, key, edit);
-    return checked(key, () -> calls.call(timeoutNanos, request, Response.Updated.class, answer));
+  public <T> CallFuture<T> update(Bytes key, Edit edit, Function<Response.Updated, T> result) {
+    return call(key, new Request.Update(name, key, edit), Response.Updated.class, result);
   }
 
   @Override
   public CallFuture<Boolean> delete(Bytes key, DeleteOptions options) {
     Objects.requireNonNull(options, "options");
     Request request = new Request.Delete(name, key, options);
-    return checked(
+    return call(
         key,
-        () ->
-            calls.call(
-                timeoutNanos,
-                request,
-                response -> {
-                  if (response instanceof Response.ConditionFailed failed) {
-                    throw failed.toException(name, key, options.expectedVersion());
-                  }
-                  return Calls.as(Response.Counted.class, response, request).count() > 0;
-                }));
+        request,
+        response -> {
+          if (response instanceof Response.ConditionFailed failed) {
+            throw failed.toException(name, key, options.expectedVersion());
+          }
+          return Calls.as(Response.Counted.class, response, request).count() > 0;
+        });
   }
 
   @Override
@@ -223,13 +202,18 @@ public final class ClientAsyncKeyspace implements Edits.Async {
     return calls.call(timeoutNanos, request, Response.Counted.class, Response.Counted::count);
   }
 
-  /** Validates the key locally. An invalid key fails the returned future instead of throwing. */
-  private <T> CallFuture<T> checked(Bytes key, Supplier<CallFuture<T>> call) {
+  private <R extends Response, T> CallFuture<T> call(
+      Bytes key, Request request, Class<R> kind, Function<R, T> decoder) {
+    return call(key, request, response -> decoder.apply(Calls.as(kind, response, request)));
+  }
+
+  /** Starts a call for one key. An invalid key fails the returned future instead of throwing. */
+  private <T> CallFuture<T> call(Bytes key, Request request, Function<Response, T> decoder) {
     try {
       Arguments.checkKey(name, key);
     } catch (KvException e) {
       return CallFuture.refused(e);
     }
-    return call.get();
+    return calls.call(timeoutNanos, request, decoder);
   }
 }

@@ -19,12 +19,7 @@ public final class ClientKeyspace extends BlockingKeyspace {
   private final ClientAsyncKeyspace async;
   private final Platform platform;
 
-  /**
-   * Creates the view.
-   *
-   * @param awaited the keyspace that blocking calls are made on
-   * @param async the keyspace that {@link #async()} returns
-   */
+  /** Makes blocking calls on {@code awaited}; {@link #async()} returns {@code async}. */
   public ClientKeyspace(ClientAsyncKeyspace awaited, ClientAsyncKeyspace async, Platform platform) {
     super(awaited);
     this.awaited = awaited;

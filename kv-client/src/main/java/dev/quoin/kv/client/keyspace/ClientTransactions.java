@@ -9,12 +9,7 @@ import dev.quoin.kv.spi.transaction.TransactionalStore;
 import java.time.Duration;
 import java.util.function.Function;
 
-/**
- * Implements the operations that transactions need by calling the nodes.
- *
- * @param calls starts blocking calls
- * @param keyspaces looks up a keyspace by name
- */
+/** Implements the operations that transactions need with blocking calls to the nodes. */
 public record ClientTransactions(
     Calls calls, Function<String, Keyspace> keyspaces, Scheduler scheduler)
     implements TransactionalStore {

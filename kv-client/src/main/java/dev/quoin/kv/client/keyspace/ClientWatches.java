@@ -13,9 +13,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Implements the operations that watches need by long-polling the nodes.
  *
- * @param calls starts the calls
- * @param timeoutNanos the time allowed for a response, in addition to the time that the node waits
- *     for a change
+ * @param timeoutNanos the time allowed for a response, on top of the poll's wait time
  */
 public record ClientWatches(Calls calls, Scheduler scheduler, long timeoutNanos)
     implements WatchableStore {
@@ -25,14 +23,14 @@ public record ClientWatches(Calls calls, Scheduler scheduler, long timeoutNanos)
   public CompletableFuture<Response.Changes> ask(Request.Watch request) {
     long wait = TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
     // A watch that has a token uses a short timeout, so that an unreachable node does not stall it.
-    long answer =
+    long responseNanos =
         request.token().isEmpty() ? timeoutNanos : Math.min(timeoutNanos, RESPONSE_TIMEOUT_NANOS);
-    return calls.call(wait + answer, request, Response.Changes.class, changes -> changes);
+    return calls.call(wait + responseNanos, request, Response.Changes.class, changes -> changes);
   }
 
   @Override
-  public Response.Changes await(CompletableFuture<Response.Changes> answer) {
-    return Calls.await((CallFuture<Response.Changes>) answer);
+  public Response.Changes await(CompletableFuture<Response.Changes> response) {
+    return Calls.await((CallFuture<Response.Changes>) response);
   }
 
   @Override

@@ -34,22 +34,17 @@ import org.jspecify.annotations.Nullable;
  * Any other watch polls separately, so a slow watch never delays the rest.
  */
 public final class SharedWatches implements Interceptor {
-  /**
-   * How long the next poll is delayed for each watch that shared the previous one, to let them
-   * rejoin.
-   */
-  private static final long GATHERING_NANOS = 100_000;
+  /** How long the next poll waits for each watch of the previous poll to rejoin. */
+  private static final long REJOIN_NANOS = 100_000;
 
-  private static final int MAX_GATHERING_MILLIS = 20;
+  private static final int MAX_REJOIN_MILLIS = 20;
 
   private record Topic(String keyspace, KeyRange range, boolean previous) {}
 
   private final Interceptor next;
   private final Platform platform;
 
-  /**
-   * The pending and in-flight polls, oldest first. The polls and their members are guarded by this.
-   */
+  /** The pending and in-flight polls, oldest first. Guarded by this, as are their members. */
   private final Map<Topic, List<Poll>> polls = new HashMap<>();
 
   public SharedWatches(Interceptor next, Platform platform) {
@@ -61,7 +56,7 @@ public final class SharedWatches implements Interceptor {
   public Pending call(RequestContext context, Request request, Reply reply) {
     Request.Watch watch =
         RequestType.of(request) == RequestType.WATCH ? (Request.Watch) request : null;
-    if (watch == null || watch.waitMillis() <= MAX_GATHERING_MILLIS || watch.token().isEmpty()) {
+    if (watch == null || watch.waitMillis() <= MAX_REJOIN_MILLIS || watch.token().isEmpty()) {
       return next.call(context, request, reply);
     }
     WatchToken token;
@@ -141,9 +136,9 @@ public final class SharedWatches implements Interceptor {
      * Delivers the changes after this watch's token from a response that starts earlier. Polls
      * again if the response was cut off before the token.
      */
-    void deliver(Response.Changes answer) {
+    void deliver(Response.Changes response) {
       List<Part> newParts = new ArrayList<>();
-      for (Part part : answer.parts()) {
+      for (Part part : response.parts()) {
         long seen = token.positions().index(part.group());
         if (part.position() < seen && mayBeTruncated(part)) {
           pollAgain();
@@ -158,7 +153,7 @@ public final class SharedWatches implements Interceptor {
                     Math.max(seen, part.position()),
                     part.changes().stream().filter(change -> change.position() > seen).toList()));
       }
-      reply.answered(new Response.Changes(answer.keyspace(), newParts));
+      reply.answered(new Response.Changes(response.keyspace(), newParts));
     }
 
     /**
@@ -243,12 +238,11 @@ public final class SharedWatches implements Interceptor {
     public void answered(Response response) {
       List<Member> all = close(this);
       if (all.size() > 1 && response instanceof Response.Changes changes) {
-        long gathering =
-            Math.min(
-                all.size() * GATHERING_NANOS, TimeUnit.MILLISECONDS.toNanos(MAX_GATHERING_MILLIS));
+        long delay =
+            Math.min(all.size() * REJOIN_NANOS, TimeUnit.MILLISECONDS.toNanos(MAX_REJOIN_MILLIS));
         platform
             .scheduler()
-            .schedule(open(topic, from.after(changes))::send, Duration.ofNanos(gathering));
+            .schedule(open(topic, from.after(changes))::send, Duration.ofNanos(delay));
       }
       for (Member member : all) {
         if (response instanceof Response.Changes changes && !member.token.equals(from)) {

@@ -8,12 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * A transport that sends credentials on every connection it opens.
- *
- * @param delegate the transport that opens the connections
- * @param credentials called once per connection, so that a password can be rotated
- */
+/** A transport that sends credentials, fetched again for each connection to allow rotation. */
 public record AuthenticatingTransport(ClientTransport delegate, Supplier<Credentials> credentials)
     implements ClientTransport {
   @Override

@@ -20,19 +20,14 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The client's handle on one node. A call passes through the optional batcher, the circuit breaker
- * and the connection pool.
- */
+/** One node. A call passes through the optional batcher, the circuit breaker and the pool. */
 public final class Node implements Interceptor {
   private static final int HEALTHY = 0;
   private static final int AVOIDED = 1;
   private static final int UNREACHABLE = 2;
   private static final int BREAKER_OPEN = 3;
 
-  /**
-   * Long enough for a ping or a connection attempt to show whether an unresponsive node is down.
-   */
+  /** Long enough for a ping or connection attempt to show whether a slow node is down. */
   private static final long SUSPECT_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Endpoint endpoint;
@@ -99,10 +94,7 @@ public final class Node implements Interceptor {
     return !pool.isReady() || suspectUntilNanos - clock.nanos() > 0;
   }
 
-  /**
-   * Returns whether a call would wait or fail because the breaker is open or the pool cannot
-   * connect.
-   */
+  /** Returns whether the breaker is open or the pool cannot connect. */
   public boolean isUnavailable() {
     return breaker.isRejecting() || !pool.isReady();
   }

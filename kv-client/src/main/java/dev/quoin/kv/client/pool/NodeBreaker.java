@@ -40,10 +40,7 @@ final class NodeBreaker {
   /** How long other nodes are preferred after this node was overloaded. */
   private static final long AVOID_AFTER_OVERLOAD_NANOS = 200_000_000;
 
-  /**
-   * How long other nodes are preferred after a call failed here, since this node may be partitioned
-   * from the cluster.
-   */
+  /** How long to prefer other nodes after a failure, as this one may be partitioned. */
   private static final long AVOID_AFTER_FAILURE_NANOS = 2_000_000_000;
 
   private final Endpoint endpoint;
@@ -83,29 +80,21 @@ final class NodeBreaker {
     this.current = CircuitBreaker.of(endpoint.toString(), config);
   }
 
-  /**
-   * Avoids Resilience4j's lock-free window when the window or the probe count is 1, a size that it
-   * does not handle correctly.
-   */
+  /** Avoids Resilience4j's lock-free window for a size of 1, which it handles incorrectly. */
   private static SlidingWindowSynchronizationStrategy strategy(BreakerOptions options) {
     return Math.min(options.window(), options.probes()) > 1
         ? SlidingWindowSynchronizationStrategy.LOCK_FREE
         : SlidingWindowSynchronizationStrategy.SYNCHRONIZED;
   }
 
-  /**
-   * Requests permission for a call. If it is granted, the call's reply must be wrapped with {@link
-   * #recording}.
-   */
+  /** Returns whether a call may proceed. If so, wrap its reply with {@link #recording}. */
   boolean tryEnter() {
     boolean permitted = current.tryAcquirePermission();
     checkState();
     return permitted;
   }
 
-  /**
-   * Returns the failure for a call rejected by the open breaker, including the node's last failure.
-   */
+  /** Returns the failure for a call that the open breaker rejects, with the last cause. */
   KvException refusal() {
     String message = "the circuit breaker for " + endpoint + " is open after repeated failures";
     KvException last = lastFailure;

@@ -37,11 +37,7 @@ public final class Nodes implements Interceptor {
   private volatile List<Node> members;
   private boolean closed;
 
-  /**
-   * Creates the seed nodes.
-   *
-   * @param factory creates a node, given a test for whether any node is available
-   */
+  /** Creates the seed nodes. The factory also receives a test for whether any node is available. */
   public Nodes(
       Collection<Endpoint> endpoints, BiFunction<Endpoint, BooleanSupplier, Node> factory) {
     this.factory = endpoint -> factory.apply(endpoint, this::isAnyAvailable);
@@ -55,11 +51,7 @@ public final class Nodes implements Interceptor {
     return choose(null).call(context, request, reply);
   }
 
-  /**
-   * Returns the best node for a call.
-   *
-   * @param avoid a node to choose only if there is no other, or null
-   */
+  /** Returns the best node for a call, which is {@code avoid} only if there is no other. */
   public Node choose(@Nullable Node avoid) {
     List<Node> current = members;
     Node best = choose(current, avoid);
@@ -124,10 +116,7 @@ public final class Nodes implements Interceptor {
     return node;
   }
 
-  /**
-   * Replaces the cluster's members. Former members that are not seeds are closed once their calls
-   * complete.
-   */
+  /** Replaces the members. Former members, except seeds, close once their calls complete. */
   public void update(Collection<Node> cluster) {
     List<Node> now = List.copyOf(new LinkedHashSet<>(cluster));
     List<Node> removed;

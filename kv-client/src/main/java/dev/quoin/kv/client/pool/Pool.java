@@ -172,11 +172,8 @@ final class Pool implements Interceptor {
         waiting.failAll(rejection);
         continue;
       }
-      WaitingCalls.WaitingCall first = waiting.poll();
-      if (first == null) {
+      if (!waiting.startFirst(connection::call)) {
         connection.release();
-      } else {
-        first.start(connection::call);
       }
     }
   }
@@ -251,10 +248,7 @@ final class Pool implements Interceptor {
     divertIfSlow();
   }
 
-  /**
-   * If connecting is slow, fails the waiting calls that another node can serve, so that they are
-   * retried there.
-   */
+  /** If connecting is slow, fails the waiting calls that can be retried on another node. */
   private void divertIfSlow() {
     synchronized (this) {
       if (!slow) {
@@ -371,9 +365,7 @@ final class Pool implements Interceptor {
     platform.scheduler().schedule(this::checkHealth, pingAfterWhenBusy());
   }
 
-  /**
-   * Pings connections that have been silent for too long, and closes idle ones above the minimum.
-   */
+  /** Pings connections that have been silent too long, and closes idle ones above the minimum. */
   private void checkHealth() {
     synchronized (this) {
       if (terminalFailure != null) {

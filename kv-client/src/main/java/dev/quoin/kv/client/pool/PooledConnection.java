@@ -34,12 +34,7 @@ final class PooledConnection {
   private volatile boolean retired;
   private volatile boolean pingFailed;
 
-  /**
-   * Wraps an open connection.
-   *
-   * @param limit the maximum number of in-flight calls
-   * @param released run whenever a slot becomes free
-   */
+  /** Allows {@code limit} in-flight calls, and runs {@code released} whenever a slot is freed. */
   PooledConnection(Connection connection, Clock clock, int limit, Runnable released) {
     this.connection = connection;
     this.clock = clock;
@@ -63,7 +58,6 @@ final class PooledConnection {
     return false;
   }
 
-  /** Returns whether the connection is open and not retired. */
   boolean isUsable() {
     return !retired && connection.isOpen();
   }

@@ -67,10 +67,7 @@ public final class EventualCalls implements Interceptor {
         : retry.call(this::race, context, request, observing);
   }
 
-  /**
-   * Advances the write clock past the version read, so that this client's later writes supersede
-   * it.
-   */
+  /** Advances the write clock past the version read, so that later writes supersede it. */
   private void observeAndAnswer(Response response, Reply reply) {
     if (response instanceof Response.Found found && found.entry() != null) {
       stamps.observe(found.entry().version().index());
@@ -105,10 +102,7 @@ public final class EventualCalls implements Interceptor {
     return Retry.isStrong(request) || RequestType.of(request) == RequestType.DELETE_RANGE;
   }
 
-  /**
-   * Returns whether the node rejected the write's stamp, which means that the client's shard map or
-   * write clock is out of date.
-   */
+  /** Returns whether the node rejected the stamp because the map or write clock is stale. */
   private static boolean isStampRejected(KvException failure) {
     return failure.code() == ErrorCode.SESSION_EXPIRED && failure.outcome() == Outcome.NOT_APPLIED;
   }
@@ -131,10 +125,7 @@ public final class EventualCalls implements Interceptor {
       this.reply = reply;
     }
 
-    /**
-     * Sends the write after fetching the shard map, which identifies the eventual keyspaces and
-     * sets the write clock.
-     */
+    /** Fetches the shard map, for the eventual keyspaces and the clock, then sends the write. */
     Pending afterRefresh() {
       Reply then = new OnResponse(reply, done -> send());
       attach(nextStage(), retry.call(maps::await, context, request, then));

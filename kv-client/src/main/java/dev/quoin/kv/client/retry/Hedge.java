@@ -56,7 +56,7 @@ public final class Hedge implements Interceptor {
     private final Request request;
     private final Reply reply;
     private final @Nullable Node first;
-    private final Attempt[] calls = new Attempt[2];
+    private final Attempt[] calls = {new Attempt(0), new Attempt(1)};
     private Scheduler.@Nullable Cancellable timer;
     private int started = 1;
     private int failures;
@@ -68,8 +68,6 @@ public final class Hedge implements Interceptor {
       this.request = request;
       this.reply = reply;
       this.first = router.choose(request, null);
-      this.calls[0] = new Attempt(router, this, 0);
-      this.calls[1] = new Attempt(router, this, 1);
     }
 
     void start() {
@@ -77,7 +75,7 @@ public final class Hedge implements Interceptor {
       synchronized (this) {
         timer = scheduled;
       }
-      calls[0].send(first, context, request);
+      calls[0].send(first);
     }
 
     private void sendHedge() {
@@ -88,7 +86,7 @@ public final class Hedge implements Interceptor {
         started = 2;
       }
       listener.hedged(Verbs.of(request));
-      calls[1].send(router.choose(request, first), context, request);
+      calls[1].send(router.choose(request, first));
     }
 
     void answered(int index, Response response) {
@@ -134,32 +132,28 @@ public final class Hedge implements Interceptor {
       calls[0].cancel();
       calls[1].cancel();
     }
-  }
 
-  /** The original request (index 0) or the hedge (index 1). */
-  private static final class Attempt extends StagedCall implements Reply {
-    private final Router router;
-    private final Hedged call;
-    private final int index;
+    /** The original request (index 0) or the hedge (index 1). */
+    private final class Attempt extends StagedCall implements Reply {
+      private final int index;
 
-    Attempt(Router router, Hedged call, int index) {
-      this.router = router;
-      this.call = call;
-      this.index = index;
-    }
+      Attempt(int index) {
+        this.index = index;
+      }
 
-    void send(@Nullable Node node, RequestContext context, Request request) {
-      attach(nextStage(), router.callAt(node, context, request, this));
-    }
+      void send(@Nullable Node node) {
+        attach(nextStage(), router.callAt(node, context, request, this));
+      }
 
-    @Override
-    public void answered(Response response) {
-      call.answered(index, response);
-    }
+      @Override
+      public void answered(Response response) {
+        Hedged.this.answered(index, response);
+      }
 
-    @Override
-    public void failed(KvException failure) {
-      call.failed(failure);
+      @Override
+      public void failed(KvException failure) {
+        Hedged.this.failed(failure);
+      }
     }
   }
 }

@@ -50,9 +50,7 @@ public final class Race implements Pending {
     this.reply = reply;
   }
 
-  /**
-   * Starts a race over a non-empty list of nodes. {@link Reply#sent} is called for each attempt.
-   */
+  /** Starts a race over one or more nodes. Calls {@link Reply#sent} for each attempt. */
   public static Pending start(
       List<Node> nodes, Scheduler scheduler, RequestContext context, Request request, Reply reply) {
     Race race = new Race(nodes, scheduler, context, request, reply);

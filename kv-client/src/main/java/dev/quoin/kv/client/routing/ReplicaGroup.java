@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  * waiting for a leader. The same instance is reused for successive shard maps. Thread-safe.
  */
 final class ReplicaGroup {
-  /**
-   * How long to wait for a leader before sending calls through another node, which may be able to
-   * reach it.
-   */
+  /** How long to wait for a leader before trying another node, which may be able to reach it. */
   private static final long SEARCH_NANOS = Duration.ofMillis(500).toNanos();
 
   final long number;

@@ -3,6 +3,7 @@ package dev.quoin.kv.client.routing;
 import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Interceptor;
 import dev.quoin.kv.client.call.Pending;
 import dev.quoin.kv.client.call.Reply;
@@ -35,11 +36,7 @@ public final class Router implements Interceptor {
   private final ReadTokens tokens;
   private final ShardMaps maps;
 
-  /**
-   * Creates a router that has no shard map yet.
-   *
-   * @param transportName selects which of a node's endpoints in the map the client uses
-   */
+  /** Creates a router that uses each node's endpoint for the transport with the given name. */
   public Router(Nodes nodes, String transportName, ReadTokens tokens, Platform platform) {
     this.nodes = nodes;
     this.tokens = tokens;
@@ -100,10 +97,7 @@ public final class Router implements Interceptor {
     return nodes.ranked(preferred);
   }
 
-  /**
-   * Returns the key that selects a write's session: the last known leader of its group, or this
-   * router if there is none.
-   */
+  /** Returns a write's session key: its group's last known leader, or else this router. */
   public Object sessionKey(Request request) {
     ReplicaGroup group = groupOf(request);
     Node leader = group == null ? null : group.lastLeader();
@@ -147,26 +141,16 @@ public final class Router implements Interceptor {
         isUnknownKeyspace ? new RefreshOnSuccess(reply) : reply);
   }
 
-  /**
-   * The reply to a call whose keyspace is missing from the shard map. Success shows that the map is
-   * stale, so it is refreshed.
-   */
-  private final class RefreshOnSuccess implements Reply {
-    private final Reply reply;
-
+  /** Refreshes the map, which must be stale, if a call to a keyspace missing from it succeeds. */
+  private final class RefreshOnSuccess extends ForwardingReply {
     RefreshOnSuccess(Reply reply) {
-      this.reply = reply;
+      super(reply);
     }
 
     @Override
     public void answered(Response response) {
       maps.refresh(null);
-      reply.answered(response);
-    }
-
-    @Override
-    public void failed(KvException failure) {
-      reply.failed(failure);
+      super.answered(response);
     }
   }
 

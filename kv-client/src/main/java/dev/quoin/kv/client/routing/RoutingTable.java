@@ -15,10 +15,7 @@ import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A shard map indexed for finding the group of a request. Immutable, except for the state of the
- * groups.
- */
+/** A shard map indexed to find the group of a request. Immutable, except for the groups. */
 final class RoutingTable {
   private final String clusterId;
   private final long epoch;
@@ -63,7 +60,7 @@ final class RoutingTable {
     map.pools()
         .forEach(
             (name, pool) ->
-                pools.put(name, pool.shards().stream().map(it -> learn(it, group)).toList()));
+                pools.put(name, pool.shards().stream().map(it -> updateGroup(it, group)).toList()));
     map.keyspaces()
         .forEach(
             (name, keyspace) ->
@@ -76,7 +73,7 @@ final class RoutingTable {
                         Objects.requireNonNull(map.pools().get(keyspace.pool())).time() != 0)));
   }
 
-  private ReplicaGroup learn(ShardMap.Shard shard, LongFunction<ReplicaGroup> known) {
+  private ReplicaGroup updateGroup(ShardMap.Shard shard, LongFunction<ReplicaGroup> known) {
     ReplicaGroup group = known.apply(shard.group());
     List<Node> replicas =
         shard.replicas().stream().filter(nodes::containsKey).map(nodes::get).toList();
@@ -108,9 +105,7 @@ final class RoutingTable {
     return route != null && route.isEventual();
   }
 
-  /**
-   * Returns the named node, or null if it is unknown or has no endpoint for the client's transport.
-   */
+  /** Returns the named node, or null if it is unknown or lacks the client's transport. */
   @Nullable Node node(String name) {
     return nodes.get(name);
   }

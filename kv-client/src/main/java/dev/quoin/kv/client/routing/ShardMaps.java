@@ -110,10 +110,7 @@ public final class ShardMaps {
     return known != null && !known.has(keyspace);
   }
 
-  /**
-   * Returns whether a keyspace is eventual. If it is, also refreshes an old map to correct the
-   * write clock.
-   */
+  /** Returns whether a keyspace is eventual. If so, refreshes an old map for the write clock. */
   public boolean isEventual(String keyspace) {
     RoutingTable known = table;
     if (known == null || !known.isEventual(keyspace)) {
@@ -129,10 +126,7 @@ public final class ShardMaps {
     return platform.clock().nanos() - adoptedNanos < age.toNanos();
   }
 
-  /**
-   * Completes {@code reply} with {@code Done} after the next fetch of the map. The request itself
-   * is not sent.
-   */
+  /** Replies with {@code Done} after the next fetch of the map, without sending the request. */
   public Pending await(RequestContext context, Request request, Reply reply) {
     Pending pending = waiting.add(context, request, reply);
     refresh(null);
@@ -140,16 +134,11 @@ public final class ShardMaps {
   }
 
   private void releaseWaiting() {
-    for (int left = waiting.size(); left > 0; left--) {
-      WaitingCalls.WaitingCall first = waiting.poll();
-      if (first != null) {
-        first.start(
-            (context, request, reply) -> {
-              reply.answered(Response.Done.INSTANCE);
-              return Pending.ENDED;
-            });
-      }
-    }
+    waiting.startAll(
+        (context, request, reply) -> {
+          reply.answered(Response.Done.INSTANCE);
+          return Pending.ENDED;
+        });
   }
 
   /**
@@ -271,15 +260,8 @@ public final class ShardMaps {
   }
 
   private void release(ReplicaGroup group) {
-    if (group.waiting.size() == 0 || (group.leader() == null && !group.isLeaderOverdue())) {
-      return;
-    }
-    // Bounded by the current size, because a resumed call may join the queue again.
-    for (int left = group.waiting.size(); left > 0; left--) {
-      WaitingCalls.WaitingCall first = group.waiting.poll();
-      if (first != null) {
-        first.start(router);
-      }
+    if (group.waiting.size() > 0 && (group.leader() != null || group.isLeaderOverdue())) {
+      group.waiting.startAll(router);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.quoin.kv.Consistency;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
+import dev.quoin.kv.client.call.ForwardingReply;
 import dev.quoin.kv.client.call.Reply;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
@@ -67,19 +68,17 @@ public final class ReadTokens {
         : ReadToken.decode(one).merge(ReadToken.decode(other)).encode();
   }
 
-  /**
-   * Returns a reply that records the read token in a response and forwards the unwrapped response.
-   */
+  /** Returns a reply that records a response's read token and forwards the inner response. */
   public Reply unwrapping(Request request, Reply reply) {
-    return new Reply() {
+    return new ForwardingReply(reply) {
       @Override
       public void answered(Response response) {
-        if (!(response instanceof Response.Seen answer)) {
+        if (!(response instanceof Response.Seen envelope)) {
           reply.answered(response);
           return;
         }
         try {
-          ReadToken.decode(answer.token()).seen().forEach(ReadTokens.this::advance);
+          ReadToken.decode(envelope.token()).seen().forEach(ReadTokens.this::advance);
         } catch (KvException e) {
           reply.failed(
               new KvException(
@@ -89,12 +88,7 @@ public final class ReadTokens {
                   e));
           return;
         }
-        reply.answered(answer.response());
-      }
-
-      @Override
-      public void failed(KvException failure) {
-        reply.failed(failure);
+        reply.answered(envelope.response());
       }
     };
   }

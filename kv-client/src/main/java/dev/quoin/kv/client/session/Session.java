@@ -108,14 +108,12 @@ final class Session implements Interceptor {
             failure.code(),
             "the write was not sent because no session could be opened: " + failure.getMessage(),
             failure);
-    WaitingCalls.WaitingCall call = waiting.poll();
-    while (call != null) {
+    for (var call = waiting.poll(); call != null; call = waiting.poll()) {
       if (failure.code().isRetryable() && call.outlives(opening)) {
         call.start(sessions);
       } else {
         call.fail(unsent);
       }
-      call = waiting.poll();
     }
     state.set(State.CLOSED);
     admit.run();
@@ -125,25 +123,18 @@ final class Session implements Interceptor {
     while (waiting.size() > 0) {
       State now = state.get();
       if (now == State.CLOSED) {
-        restart(sessions);
+        waiting.startFirst(sessions);
         continue;
       }
       long sequence = now == State.OPEN ? window.take() : 0;
       if (sequence == 0) {
         return;
       }
-      if (!restart((context, request, reply) -> send(sequence, context, request, reply))) {
+      if (!waiting.startFirst(
+          (context, request, reply) -> send(sequence, context, request, reply))) {
         window.end(sequence);
       }
     }
-  }
-
-  private boolean restart(Interceptor chain) {
-    WaitingCalls.WaitingCall first = waiting.poll();
-    if (first != null) {
-      first.start(chain);
-    }
-    return first != null;
   }
 
   private Pending send(long sequence, RequestContext context, Request request, Reply reply) {
@@ -196,10 +187,7 @@ final class Session implements Interceptor {
     }
   }
 
-  /**
-   * Marks a write that has already moved to a new session, so that it does not move again if the
-   * node keeps expiring sessions.
-   */
+  /** Marks a write that has moved to a new session once, so that it does not move again. */
   private static final class Renewed extends ForwardingReply {
     Renewed(Reply delegate) {
       super(delegate);

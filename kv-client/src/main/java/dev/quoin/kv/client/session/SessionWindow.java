@@ -10,7 +10,6 @@ import java.util.BitSet;
  * acknowledged, the node rejects any delayed duplicate of that write.
  */
 public final class SessionWindow {
-  /** The maximum number of outstanding sequence numbers. */
   public static final int SIZE = 1024;
 
   private final BitSet ended = new BitSet(SIZE);

@@ -30,11 +30,7 @@ public final class Sessions implements Interceptor {
   private final Function<Request, Object> sessionKeys;
   private final Map<Object, Session> current = new HashMap<>();
 
-  /**
-   * Creates the interceptor without opening a session.
-   *
-   * @param sessionKeys maps a write to a key; writes with equal keys share a session
-   */
+  /** Writes for which {@code sessionKeys} returns equal keys share a session. */
   public Sessions(
       Interceptor next,
       Function<Request, Object> sessionKeys,

@@ -29,11 +29,8 @@ public final class ListenerGuard {
         System.getLogger(ListenerGuard.class.getName())
             .log(
                 System.Logger.Level.ERROR,
-                "ignoring an exception from listener "
-                    + listener.getClass().getName()
-                    + " (failure "
-                    + number
-                    + ")",
+                "ignoring an exception from listener %s (failure %s)"
+                    .formatted(listener.getClass().getName(), number),
                 e);
       }
     }

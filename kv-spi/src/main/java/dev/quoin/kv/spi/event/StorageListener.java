@@ -17,7 +17,7 @@ public interface StorageListener {
    * the first one throws.
    */
   static StorageListener both(StorageListener first, StorageListener second) {
-    return new BothStorageListeners(guarded(first), guarded(second));
+    return new GuardedStorageListener(first, second);
   }
 
   /**
@@ -27,7 +27,7 @@ public interface StorageListener {
   static StorageListener guarded(StorageListener listener) {
     return listener == NONE || listener instanceof GuardedStorageListener
         ? listener
-        : new GuardedStorageListener(listener, new ListenerGuard(listener));
+        : new GuardedStorageListener(listener);
   }
 
   /**

@@ -36,9 +36,8 @@ final class CountedTicket implements Claim {
   }
 
   /**
-   * Joins a queue, directly as a holder if a permit is free.
-   *
-   * @return the ticket, or null if no permit is free and {@code waits} is false
+   * Joins a queue, directly as a holder if a permit is free. Returns null if none is free and
+   * {@code waits} is false.
    */
   static @Nullable CountedTicket enqueue(TicketQueue queue, Ticket ticket, boolean waits) {
     Enqueued enqueued;

@@ -51,9 +51,8 @@ final class OwnedTicket implements Claim {
   }
 
   /**
-   * Joins a queue, directly as a holder if a permit is free.
-   *
-   * @return the ticket, or null if no permit is free and {@code waits} is false
+   * Joins a queue, directly as a holder if a permit is free. Returns null if none is free and
+   * {@code waits} is false.
    */
   static @Nullable OwnedTicket enqueue(
       TicketQueue queue, StoreLeases store, Ticket ticket, boolean waits) {

@@ -18,11 +18,7 @@ final class ShardLease extends Renewable {
   /** The number of values that close deletes explicitly, so that watches see them at once. */
   private static final int MAX_REMEMBERED_VALUES = 32;
 
-  /**
-   * Identifies a server-side lease record.
-   *
-   * @param number the number that the store assigned to the record when an entry was attached
-   */
+  /** Identifies a lease record. The store assigns {@code number} when an entry is attached. */
   record RecordId(String keyspace, long id, long number) {}
 
   private final RunningLease lease;

@@ -57,12 +57,7 @@ final class StoreLeases {
     return lease.time().plusNanos(999_999).toMillis();
   }
 
-  /**
-   * The result of a transaction that attached an entry to the lease.
-   *
-   * @param responses the responses of the transaction, starting with those of the preceding
-   *     requests
-   */
+  /** The result of {@link #attach}. The responses start with those of the preceding requests. */
   record Attached(ShardLease shard, List<Response> responses) {}
 
   /**

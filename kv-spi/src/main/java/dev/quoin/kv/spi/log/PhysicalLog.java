@@ -91,7 +91,7 @@ public interface PhysicalLog extends AutoCloseable {
   /** Returns the total size of the log's files, including those kept for reuse. */
   long diskBytes();
 
-  /** Syncs the log and unlocks its directory. Idempotent; later calls fail with CLOSED. */
+  /** Syncs the log and unlocks its directory. Idempotent; other calls then fail with CLOSED. */
   @Override
   void close();
 }

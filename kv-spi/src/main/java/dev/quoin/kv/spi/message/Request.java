@@ -53,7 +53,7 @@ public sealed interface Request {
     return null;
   }
 
-  /** Returns the consistency that a read asks for; null for the keyspace's default or no read. */
+  /** Returns a read's consistency, or null for the keyspace's default and for other requests. */
   default @Nullable Consistency consistency() {
     return null;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Callbacks implements Executor {
   private static final Duration STALL_INTERVAL = Duration.ofMillis(10);
 
-  /** Every this many workers add one interval to the stall check, as they may just be busy. */
+  /** The stall check waits one more interval per this many workers, as they may just be busy. */
   private static final int WORKERS_PER_INTERVAL = 64;
 
   /** Gives each queued task its own identity, because one task may be queued more than once. */

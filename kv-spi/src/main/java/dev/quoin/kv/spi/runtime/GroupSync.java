@@ -154,6 +154,5 @@ public final class GroupSync {
     }
   }
 
-  /** A thread that waits until everything up to a position is durable. */
   private record Waiter(Thread thread, long position) {}
 }

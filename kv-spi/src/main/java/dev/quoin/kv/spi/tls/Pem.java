@@ -2,6 +2,7 @@ package dev.quoin.kv.spi.tls;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -157,8 +158,6 @@ final class Pem {
 
   static KvException invalid(Path file, String found, String expected, @Nullable Throwable cause) {
     String message = file + ": " + found + " (expected: " + expected + ")";
-    return cause == null
-        ? KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message)
-        : KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message, cause);
+    return new KvException(ErrorCode.INVALID_ARGUMENT, Outcome.NOT_APPLIED, message, cause);
   }
 }

@@ -70,11 +70,7 @@ public final class ToldChanges {
     }
   }
 
-  /**
-   * A change whose token is computed on demand, because most consumers never need it.
-   *
-   * @param before the position of the watch before this group's part of the response
-   */
+  /** A change whose token is computed on demand, because most consumers never need it. */
   private record LazyTokenChange(Supplier<WatchToken> before, long group, Response.Changed changed)
       implements Change {
     WatchToken position() {

@@ -30,8 +30,8 @@ public final class GrpcTransportModule extends AbstractModule {
   }
 
   /** Binds a lazy singleton. Stage.PRODUCTION would create a Guice singleton eagerly. */
-  private <T> void bindOnce(Class<T> type, Supplier<T> maker) {
-    Provider<T> provider = new Once<>(maker)::get;
+  private <T> void bindOnce(Class<T> type, Supplier<T> factory) {
+    Provider<T> provider = new Once<>(factory)::get;
     bind(type).toProvider(provider);
   }
 }

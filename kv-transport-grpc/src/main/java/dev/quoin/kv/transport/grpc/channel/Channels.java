@@ -2,7 +2,6 @@ package dev.quoin.kv.transport.grpc.channel;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.GrpcOptions;
 import io.grpc.ManagedChannel;
@@ -31,19 +30,13 @@ public final class Channels implements AutoCloseable {
   private final GrpcOptions options;
   private final EventLoops loops;
   private final boolean useProxy;
-  private final Platform platform;
   private final Set<ManagedChannel> open = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates a channel factory.
-   *
-   * @param useProxy whether channels use the JVM's HTTPS proxy, if one is configured
-   */
+  /** If {@code useProxy} is true, channels use the JVM's HTTPS proxy, if one is configured. */
   public Channels(GrpcOptions options, EventLoops loops, boolean useProxy) {
     this.options = options;
     this.loops = loops;
     this.useProxy = useProxy;
-    this.platform = options.platform();
   }
 
   /** Opens a channel. Throws {@code INVALID_ARGUMENT} if the host name is malformed. */
@@ -71,7 +64,7 @@ public final class Channels implements AutoCloseable {
           .channelType(loops.clientChannel())
           .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(connectTimeout))
           .directExecutor()
-          .offloadExecutor(platform.scheduler()::execute)
+          .offloadExecutor(options.platform().scheduler()::execute)
           .disableRetry()
           .disableServiceConfigLookUp()
           .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)

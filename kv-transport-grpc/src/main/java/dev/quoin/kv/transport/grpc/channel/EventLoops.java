@@ -17,10 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * The I/O threads of a listener or client, and the matching channel types: native epoll if
- * available, otherwise NIO.
- */
+/** The I/O threads and channel types of a listener or client: epoll if available, else NIO. */
 public final class EventLoops implements AutoCloseable {
   private static final boolean NATIVE = Epoll.isAvailable();
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 5;

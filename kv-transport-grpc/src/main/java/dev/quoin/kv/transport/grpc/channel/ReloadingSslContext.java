@@ -12,10 +12,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/**
- * An {@link SslContext} that uses the current certificates for each new connection, so that they
- * can be rotated.
- */
+/** Uses the current certificates for each new connection, so that they can be rotated. */
 @SuppressWarnings("deprecation") // SslContext's abstract methods use a deprecated type.
 public final class ReloadingSslContext extends SslContext {
   private static final ApplicationProtocolConfig HTTP_2 =
@@ -28,11 +25,6 @@ public final class ReloadingSslContext extends SslContext {
   private final Tls tls;
   private final boolean isClient;
 
-  /**
-   * Creates a context.
-   *
-   * @param isClient true for the client side of a connection, false for the server side
-   */
   public ReloadingSslContext(Tls tls, boolean isClient) {
     this.tls = tls;
     this.isClient = isClient;

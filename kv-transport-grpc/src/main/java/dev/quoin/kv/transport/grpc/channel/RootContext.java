@@ -32,11 +32,6 @@ public final class RootContext {
 
   /** Runs a task that may start work which outlives the current request. */
   public static void run(Runnable task) {
-    Context caller = Context.ROOT.attach();
-    try {
-      task.run();
-    } finally {
-      Context.ROOT.detach(caller);
-    }
+    Context.ROOT.run(task);
   }
 }

@@ -2,6 +2,7 @@ package dev.quoin.kv.transport.grpc.client;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.tls.TlsFailure;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.mapping.Failures;
@@ -87,9 +88,7 @@ final class ConnectFailure {
   }
 
   private static KvException refused(ErrorCode code, String message, @Nullable Throwable cause) {
-    return cause == null
-        ? KvException.notApplied(code, message)
-        : KvException.notApplied(code, message, cause);
+    return new KvException(code, Outcome.NOT_APPLIED, message, cause);
   }
 
   private static @Nullable String firstBytes(@Nullable Throwable failure) {

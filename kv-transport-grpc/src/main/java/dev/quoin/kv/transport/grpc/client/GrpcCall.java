@@ -71,9 +71,9 @@ final class GrpcCall<Q extends Message, A extends Message> extends ClientCall.Li
   }
 
   @Override
-  public void request(int answers) {
-    if (answers <= 0) {
-      throw new IllegalArgumentException("answers: " + answers + " (expected: > 0)");
+  public void request(int responses) {
+    if (responses <= 0) {
+      throw new IllegalArgumentException("responses: " + responses + " (expected: > 0)");
     }
     RpcMethod.Credit<Q> credit = rpc.credit();
     if (credit == null) {
@@ -82,8 +82,8 @@ final class GrpcCall<Q extends Message, A extends Message> extends ClientCall.Li
     sending.lock();
     try {
       if (!sendingEnded) {
-        call.request(answers);
-        call.sendMessage(credit.message(answers));
+        call.request(responses);
+        call.sendMessage(credit.message(responses));
       }
     } finally {
       sending.unlock();
@@ -176,10 +176,7 @@ final class GrpcCall<Q extends Message, A extends Message> extends ClientCall.Li
     listener.answered(response, true);
   }
 
-  /**
-   * Returns the failure of a cancelled call, which is {@code CANCELLED} regardless of the node's
-   * response.
-   */
+  /** Returns {@code CANCELLED} for a cancelled call, regardless of the node's response. */
   private KvException cancellation(@Nullable KvException reported) {
     return new KvException(
         ErrorCode.CANCELLED,

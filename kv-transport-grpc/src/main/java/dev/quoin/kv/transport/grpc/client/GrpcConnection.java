@@ -43,7 +43,7 @@ final class GrpcConnection implements Connection {
   private static final Call ENDED =
       new Call() {
         @Override
-        public void request(int answers) {}
+        public void request(int responses) {}
 
         @Override
         public void cancel() {}
@@ -105,9 +105,9 @@ final class GrpcConnection implements Connection {
       sendTracer = new SendTracer();
       options = options.withStreamTracerFactory(sendTracer);
     }
-    ClientCall<Q, A> made = channel.newCall(rpc.method(), options);
+    ClientCall<Q, A> created = channel.newCall(rpc.method(), options);
     GrpcCall<Q, A> call =
-        new GrpcCall<>(this, rpc, listener, sendTracer, context.deadlineNanos(), made);
+        new GrpcCall<>(this, rpc, listener, sendTracer, context.deadlineNanos(), created);
     inFlight.incrementAndGet();
     Metadata headers = new Metadata();
     Contexts.putTimeout(headers, remaining);
@@ -149,7 +149,6 @@ final class GrpcConnection implements Connection {
     return KvException.notApplied(code, endpoint + ": " + why);
   }
 
-  /** Called when a call has ended. */
   void ended(GrpcCall<?, ?> call) {
     inFlight.decrementAndGet();
     deadlines.remove(call);
@@ -194,7 +193,6 @@ final class GrpcConnection implements Connection {
     }
   }
 
-  /** Called when the connection has failed. */
   void broke(KvException reason) {
     if (leaveOpen(State.BROKEN)) {
       channel.shutdownNow();

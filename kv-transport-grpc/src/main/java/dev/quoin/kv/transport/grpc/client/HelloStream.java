@@ -34,12 +34,7 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
   private final CompletableFuture<Connection> connected = new CompletableFuture<>();
   private @Nullable GrpcConnection connection;
 
-  /**
-   * Creates the stream without starting it.
-   *
-   * @param deadlines the deadline tracker for the resulting connection
-   * @param onEnd called when the stream closes
-   */
+  /** Creates the stream without starting it. {@code onEnd} is called when it closes. */
   HelloStream(
       Endpoint endpoint,
       ManagedChannel channel,
@@ -54,7 +49,6 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
     this.call = channel.newCall(RpcMethods.HELLO, CallOptions.DEFAULT);
   }
 
-  /** Returns the future connection. */
   CompletableFuture<Connection> connected() {
     return connected;
   }
@@ -81,10 +75,11 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
       fail(KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + " is shutting down"));
       return;
     }
-    GrpcConnection made = new GrpcConnection(endpoint, channel, deadlines, authorization, message);
-    connection = made;
-    if (!connected.complete(made)) {
-      made.close();
+    GrpcConnection created =
+        new GrpcConnection(endpoint, channel, deadlines, authorization, message);
+    connection = created;
+    if (!connected.complete(created)) {
+      created.close();
     }
   }
 
@@ -104,10 +99,7 @@ final class HelloStream extends ClientCall.Listener<HelloResponse> {
     }
   }
 
-  /**
-   * Fails the connection attempt, or closes the connection if it is established. May be called on
-   * any thread.
-   */
+  /** Fails the connection attempt, or closes the established connection. Thread-safe. */
   void end(KvException reason) {
     fail(reason);
     if (!connected.isCompletedExceptionally()) {

@@ -22,9 +22,7 @@ public final class Authorization {
     }
   }
 
-  /**
-   * Returns the caller's credentials, which are empty if the header is missing or not recognized.
-   */
+  /** Returns the credentials, which are empty if the header is missing or not recognized. */
   public static Credentials read(Metadata headers) {
     return Credentials.ofHeader(headers.get(AUTHORIZATION));
   }

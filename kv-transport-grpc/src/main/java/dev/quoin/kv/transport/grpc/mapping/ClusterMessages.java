@@ -6,6 +6,10 @@ import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
+import dev.quoin.kv.spi.routing.ShardMap.Node;
+import dev.quoin.kv.spi.routing.ShardMap.Pool;
+import dev.quoin.kv.spi.routing.ShardMap.Shard;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest.Change;
@@ -94,8 +98,8 @@ final class ClusterMessages {
     return all;
   }
 
-  private static dev.quoin.kv.spi.routing.ShardMap.Node node(ShardMap.Node node) {
-    return new dev.quoin.kv.spi.routing.ShardMap.Node(
+  private static Node node(ShardMap.Node node) {
+    return new Node(
         node.getName(),
         named(
             node.getEndpointsList(),
@@ -103,13 +107,13 @@ final class ClusterMessages {
             at -> new Endpoint(at.getHost(), Values.saturated(at.getPort()))));
   }
 
-  private static dev.quoin.kv.spi.routing.ShardMap.Pool pool(ShardMap.Pool pool) {
-    return new dev.quoin.kv.spi.routing.ShardMap.Pool(
+  private static Pool pool(ShardMap.Pool pool) {
+    return new Pool(
         pool.getName(),
         pool.getShardsList().stream()
             .map(
                 shard ->
-                    new dev.quoin.kv.spi.routing.ShardMap.Shard(
+                    new Shard(
                         Values.number("group", shard.getGroup()),
                         shard.getReplicasList(),
                         shard.hasLeader() ? shard.getLeader() : null))
@@ -117,9 +121,8 @@ final class ClusterMessages {
         pool.getTime());
   }
 
-  private static dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute keyspace(
-      ShardMap.Keyspace keyspace) {
-    return new dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute(
+  private static KeyspaceRoute keyspace(ShardMap.Keyspace keyspace) {
+    return new KeyspaceRoute(
         keyspace.getName(),
         Values.saturated(keyspace.getNumber()),
         keyspace.getPool(),

@@ -1,5 +1,7 @@
 package dev.quoin.kv.transport.grpc.mapping;
 
+import static dev.quoin.kv.transport.grpc.mapping.RpcMethods.encoder;
+
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.transport.grpc.v1.ChangeNodeRequest;
@@ -27,12 +29,9 @@ final class ClusterMethods {
               Request.GetShardMap.class,
               GetShardMapRequest.getDefaultInstance(),
               GetShardMapResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          GetShardMapRequest.newBuilder().setEpoch(request.epoch()),
-                          GetShardMapRequest.Builder::setContext)
-                      .build(),
+              encoder(
+                  request -> GetShardMapRequest.newBuilder().setEpoch(request.epoch()),
+                  GetShardMapRequest.Builder::setContext),
               message -> new Request.GetShardMap(Values.saturated(message.getEpoch())),
               GetShardMapRequest::getContext,
               ClusterMessages::shardMap,
@@ -41,12 +40,9 @@ final class ClusterMethods {
               Request.ListReplicas.class,
               ListReplicasRequest.getDefaultInstance(),
               ListReplicasResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          ListReplicasRequest.newBuilder(),
-                          ListReplicasRequest.Builder::setContext)
-                      .build(),
+              encoder(
+                  request -> ListReplicasRequest.newBuilder(),
+                  ListReplicasRequest.Builder::setContext),
               message -> new Request.ListReplicas(),
               ListReplicasRequest::getContext,
               ClusterMessages::replicas,
@@ -55,76 +51,58 @@ final class ClusterMethods {
               Request.CreateKeyspace.class,
               CreateKeyspaceRequest.getDefaultInstance(),
               CreateKeyspaceResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          ClusterMessages.createKeyspace(request),
-                          CreateKeyspaceRequest.Builder::setContext)
-                      .build(),
+              encoder(ClusterMessages::createKeyspace, CreateKeyspaceRequest.Builder::setContext),
               ClusterMessages::createKeyspace,
               CreateKeyspaceRequest::getContext,
               response -> Responses.done(response, CreateKeyspaceResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE),
+              message -> Response.Done.INSTANCE),
           RpcMethods.unary(
               Request.CreatePool.class,
               CreatePoolRequest.getDefaultInstance(),
               CreatePoolResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          CreatePoolRequest.newBuilder()
-                              .setName(request.name())
-                              .setMode(request.mode().toString())
-                              .setShards(request.shards())
-                              .setEngine(request.engine()),
-                          CreatePoolRequest.Builder::setContext)
-                      .build(),
+              encoder(
+                  request ->
+                      CreatePoolRequest.newBuilder()
+                          .setName(request.name())
+                          .setMode(request.mode().toString())
+                          .setShards(request.shards())
+                          .setEngine(request.engine()),
+                  CreatePoolRequest.Builder::setContext),
               ClusterMessages::createPool,
               CreatePoolRequest::getContext,
               response -> Responses.done(response, CreatePoolResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE),
+              message -> Response.Done.INSTANCE),
           RpcMethods.unary(
               Request.DropKeyspace.class,
               DropKeyspaceRequest.getDefaultInstance(),
               DropKeyspaceResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          DropKeyspaceRequest.newBuilder().setName(request.name()),
-                          DropKeyspaceRequest.Builder::setContext)
-                      .build(),
+              encoder(
+                  request -> DropKeyspaceRequest.newBuilder().setName(request.name()),
+                  DropKeyspaceRequest.Builder::setContext),
               message -> new Request.DropKeyspace(message.getName()),
               DropKeyspaceRequest::getContext,
               response -> Responses.done(response, DropKeyspaceResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE),
+              message -> Response.Done.INSTANCE),
           RpcMethods.unary(
               Request.ChangeNode.class,
               ChangeNodeRequest.getDefaultInstance(),
               ChangeNodeResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          ClusterMessages.changeNode(request),
-                          ChangeNodeRequest.Builder::setContext)
-                      .build(),
+              encoder(ClusterMessages::changeNode, ChangeNodeRequest.Builder::setContext),
               ClusterMessages::changeNode,
               ChangeNodeRequest::getContext,
               response -> Responses.done(response, ChangeNodeResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE),
+              message -> Response.Done.INSTANCE),
           RpcMethods.unary(
               Request.FinishUpgrade.class,
               FinishUpgradeRequest.getDefaultInstance(),
               FinishUpgradeResponse.getDefaultInstance(),
-              (request, context) ->
-                  RpcMethods.with(
-                          context,
-                          FinishUpgradeRequest.newBuilder(),
-                          FinishUpgradeRequest.Builder::setContext)
-                      .build(),
+              encoder(
+                  request -> FinishUpgradeRequest.newBuilder(),
+                  FinishUpgradeRequest.Builder::setContext),
               message -> new Request.FinishUpgrade(),
               FinishUpgradeRequest::getContext,
               response -> Responses.done(response, FinishUpgradeResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE));
+              message -> Response.Done.INSTANCE));
 
   private ClusterMethods() {}
 }

@@ -7,10 +7,7 @@ import io.grpc.Metadata;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps a {@link RequestContext} to the {@code context} field of a request and to the trace and
- * timeout headers.
- */
+/** Maps a {@link RequestContext} to a request's {@code context} field and its headers. */
 public final class Contexts {
   /** The standard header for the W3C trace context. */
   public static final Metadata.Key<String> TRACE_PARENT =
@@ -28,10 +25,7 @@ public final class Contexts {
 
   private Contexts() {}
 
-  /**
-   * Writes the timeout header, rounded up to a millisecond so that the node does not time out
-   * early.
-   */
+  /** Writes the timeout, rounded up to a millisecond so that the node does not time out early. */
   public static void putTimeout(Metadata headers, long remainingNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(remainingNanos - 1) + 1;
     headers.put(

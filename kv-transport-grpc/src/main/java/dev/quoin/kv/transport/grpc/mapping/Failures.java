@@ -43,7 +43,7 @@ public final class Failures {
   private Failures() {}
 
   public static void close(ServerCall<?, ?> call, KvException failure) {
-    String message = cut(String.valueOf(failure.getMessage()));
+    String message = truncate(String.valueOf(failure.getMessage()));
     Metadata trailers = new Metadata();
     trailers.put(DETAILS, details(failure, message));
     call.close(statusOf(failure.code()).withDescription(message), trailers);
@@ -67,7 +67,7 @@ public final class Failures {
     return details.build();
   }
 
-  private static String cut(String message) {
+  private static String truncate(String message) {
     if (message.length() <= MAX_MESSAGE_CHARS) {
       return message;
     }
@@ -122,9 +122,7 @@ public final class Failures {
     }
   }
 
-  /**
-   * Returns the constant with this name, or {@code unknown} for a name added in a later release.
-   */
+  /** Returns the named constant, or {@code unknown} for a name added in a later release. */
   private static <E extends Enum<E>> E named(E[] values, String name, E unknown) {
     for (E value : values) {
       if (value.name().equals(name)) {

@@ -8,9 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps each {@link Feature} to the flag of the same name in {@link HelloResponse}, if it has one.
- */
+/** Maps each {@link Feature} to the {@link HelloResponse} flag of the same name, if any. */
 public final class HelloFeatures {
   private HelloFeatures() {}
 

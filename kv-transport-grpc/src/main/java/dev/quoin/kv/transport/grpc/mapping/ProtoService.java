@@ -17,10 +17,7 @@ import java.io.InputStream;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the gRPC method and service descriptors of a service from its {@code .proto} file, so that
- * the two cannot diverge.
- */
+/** Builds a service's gRPC descriptors from its {@code .proto} file, so the two cannot diverge. */
 public final class ProtoService {
   public static final ProtoService KV = new ProtoService(KvProto.getDescriptor(), "Kv");
   public static final ProtoService PEER = new ProtoService(PeerProto.getDescriptor(), "Peer");
@@ -37,13 +34,13 @@ public final class ProtoService {
 
   /** Returns the descriptor of a method, given the default instances of its message types. */
   public <Q extends Message, A extends Message> io.grpc.MethodDescriptor<Q, A> method(
-      String method, Q request, A answer) {
+      String method, Q request, A response) {
     MethodDescriptor described = service.findMethodByName(method);
     return io.grpc.MethodDescriptor.<Q, A>newBuilder()
         .setType(type(described))
         .setFullMethodName(io.grpc.MethodDescriptor.generateFullMethodName(name(), method))
         .setRequestMarshaller(new RequestMarshaller<>(request))
-        .setResponseMarshaller(ProtoUtils.marshaller(answer))
+        .setResponseMarshaller(ProtoUtils.marshaller(response))
         .build();
   }
 

@@ -76,8 +76,8 @@ final class Requests {
         request.hasIfVersion()
             ? PutOptions.ifVersion(Values.version(request.getIfVersion()))
             : request.getIfAbsent() ? PutOptions.ifAbsent() : PutOptions.ALWAYS;
-    Acknowledgement by = Values.acknowledgement(request.getAcknowledgement());
-    options = by == null ? options : options.acknowledged(by);
+    Acknowledgement level = Values.acknowledgement(request.getAcknowledgement());
+    options = level == null ? options : options.acknowledged(level);
     return new Request.Put(
         keyspace(request.hasKeyspace(), request.getKeyspace()),
         Values.bytes(request.getKey()),
@@ -100,11 +100,11 @@ final class Requests {
         request.hasIfVersion()
             ? DeleteOptions.ifVersion(Values.version(request.getIfVersion()))
             : DeleteOptions.ALWAYS;
-    Acknowledgement by = Values.acknowledgement(request.getAcknowledgement());
+    Acknowledgement level = Values.acknowledgement(request.getAcknowledgement());
     return new Request.Delete(
         keyspace(request.hasKeyspace(), request.getKeyspace()),
         Values.bytes(request.getKey()),
-        by == null ? options : options.acknowledged(by));
+        level == null ? options : options.acknowledged(level));
   }
 
   static DeleteRangeRequest.Builder deleteRange(Request.DeleteRange request) {

@@ -141,16 +141,13 @@ final class Responses {
     return new Response.Counted(Values.saturated(response.getCount()));
   }
 
-  /**
-   * Encodes a Many response. Needs the request, because a failed condition can belong to either a
-   * put or a delete.
-   */
+  /** Needs the request, because a failed condition can belong to either a put or a delete. */
   static ManyResponse many(Request.Many request, Response response) {
     List<Response> parts = expect(Response.Many.class, response).responses();
-    List<Request> asked = request.requests();
-    if (parts.size() != asked.size()) {
+    List<Request> requests = request.requests();
+    if (parts.size() != requests.size()) {
       throw new IllegalArgumentException(
-          "responses: " + parts.size() + " (expected: " + asked.size() + ", one per request)");
+          "responses: " + parts.size() + " (expected: " + requests.size() + ", one per request)");
     }
     ManyResponse.Builder sent = ManyResponse.newBuilder();
     for (int i = 0; i < parts.size(); i++) {
@@ -160,7 +157,7 @@ final class Responses {
         result.setFailure(failure(failed));
         continue;
       }
-      switch (RequestType.of(asked.get(i))) {
+      switch (RequestType.of(requests.get(i))) {
         case GET ->
             result.setGet(
                 AnswerContexts.encode(part, GetResponse.getDefaultInstance(), Responses::get));

@@ -34,25 +34,21 @@ public record RpcMethod<R extends Request, Q extends Message, A extends Message>
     Function<A, Response> responseDecoder,
     Predicate<A> last,
     @Nullable Credit<Q> credit) {
-  /** Encodes a request. */
   @FunctionalInterface
   interface Encoder<R, Q> {
     Q encode(R request, @Nullable Context context);
   }
 
-  /** Encodes a response. */
   @FunctionalInterface
   public interface ResponseEncoder<R, A> {
     A encode(R request, Response response, boolean last);
   }
 
-  /**
-   * Encodes and decodes the follow-up request messages with which a client asks for more responses.
-   */
+  /** Converts the follow-up messages with which a client asks for more responses. */
   public interface Credit<Q> {
-    Q message(int answers);
+    Q message(int responses);
 
-    int answers(Q message);
+    int responses(Q message);
   }
 
   /** Encodes a request, which must be an instance of {@link #type}. */

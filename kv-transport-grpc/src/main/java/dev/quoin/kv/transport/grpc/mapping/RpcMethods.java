@@ -70,15 +70,18 @@ public final class RpcMethods {
   private static final RpcMethod.Credit<ScanByPageRequest> PAGES =
       new RpcMethod.Credit<>() {
         @Override
-        public ScanByPageRequest message(int answers) {
-          return ScanByPageRequest.newBuilder().setPages(answers).build();
+        public ScanByPageRequest message(int responses) {
+          return ScanByPageRequest.newBuilder().setPages(responses).build();
         }
 
         @Override
-        public int answers(ScanByPageRequest message) {
+        public int responses(ScanByPageRequest message) {
           return Values.saturated(message.getPages());
         }
       };
+
+  private static final RpcMethod.Encoder<Request.Scan, ScanRequest> SCAN =
+      encoder(Requests::scan, ScanRequest.Builder::setContext);
 
   /** The methods that both standalone nodes and clusters support. */
   private static final List<RpcMethod<?, ?, ?>> DATA_METHODS =
@@ -87,8 +90,7 @@ public final class RpcMethods {
               Request.Get.class,
               GetRequest.getDefaultInstance(),
               GetResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.get(request), GetRequest.Builder::setContext).build(),
+              encoder(Requests::get, GetRequest.Builder::setContext),
               Requests::get,
               GetRequest::getContext,
               Responses::get,
@@ -97,9 +99,7 @@ public final class RpcMethods {
               Request.GetAll.class,
               GetAllRequest.getDefaultInstance(),
               GetAllResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.getAll(request), GetAllRequest.Builder::setContext)
-                      .build(),
+              encoder(Requests::getAll, GetAllRequest.Builder::setContext),
               Requests::getAll,
               GetAllRequest::getContext,
               Responses::getAll,
@@ -108,8 +108,7 @@ public final class RpcMethods {
               Request.Put.class,
               PutRequest.getDefaultInstance(),
               PutResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.put(request), PutRequest.Builder::setContext).build(),
+              encoder(Requests::put, PutRequest.Builder::setContext),
               Requests::put,
               PutRequest::getContext,
               Responses::put,
@@ -118,8 +117,7 @@ public final class RpcMethods {
               Request.Update.class,
               UpdateRequest.getDefaultInstance(),
               UpdateResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Updates.update(request), UpdateRequest.Builder::setContext).build(),
+              encoder(Updates::update, UpdateRequest.Builder::setContext),
               Updates::update,
               UpdateRequest::getContext,
               Updates::update,
@@ -128,9 +126,7 @@ public final class RpcMethods {
               Request.GetExpiry.class,
               GetExpiryRequest.getDefaultInstance(),
               GetExpiryResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Updates.getExpiry(request), GetExpiryRequest.Builder::setContext)
-                      .build(),
+              encoder(Updates::getExpiry, GetExpiryRequest.Builder::setContext),
               Updates::getExpiry,
               GetExpiryRequest::getContext,
               Updates::getExpiry,
@@ -139,9 +135,7 @@ public final class RpcMethods {
               Request.Delete.class,
               DeleteRequest.getDefaultInstance(),
               DeleteResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.delete(request), DeleteRequest.Builder::setContext)
-                      .build(),
+              encoder(Requests::delete, DeleteRequest.Builder::setContext),
               Requests::delete,
               DeleteRequest::getContext,
               Responses::delete,
@@ -150,12 +144,7 @@ public final class RpcMethods {
               Request.DeleteRange.class,
               DeleteRangeRequest.getDefaultInstance(),
               DeleteRangeResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(
-                          context,
-                          Requests.deleteRange(request),
-                          DeleteRangeRequest.Builder::setContext)
-                      .build(),
+              encoder(Requests::deleteRange, DeleteRangeRequest.Builder::setContext),
               Requests::deleteRange,
               DeleteRangeRequest::getContext,
               Responses::deleteRange,
@@ -164,8 +153,7 @@ public final class RpcMethods {
               Request.Batch.class,
               BatchRequest.getDefaultInstance(),
               BatchResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.batch(request), BatchRequest.Builder::setContext).build(),
+              encoder(Requests::batch, BatchRequest.Builder::setContext),
               Requests::batch,
               BatchRequest::getContext,
               Responses::batch,
@@ -175,8 +163,7 @@ public final class RpcMethods {
               Request.Scan.class,
               ScanRequest.getDefaultInstance(),
               ScanResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.scan(request), ScanRequest.Builder::setContext).build(),
+              SCAN,
               Requests::scan,
               ScanRequest::getContext,
               (request, response, last) -> Responses.scan(response, last),
@@ -190,8 +177,7 @@ public final class RpcMethods {
               ScanResponse.getDefaultInstance(),
               (request, context) ->
                   ScanByPageRequest.newBuilder()
-                      .setScan(
-                          with(context, Requests.scan(request), ScanRequest.Builder::setContext))
+                      .setScan(SCAN.encode(request, context))
                       .setPages(1)
                       .build(),
               message -> Requests.scan(message.getScan()),
@@ -204,8 +190,7 @@ public final class RpcMethods {
               Request.Count.class,
               CountRequest.getDefaultInstance(),
               CountResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.count(request), CountRequest.Builder::setContext).build(),
+              encoder(Requests::count, CountRequest.Builder::setContext),
               Requests::count,
               CountRequest::getContext,
               Responses::count,
@@ -215,21 +200,18 @@ public final class RpcMethods {
               Request.Many.class,
               ManyRequest.getDefaultInstance(),
               ManyResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Requests.many(request), ManyRequest.Builder::setContext).build(),
+              encoder(Requests::many, ManyRequest.Builder::setContext),
               Requests::many,
               ManyRequest::getContext,
               (request, response, last) -> Responses.many(request, response),
               Responses::many,
-              answer -> true,
+              message -> true,
               null),
           unary(
               Request.Transact.class,
               TransactRequest.getDefaultInstance(),
               TransactResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Transactions.transact(request), TransactRequest.Builder::setContext)
-                      .build(),
+              encoder(Transactions::transact, TransactRequest.Builder::setContext),
               Transactions::transact,
               TransactRequest::getContext,
               Transactions::transact,
@@ -239,25 +221,20 @@ public final class RpcMethods {
               Request.Watch.class,
               ChangesRequest.getDefaultInstance(),
               ChangesResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, Watches.changes(request), ChangesRequest.Builder::setContext)
-                      .build(),
+              encoder(Watches::changes, ChangesRequest.Builder::setContext),
               Watches::changes,
               ChangesRequest::getContext,
               (request, response, last) -> Watches.changes(response),
               Watches::changes,
-              answer -> true,
+              message -> true,
               null),
           unary(
               Request.ListKeyspaces.class,
               ListKeyspacesRequest.getDefaultInstance(),
               ListKeyspacesResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(
-                          context,
-                          ListKeyspacesRequest.newBuilder(),
-                          ListKeyspacesRequest.Builder::setContext)
-                      .build(),
+              encoder(
+                  request -> ListKeyspacesRequest.newBuilder(),
+                  ListKeyspacesRequest.Builder::setContext),
               message -> new Request.ListKeyspaces(),
               ListKeyspacesRequest::getContext,
               Responses::listKeyspaces,
@@ -266,33 +243,25 @@ public final class RpcMethods {
               Request.OpenSession.class,
               OpenSessionRequest.getDefaultInstance(),
               OpenSessionResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(
-                          context,
-                          Requests.openSession(request),
-                          OpenSessionRequest.Builder::setContext)
-                      .build(),
+              encoder(Requests::openSession, OpenSessionRequest.Builder::setContext),
               Requests::openSession,
               OpenSessionRequest::getContext,
               response -> Responses.done(response, OpenSessionResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE),
+              message -> Response.Done.INSTANCE),
           unary(
               Request.Ping.class,
               PingRequest.getDefaultInstance(),
               PingResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, PingRequest.newBuilder(), PingRequest.Builder::setContext).build(),
+              encoder(request -> PingRequest.newBuilder(), PingRequest.Builder::setContext),
               message -> new Request.Ping(),
               PingRequest::getContext,
               response -> Responses.done(response, PingResponse.getDefaultInstance()),
-              answer -> Response.Done.INSTANCE),
+              message -> Response.Done.INSTANCE),
           unary(
               Request.Describe.class,
               DescribeRequest.getDefaultInstance(),
               DescribeResponse.getDefaultInstance(),
-              (request, context) ->
-                  with(context, DescribeRequest.newBuilder(), DescribeRequest.Builder::setContext)
-                      .build(),
+              encoder(request -> DescribeRequest.newBuilder(), DescribeRequest.Builder::setContext),
               message -> new Request.Describe(),
               DescribeRequest::getContext,
               Responses::describe,
@@ -324,15 +293,15 @@ public final class RpcMethods {
     return rpc;
   }
 
-  private static boolean endsScan(ScanResponse answer) {
-    return answer.getLast() || answer.getContext().hasMoved();
+  private static boolean endsScan(ScanResponse page) {
+    return page.getLast() || page.getContext().hasMoved();
   }
 
   /** Defines a method with a single response whose encoding does not depend on the request. */
   static <R extends Request, Q extends Message, A extends Message> RpcMethod<R, Q, A> unary(
       Class<R> type,
-      Q request,
-      A answer,
+      Q emptyRequest,
+      A emptyResponse,
       RpcMethod.Encoder<R, Q> encoder,
       Function<Q, R> decoder,
       Function<Q, Context> context,
@@ -341,12 +310,12 @@ public final class RpcMethods {
     return rpc(
         type.getSimpleName(),
         type,
-        request,
-        answer,
+        emptyRequest,
+        emptyResponse,
         encoder,
         decoder,
         context,
-        (asked, response, last) -> responseEncoder.apply(response),
+        (decoded, response, last) -> responseEncoder.apply(response),
         responseDecoder,
         message -> true,
         null);
@@ -355,8 +324,8 @@ public final class RpcMethods {
   private static <R extends Request, Q extends Message, A extends Message> RpcMethod<R, Q, A> rpc(
       String name,
       Class<R> type,
-      Q request,
-      A answer,
+      Q emptyRequest,
+      A emptyResponse,
       RpcMethod.Encoder<R, Q> encoder,
       Function<Q, R> decoder,
       Function<Q, Context> context,
@@ -366,19 +335,25 @@ public final class RpcMethods {
       RpcMethod.@Nullable Credit<Q> credit) {
     return new RpcMethod<>(
         type,
-        ProtoService.KV.method(name, request, answer),
+        ProtoService.KV.method(name, emptyRequest, emptyResponse),
         encoder,
         decoder,
         context,
-        (asked, response, end) ->
+        (decoded, response, end) ->
             AnswerContexts.encode(
-                response, answer, fields -> responseEncoder.encode(asked, fields, end)),
+                response, emptyResponse, fields -> responseEncoder.encode(decoded, fields, end)),
         message -> AnswerContexts.decode(message, responseDecoder),
         last,
         credit);
   }
 
-  static <B> B with(@Nullable Context context, B builder, BiFunction<B, Context, B> setter) {
-    return context == null ? builder : setter.apply(builder, context);
+  /** Returns an encoder that sets a request's fields and then its context, if it has one. */
+  @SuppressWarnings("unchecked") // B is the builder of Q.
+  static <R, B extends Message.Builder, Q extends Message> RpcMethod.Encoder<R, Q> encoder(
+      Function<R, B> fields, BiFunction<B, Context, B> setContext) {
+    return (request, context) -> {
+      B builder = fields.apply(request);
+      return (Q) (context == null ? builder : setContext.apply(builder, context)).build();
+    };
   }
 }

@@ -52,10 +52,7 @@ public final class Values {
     return result;
   }
 
-  /**
-   * Converts a uint32 quantity to an int. Values of 2^31 and above, which Java sees as negative,
-   * become {@link Integer#MAX_VALUE}.
-   */
+  /** Converts a uint32 quantity to an int, capped at {@link Integer#MAX_VALUE}. */
   public static int saturated(int unsigned) {
     return unsigned < 0 ? Integer.MAX_VALUE : unsigned;
   }
@@ -127,9 +124,7 @@ public final class Values {
     return sent.build();
   }
 
-  /**
-   * Decodes a range. Throws {@link IllegalArgumentException} if it has both a prefix and a bound.
-   */
+  /** Throws {@link IllegalArgumentException} if the range has both a prefix and a bound. */
   static KeyRange range(dev.quoin.kv.transport.grpc.v1.KeyRange range) {
     if (range.hasPrefix()) {
       if (range.hasStart() || range.hasEnd()) {
@@ -143,10 +138,10 @@ public final class Values {
   }
 
   static Consistency consistency(ReadOptions options) {
-    dev.quoin.kv.Consistency asked = options.consistency();
-    return asked == null
+    dev.quoin.kv.Consistency level = options.consistency();
+    return level == null
         ? Consistency.CONSISTENCY_UNSPECIFIED
-        : switch (asked) {
+        : switch (level) {
           case LINEARIZABLE -> Consistency.CONSISTENCY_LINEARIZABLE;
           case SEQUENTIAL -> Consistency.CONSISTENCY_SEQUENTIAL;
           case EVENTUAL -> Consistency.CONSISTENCY_EVENTUAL;
@@ -155,19 +150,17 @@ public final class Values {
         };
   }
 
-  static Acknowledgement acknowledgement(dev.quoin.kv.@Nullable Acknowledgement by) {
-    return by == null
+  static Acknowledgement acknowledgement(dev.quoin.kv.@Nullable Acknowledgement level) {
+    return level == null
         ? Acknowledgement.ACKNOWLEDGEMENT_UNSPECIFIED
-        : by == dev.quoin.kv.Acknowledgement.FAST
+        : level == dev.quoin.kv.Acknowledgement.FAST
             ? Acknowledgement.ACKNOWLEDGEMENT_FAST
             : Acknowledgement.ACKNOWLEDGEMENT_STRONG;
   }
 
-  /**
-   * Decodes an acknowledgement level. Throws {@link IllegalArgumentException} for an unknown value.
-   */
-  static dev.quoin.kv.@Nullable Acknowledgement acknowledgement(Acknowledgement by) {
-    return switch (by) {
+  /** Throws {@link IllegalArgumentException} for an unknown acknowledgement level. */
+  static dev.quoin.kv.@Nullable Acknowledgement acknowledgement(Acknowledgement level) {
+    return switch (level) {
       case ACKNOWLEDGEMENT_UNSPECIFIED -> null;
       case ACKNOWLEDGEMENT_FAST -> dev.quoin.kv.Acknowledgement.FAST;
       case ACKNOWLEDGEMENT_STRONG -> dev.quoin.kv.Acknowledgement.STRONG;
@@ -206,25 +199,25 @@ public final class Values {
 
     @Override
     public void write(byte value) {
-      pieces();
+      markFragmented();
     }
 
     @Override
     public void write(byte[] value, int offset, int length) {
-      pieces();
+      markFragmented();
     }
 
     @Override
     public void write(ByteBuffer value) {
-      pieces();
+      markFragmented();
     }
 
     @Override
     public void writeLazy(ByteBuffer value) {
-      pieces();
+      markFragmented();
     }
 
-    private void pieces() {
+    private void markFragmented() {
       begun = true;
       whole = null;
     }

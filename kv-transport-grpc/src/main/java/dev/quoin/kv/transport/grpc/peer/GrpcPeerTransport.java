@@ -18,10 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The gRPC transport between nodes. Outgoing links share one set of event loops, and each listener
- * has its own.
- */
+/** The transport between nodes. Outgoing links share event loops; each listener has its own. */
 public final class GrpcPeerTransport implements PeerTransport {
   private final GrpcOptions options;
   private final EventLoops loops;

@@ -89,9 +89,7 @@ public final class CallMemory extends ServerStreamTracer {
     onOverBudget = task;
   }
 
-  /**
-   * Grows the reservation to fit a message of this size. Returns false if the budget is exhausted.
-   */
+  /** Grows the reservation to fit a message. Returns false if the budget is exhausted. */
   synchronized boolean reserve(long messageBytes) {
     long bytes = FIXED_BYTES + messageBytes;
     if (closed || bytes <= reserved) {

@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection.
 @Sharable
 final class ConnectionGate extends ChannelInboundHandlerAdapter {
-  /**
-   * The maximum number of connections being sent a refusal at once, since each holds a file
-   * descriptor.
-   */
+  /** Limits the refusals in progress, because each holds a file descriptor. */
   private static final int MAX_REFUSALS = 16;
 
   private static final Attributes.Key<ConnectionGuard> GUARD =
@@ -121,10 +118,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     guards.values().forEach(ConnectionGuard::close);
   }
 
-  /**
-   * Checks the first byte of a connection to a TLS port, and sends plaintext clients a refusal that
-   * they can read.
-   */
+  /** Checks the first byte on a TLS port, and sends plaintext clients a readable refusal. */
   private static final class TlsDetector extends ChannelInboundHandlerAdapter {
     private static final int HANDSHAKE_RECORD = 0x16;
 

@@ -119,19 +119,13 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     after(silent, (pingSent ? stall : silenceNanos) - silence, () -> checkLiveness(silent));
   }
 
-  /**
-   * Returns the context to write frames from. Writing from the guard's own context would bypass
-   * TLS.
-   */
+  /** Returns the context to write frames from, because the guard's own would bypass TLS. */
   private static ChannelHandlerContext http2(ChannelHandlerContext own) {
     ChannelHandlerContext http2 = own.pipeline().context(Http2ConnectionHandler.class);
     return http2 == null ? own : http2;
   }
 
-  /**
-   * Builds a PING frame. gRPC writes each frame within a single event loop task, so the ping cannot
-   * split one.
-   */
+  /** Builds a PING frame. It cannot split a gRPC frame, as each is written in one loop task. */
   private static ByteBuf ping(ChannelHandlerContext context) {
     ByteBuf frame = context.alloc().buffer();
     frame.writeMedium(PING_BYTES).writeByte(PING).writeByte(0).writeInt(0);
@@ -148,13 +142,13 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
   /** Closes the connection if the pending data makes no progress within the write stall timeout. */
   private void watchSocket(ChannelHandlerContext flushing) {
-    ChannelOutboundBuffer unread = flushing.channel().unsafe().outboundBuffer();
-    Object first = unread == null ? null : unread.current();
+    ChannelOutboundBuffer pending = flushing.channel().unsafe().outboundBuffer();
+    Object first = pending == null ? null : pending.current();
     watchingSocket = first != null;
-    if (unread == null || first == null) {
+    if (pending == null || first == null) {
       return;
     }
-    long progress = unread.currentProgress();
+    long progress = pending.currentProgress();
     // Buffers are pooled, so the same buffer could be first again later. That cannot happen before
     // this empty marker has been written.
     ChannelFuture marker = flushing.write(Unpooled.EMPTY_BUFFER);
@@ -163,8 +157,8 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         options.writeStallTimeout().toNanos(),
         () -> {
           if (!marker.isDone()
-              && unread.current() == first
-              && unread.currentProgress() == progress) {
+              && pending.current() == first
+              && pending.currentProgress() == progress) {
             flushing.close();
           } else {
             watchSocket(flushing);

@@ -1,7 +1,6 @@
 package dev.quoin.kv.transport.grpc.server;
 
 import com.google.protobuf.Message;
-import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.ListenOptions;
 import dev.quoin.kv.spi.transport.Listener;
@@ -26,41 +25,25 @@ import java.util.List;
  * service for tools such as grpcurl.
  */
 final class GrpcListener implements Listener {
-  private final InFlightCalls inFlight;
+  private final InFlightCalls inFlight = new InFlightCalls();
+  private final HealthStatusManager health = new HealthStatusManager();
   private final HelloHandler hello;
   private final WatchHandler watches;
-  private final HealthStatusManager health;
   private final ListenerServer server;
 
-  private GrpcListener(
-      InFlightCalls inFlight,
-      HelloHandler hello,
-      WatchHandler watches,
-      HealthStatusManager health,
-      ListenerServer server) {
-    this.inFlight = inFlight;
-    this.hello = hello;
-    this.watches = watches;
-    this.health = health;
-    this.server = server;
-  }
-
-  static GrpcListener open(
+  /** Binds the port and starts serving. */
+  GrpcListener(
       ListenOptions options, GrpcOptions grpcOptions, RequestHandler handler, MemoryBudget budget) {
-    InFlightCalls inFlight = new InFlightCalls();
-    HelloHandler hello = new HelloHandler(options, handler);
-    WatchHandler watches = new WatchHandler(handler, grpcOptions.platform());
-    HealthStatusManager health = new HealthStatusManager();
+    hello = new HelloHandler(options, handler);
+    watches = new WatchHandler(handler, grpcOptions.platform());
     health.setStatus(ProtoService.KV.name(), ServingStatus.SERVING);
     List<ServerServiceDefinition> services =
         List.of(
-            kv(handler, inFlight, hello, watches, grpcOptions),
+            kv(handler, grpcOptions),
             health.getHealthService().bindService(),
             ProtoReflectionServiceV1.newInstance().bindService(),
             reflectionForOlderTools());
-    ListenerServer server =
-        ListenerServer.open("quoin-grpc-server", options, grpcOptions, services, budget);
-    return new GrpcListener(inFlight, hello, watches, health, server);
+    server = ListenerServer.open("quoin-grpc-server", options, grpcOptions, services, budget);
   }
 
   @SuppressWarnings("deprecation") // Many tools support only the v1alpha reflection service.
@@ -68,12 +51,7 @@ final class GrpcListener implements Listener {
     return ProtoReflectionService.newInstance().bindService();
   }
 
-  private static ServerServiceDefinition kv(
-      RequestHandler handler,
-      InFlightCalls inFlight,
-      HelloHandler hello,
-      WatchHandler watches,
-      GrpcOptions grpcOptions) {
+  private ServerServiceDefinition kv(RequestHandler handler, GrpcOptions grpcOptions) {
     List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
     methods.add(RpcMethods.HELLO);
     methods.add(RpcMethods.WATCH);
@@ -82,16 +60,12 @@ final class GrpcListener implements Listener {
         ServerServiceDefinition.builder(ProtoService.KV.describe(methods))
             .addMethod(RpcMethods.HELLO, hello)
             .addMethod(RpcMethods.WATCH, watches);
-    RpcMethods.ALL.forEach(rpc -> service.addMethod(method(rpc, handler, inFlight, grpcOptions)));
+    RpcMethods.ALL.forEach(rpc -> service.addMethod(method(rpc, handler, grpcOptions)));
     return service.build();
   }
 
-  private static <R extends Request, Q extends Message, A extends Message>
-      ServerMethodDefinition<Q, A> method(
-          RpcMethod<R, Q, A> rpc,
-          RequestHandler handler,
-          InFlightCalls inFlight,
-          GrpcOptions grpcOptions) {
+  private <Q extends Message, A extends Message> ServerMethodDefinition<Q, A> method(
+      RpcMethod<?, Q, A> rpc, RequestHandler handler, GrpcOptions grpcOptions) {
     return ServerMethodDefinition.create(
         rpc.method(), new RpcHandler<>(rpc, handler, inFlight, grpcOptions));
   }

@@ -35,7 +35,7 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
   private volatile boolean cancelled;
   private volatile Identity identity = Identity.NOBODY;
   // Guarded by this.
-  private boolean begun;
+  private boolean headersSent;
   private boolean ended;
   private long credit;
   private boolean creditIsFinal;
@@ -49,10 +49,7 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
     this.credit = credit;
   }
 
-  /**
-   * Passes the request to the handler on behalf of {@code caller}. Fails the call if the handler
-   * throws.
-   */
+  /** Passes the request to the handler as {@code caller}, and fails the call if it throws. */
   void dispatch(RequestHandler handler, RequestContext context, Identity caller) {
     identity = caller;
     try {
@@ -89,8 +86,8 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
       abort(CallMemory.overBudget());
       return;
     }
-    if (!begun) {
-      begun = true;
+    if (!headersSent) {
+      headersSent = true;
       call.sendHeaders(new Metadata());
     }
     credit--;
@@ -114,16 +111,13 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
     }
   }
 
-  /**
-   * Ends the stream once the client has half-closed it and has received all the pages that it
-   * requested.
-   */
+  /** Ends the stream once the client has half-closed it and received every requested page. */
   private synchronized void endIfCreditExhausted() {
     if (ended || !creditIsFinal || credit > 0) {
       return;
     }
     ended = true;
-    if (begun) {
+    if (headersSent) {
       call.close(Status.OK, new Metadata());
     } else {
       Failures.close(
@@ -192,11 +186,11 @@ final class GrpcResponder<R extends Request, A extends Message> implements Respo
   }
 
   /** Called when the client requests more responses. */
-  void addCredit(int answers) {
+  void addCredit(int responses) {
     boolean was;
     synchronized (this) {
       was = isReady();
-      credit += Math.max(0, answers);
+      credit += Math.max(0, responses);
     }
     if (!was) {
       ready();

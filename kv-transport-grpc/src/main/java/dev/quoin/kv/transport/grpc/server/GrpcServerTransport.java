@@ -27,7 +27,7 @@ public final class GrpcServerTransport implements ServerTransport {
 
   @Override
   public Listener listen(ListenOptions listenOptions, RequestHandler handler) {
-    return GrpcListener.open(
+    return new GrpcListener(
         listenOptions, options, handler, MemoryBudget.of(listenOptions.maxFrameBytes()));
   }
 }

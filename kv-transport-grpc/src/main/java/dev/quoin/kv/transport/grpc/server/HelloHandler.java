@@ -52,10 +52,8 @@ public final class HelloHandler implements ServerCallHandler<HelloRequest, Hello
   public static KvException wrongCluster(String requested, String own) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        "cluster ID mismatch: the caller expects "
-            + requested
-            + ", but this node belongs to "
-            + own);
+        "cluster ID mismatch: the caller expects %s, but this node belongs to %s"
+            .formatted(requested, own));
   }
 
   private final class HelloCall extends ServerCall.Listener<HelloRequest> {
@@ -82,7 +80,7 @@ public final class HelloHandler implements ServerCallHandler<HelloRequest, Hello
         refuse(wrongCluster(cluster, own));
         return;
       }
-      Authentication.identify(handler, call, headers, who -> welcome(), this::refuse);
+      Authentication.identify(handler, call, headers, who -> accept(), this::refuse);
     }
 
     private synchronized void refuse(KvException why) {
@@ -92,7 +90,7 @@ public final class HelloHandler implements ServerCallHandler<HelloRequest, Hello
       }
     }
 
-    private void welcome() {
+    private void accept() {
       synchronized (this) {
         call.sendHeaders(new Metadata());
         if (!draining) {

@@ -44,23 +44,17 @@ final class InFlightCalls {
   /** Waits until no call is in flight. Returns false on a timeout or an interrupt. */
   boolean awaitNone(long nanos) {
     long left = nanos;
-    boolean interrupted = false;
     lock.lock();
     try {
       while (calls.get() > 0 && left > 0) {
-        try {
-          left = none.awaitNanos(left);
-        } catch (InterruptedException e) {
-          interrupted = true;
-          break;
-        }
+        left = none.awaitNanos(left);
       }
+      return calls.get() == 0;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
       return calls.get() == 0;
     } finally {
       lock.unlock();
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 }

@@ -29,10 +29,7 @@ public final class ListenerServer implements AutoCloseable {
   private static final int MAX_HEADER_BYTES = 16 << 10;
   private static final long MIN_KEEP_ALIVE_SECONDS = 5;
 
-  /**
-   * A call without a deadline is reset if its response has not been read after this many default
-   * timeouts.
-   */
+  /** The default timeouts after which an unread response resets a call without a deadline. */
   private static final long TIMEOUTS_UNTIL_RESET = 2;
 
   private static final long SHUTDOWN_TIMEOUT_MILLIS = 5_000;
@@ -76,7 +73,7 @@ public final class ListenerServer implements AutoCloseable {
       ConnectionGate gate = new ConnectionGate(options, grpcOptions, loops.group(), budget);
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(address)
-              .channelFactory(() -> behind(gate, loops.newServerChannel()))
+              .channelFactory(() -> withGate(gate, loops.newServerChannel()))
               .bossEventLoopGroup(loops.group())
               .workerEventLoopGroup(loops.group())
               .directExecutor()
@@ -103,7 +100,7 @@ public final class ListenerServer implements AutoCloseable {
     }
   }
 
-  private static ServerChannel behind(ConnectionGate gate, ServerChannel channel) {
+  private static ServerChannel withGate(ConnectionGate gate, ServerChannel channel) {
     channel.pipeline().addLast(gate);
     return channel;
   }
@@ -170,10 +167,7 @@ public final class ListenerServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Maps a failure to bind a port to an error code. It does not parse the operating system's
-   * message, which is localized.
-   */
+  /** Maps a bind failure to an error code without parsing the message, which is localized. */
   private static final class BindFailure {
     /** A Linux errno value. The native transport is used only on Linux. */
     private static final int ADDRESS_IN_USE = 98;

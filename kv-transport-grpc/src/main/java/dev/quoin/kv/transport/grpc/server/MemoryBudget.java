@@ -44,9 +44,7 @@ public final class MemoryBudget {
   final class Share {
     private final AtomicLong own = new AtomicLong();
 
-    /**
-     * Reserves more memory. Returns false, and reserves nothing, if the budget does not allow it.
-     */
+    /** Reserves more memory, or reserves nothing and returns false if over budget. */
     boolean tryReserve(long bytes) {
       long all = taken.addAndGet(bytes);
       long ownTotal = own.addAndGet(bytes);

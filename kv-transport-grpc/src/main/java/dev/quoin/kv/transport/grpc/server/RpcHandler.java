@@ -109,9 +109,9 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
       // The client sends another message whenever it wants more pages.
       call.request(1);
       if (responder == null) {
-        begin(received, credit.answers(received));
+        begin(received, credit.responses(received));
       } else {
-        responder.addCredit(credit.answers(received));
+        responder.addCredit(credit.responses(received));
       }
     }
 
@@ -143,14 +143,14 @@ final class RpcHandler<R extends Request, Q extends Message, A extends Message>
         refuse(String.valueOf(e.getMessage()));
         return;
       }
-      GrpcResponder<R, A> answers = new GrpcResponder<>(call, memory, rpc, request, credit);
-      responder = answers;
+      GrpcResponder<R, A> created = new GrpcResponder<>(call, memory, rpc, request, credit);
+      responder = created;
       Authentication.identify(
           handler,
           call,
           headers,
-          caller -> answers.dispatch(handler, context, caller),
-          answers::fail);
+          caller -> created.dispatch(handler, context, caller),
+          created::fail);
     }
 
     private void refuse(String message) {

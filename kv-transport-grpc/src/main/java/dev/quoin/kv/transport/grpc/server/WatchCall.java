@@ -38,7 +38,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
   private volatile Identity identity = Identity.NOBODY;
   private volatile @Nullable Runnable onReady;
   // Guarded by this.
-  private boolean begun;
+  private boolean headersSent;
   private boolean ended;
 
   WatchCall(
@@ -106,16 +106,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Respo
       fail(CallMemory.overBudget());
       return;
     }
-    if (!begun) {
-      begun = true;
+    if (!headersSent) {
+      headersSent = true;
       call.sendHeaders(new Metadata());
     }
     call.sendMessage(message);
   }
 
-  /**
-   * Not used, because changes are sent with their tokens, which a {@link Response} does not carry.
-   */
+  /** Not used, because changes are sent with tokens, which a {@link Response} lacks. */
   @Override
   public void answer(Response response, boolean last) {
     throw new IllegalStateException("unexpected response on a watch stream: " + response);

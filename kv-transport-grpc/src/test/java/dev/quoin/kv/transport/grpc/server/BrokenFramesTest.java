@@ -70,7 +70,7 @@ final class BrokenFramesTest {
     OF_GRPC.setLevel(Level.SEVERE);
     ALL.addHandler(watch);
     listener =
-        GrpcListener.open(
+        new GrpcListener(
             ListenOptions.at(new Endpoint("127.0.0.1", 0)),
             GrpcOptions.defaults(),
             // One that forgets, as some of what is broken is still a write.

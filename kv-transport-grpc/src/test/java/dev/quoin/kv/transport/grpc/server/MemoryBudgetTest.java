@@ -47,7 +47,7 @@ final class MemoryBudgetTest {
 
   private final MemoryBudget budget = new MemoryBudget(LIMIT);
   private final GrpcListener listener =
-      GrpcListener.open(
+      new GrpcListener(
           ANY_PORT,
           GrpcOptions.defaults().defaultTimeout(Duration.ofSeconds(1)),
           new MemoryNode(),

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class BothStorageListenersTest {
+class GuardedStorageListenerTest {
   private static final Map<Class<?>, Object> ARGUMENTS =
       Map.of(
           long.class,
