@@ -164,11 +164,11 @@ class CatalogCodecTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', it ends here",
+    "'', unexpected end of input",
     "0001, format: 0",
     "0100, kind: 0 (expected: 1 to 14)",
     "010f, kind: 15 (expected: 1 to 14)",
-    "0103016e00, 1 bytes follow its end",
+    "0103016e00, 1 unexpected trailing bytes",
     "0104016e02, force: 2 (expected: 0 to 1)",
     "01090500" + "00, a move adds and removes the same node \"\"",
     "010905" + "01610161, a move adds and removes the same node \"a\"",

@@ -128,7 +128,7 @@ class CarryForwardTest {
     files.fail(FileOperation.SYNC);
     refused(ErrorCode.IO_ERROR, world::carryAll, "injected");
     files.heal();
-    refused(ErrorCode.IO_ERROR, world::carryAll, "an earlier one failed");
+    refused(ErrorCode.IO_ERROR, world::carryAll, "an earlier write failed");
     assertThat(world.failures).hasSize(1);
     reopen();
     world.carryAll();

@@ -153,7 +153,7 @@ class SharedLogTest {
     Map<Long, Seen> seen = world.seen();
     for (ThrowingCallable breach : breaches) {
       refused(ErrorCode.INTERNAL, breach, "group 1");
-      refused(ErrorCode.INTERNAL, () -> append(group(2), 1, 1, 1), "an earlier one failed");
+      refused(ErrorCode.INTERNAL, () -> append(group(2), 1, 1, 1), "an earlier write failed");
       assertThatThrownBy(world.log::sync)
           .extracting(e -> ((KvException) e).outcome())
           .isEqualTo(Outcome.IN_DOUBT);
@@ -202,13 +202,13 @@ class SharedLogTest {
 
   private void assertStopped() {
     assertThat(world.failures).hasSize(1);
-    refused(ErrorCode.IO_ERROR, () -> append(group(1), 1, 4, 4), "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, () -> world.log.forget(1), "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, world.log::compact, "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, world.log::sync, "an earlier one failed");
-    refused(ErrorCode.IO_ERROR, world.log::written, "an earlier one failed");
+    refused(ErrorCode.IO_ERROR, () -> append(group(1), 1, 4, 4), "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, () -> group(1).truncateFrom(2), "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, () -> group(1).saveTerm(9, null), "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, () -> world.log.forget(1), "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, world.log::compact, "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, world.log::sync, "an earlier write failed");
+    refused(ErrorCode.IO_ERROR, world.log::written, "an earlier write failed");
     assertThat(world.failures).hasSize(1);
     assertThat(group(1).entries(1, 3)).hasSize(3);
     reopen();

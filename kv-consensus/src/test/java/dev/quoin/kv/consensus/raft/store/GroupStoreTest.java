@@ -258,7 +258,7 @@ class GroupStoreTest {
     files.heal();
     assertThatThrownBy(() -> store.persistAndFlushTerm(term(1, A)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("an earlier one failed");
+        .hasMessageContaining("an earlier write failed");
     assertThat(requireNonNull(restored()).getTermPersistentState().getTerm()).isZero();
   }
 
