@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class LinksTest {
   private static final Path ROOT = Path.of("..");
   private static final Path INDEX = Path.of("docs/README.md");
-  private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
+  private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([\\w./-]*)#?([\\w-]*)\\)");
   private static final Pattern MENTION = Pattern.compile("docs/[\\w/-]+\\.md");
 
   static Stream<Path> pages() {

@@ -127,8 +127,8 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void whatWasSyncedSurvivesPowerLossAtAnyMoment() {
-    long seed = seed("whatWasSyncedSurvivesPowerLossAtAnyMoment");
+  void syncedRecordsSurvivePowerLossAtAnyMoment() {
+    long seed = seed("syncedRecordsSurvivePowerLossAtAnyMoment");
     for (int round = 0; round < Seeds.rounds(40); round++) {
       crashRepeatedly(true, seed + round, 8);
     }
@@ -162,8 +162,8 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void everySyncSurvivesPowerLossInEveryWorld() {
-    long seed = seed("everySyncSurvivesPowerLossInEveryWorld");
+  void powerLossLeavesAPrefixWithAllSyncedRecords() {
+    long seed = seed("powerLossLeavesAPrefixWithAllSyncedRecords");
     CrashableFiles disk = new CrashableFiles();
     PhysicalLog current = openOn(disk);
     for (int i = 0; i < 90; i++) {
@@ -188,7 +188,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void damageBelowTheWatermarkIsToldByFileAndNeverCut() throws Exception {
+  void damageToSyncedRecordsIsReportedAndNeverTruncated() throws Exception {
     List<StoredRecord> records = appendAll(0, 60);
     log.sync();
     records.addAll(appendAll(60, 70));
@@ -197,7 +197,7 @@ abstract class LogCrashTck extends LogSuite {
   }
 
   @Test
-  void aCleanCloseLeavesNothingThatMayBeCut() throws Exception {
+  void aDamagedTailIsReportedAfterACleanClose() throws Exception {
     List<StoredRecord> records = appendAll(0, 10);
     log.close();
     assertDamageIsReported(records.get(9).record());

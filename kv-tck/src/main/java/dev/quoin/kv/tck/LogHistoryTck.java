@@ -18,7 +18,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void allIsThereAfterAReopening() {
+  void allRecordsSurviveAReopen() {
     List<StoredRecord> records = appendAll(0, 150);
     for (int i = 0; i < 4; i++) {
       reopen();
@@ -30,7 +30,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void positionsGrowAcrossReopenings() {
+  void positionsIncreaseAcrossReopens() {
     long last = 0;
     for (int i = 0; i < 20; i++) {
       for (StoredRecord stored : appendAll(i * 100, i * 100 + 60)) {
@@ -57,7 +57,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void droppingNeverTouchesWhatIsAtOrAfterThePosition() {
+  void dropBeforeKeepsRecordsAtOrAfterThePosition() {
     List<StoredRecord> records = appendAll(0, 400);
     for (int i = 0; i < records.size(); i += 13) {
       log.dropBefore(records.get(i).position());
@@ -88,7 +88,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void droppedSpaceIsUsedAgain() {
+  void droppedSpaceIsReused() {
     for (int i = 0; i < 100; i++) {
       appendAll(i * 50, i * 50 + 50);
       log.dropBefore(log.endPosition());
@@ -97,7 +97,7 @@ abstract class LogHistoryTck extends LogSuite {
   }
 
   @Test
-  void aRecycledFileShowsNothingOfItsFormerLife() {
+  void aRecycledFileExposesNoOldRecords() {
     List<StoredRecord> former = appendAll(0, 400);
     log.dropBefore(log.endPosition());
     List<StoredRecord> later = appendAll(1000, 1150);

@@ -45,7 +45,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void appendTakesWhatRemainsAndMovesToTheLimit() {
+  void appendConsumesTheRemainingBytesOfTheBuffer() {
     for (ByteBuffer buffer : List.of(ByteBuffer.allocate(10), ByteBuffer.allocateDirect(10))) {
       buffer.put(new byte[] {9, 1, 2, 3, 9, 9, 9, 9, 9, 9}).position(1).limit(4);
       long position = log.append(buffer);
@@ -117,7 +117,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aCursorGoesThroughAllInOrderFromWhereItIsTold() {
+  void aCursorReturnsRecordsInOrderFromItsStartPosition() {
     List<StoredRecord> records = appendAll(0, 120);
     assertThat(all(log, Long.MIN_VALUE)).isEqualTo(records);
     assertThat(all(log, log.firstPosition())).isEqualTo(records);
@@ -158,7 +158,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void appendAloneClaimsNoDurabilityThatNoDeviceGave() {
+  void syncedPositionDoesNotAdvanceWithoutAFileSync() {
     log.sync();
     long syncs = files.count(FileOperation.SYNC);
     append(log, record(1));
@@ -213,7 +213,7 @@ abstract class LogRecordTck extends LogSuite {
   }
 
   @Test
-  void aDirectoryIsOpenOnce() {
+  void aDirectoryCannotBeOpenedTwice() {
     assertRefused(ErrorCode.IN_USE, this::open);
     append(log, record(1));
     reopen();

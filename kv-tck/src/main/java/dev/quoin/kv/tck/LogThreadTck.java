@@ -129,7 +129,7 @@ abstract class LogThreadTck extends LogSuite {
   }
 
   @Test
-  void callersAtTheSameTimeShareASync() throws Exception {
+  void concurrentCallersShareASync() throws Exception {
     int callers = 16;
     AtomicBoolean holding = new AtomicBoolean(true);
     CountDownLatch held = new CountDownLatch(1);

@@ -7,6 +7,7 @@ import dev.quoin.kv.server.NodeParts;
 import dev.quoin.kv.server.config.NodeConfig;
 import dev.quoin.kv.spi.event.StorageListener;
 import dev.quoin.kv.spi.log.PhysicalLogFactory;
+import dev.quoin.kv.spi.runtime.FileStore;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.Endpoint;
 import dev.quoin.kv.spi.transport.PeerTransport;
@@ -15,8 +16,12 @@ import dev.quoin.kv.storage.mmap.MmapEngineFactory;
 import dev.quoin.kv.storage.mmap.log.MmapLog;
 import dev.quoin.kv.storage.mmap.log.MmapLogFactory;
 import dev.quoin.kv.storage.mmap.log.MmapLogOptions;
+import dev.quoin.kv.tck.fault.CrashableFiles;
+import dev.quoin.kv.tck.fault.FaultyFiles;
 import dev.quoin.kv.tck.fault.FaultyPeers;
 import dev.quoin.kv.tck.fault.PausablePlatform;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -185,5 +190,47 @@ final class TestNode {
   /** Returns the node's view of the cluster, or null if the node is not running. */
   @Nullable Cluster cluster() {
     return running == null ? null : running.node.cluster();
+  }
+
+  /** The disk of a node, from one start until the node is killed. */
+  private interface Disk {
+    FileStore files();
+
+    /** Returns the data directory of the node. */
+    Path directory();
+
+    /** Blocks further changes by the killed node, and returns the disk for its next start. */
+    Disk next();
+
+    /** Returns an empty in-memory disk that loses power when the node is killed. */
+    static Disk inMemory(String node) {
+      return new Memory(new CrashableFiles(), Path.of("/" + node));
+    }
+
+    /**
+     * Returns a directory on a real disk. All writes survive a kill, as after {@code kill -9}. An
+     * engine that bypasses the platform's file I/O cannot be blocked, so a kill closes it normally.
+     */
+    static Disk at(Path directory) {
+      return new Real(new FaultyFiles(Platform.system().files()), directory);
+    }
+
+    record Memory(CrashableFiles files, Path directory) implements Disk {
+      @Override
+      public Disk next() {
+        return new Memory(files.afterPowerLoss(Platform.system().random().nextLong()), directory);
+      }
+    }
+
+    record Real(FaultyFiles files, Path directory) implements Disk {
+      @Override
+      public Disk next() {
+        files.probe(
+            (operation, file) -> {
+              throw new IOException("the node was killed");
+            });
+        return at(directory);
+      }
+    }
   }
 }

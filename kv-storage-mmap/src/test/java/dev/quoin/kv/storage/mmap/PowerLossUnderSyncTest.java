@@ -92,7 +92,7 @@ class PowerLossUnderSyncTest {
       engine.put(table, TestWorld.key(key), value, Durability.SYNC);
       return true;
     } catch (KvException e) {
-      return false; // the power is gone
+      return false; // the simulated power loss
     }
   }
 
@@ -100,7 +100,7 @@ class PowerLossUnderSyncTest {
     try {
       engine.close();
     } catch (KvException e) {
-      assertThat(e).hasMessageContaining("power is gone");
+      assertThat(e).hasMessageContaining("simulated power loss");
     }
   }
 }

@@ -9,14 +9,20 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.ReadOptions;
+import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.Seeds;
+import dev.quoin.kv.tck.Workers;
 import dev.quoin.kv.tck.history.History;
 import dev.quoin.kv.tck.history.RecordedKeyspace;
 import dev.quoin.kv.tck.replication.ReplicatedStore.Fault;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,6 +127,53 @@ abstract class HistorySuite extends ReplicationSuite {
           () ->
               own.getAll(keys, ReadOptions.of(Consistency.EVENTUAL))
                   .equals(truth.getAll(keys, ReadOptions.of(Consistency.LINEARIZABLE))));
+    }
+  }
+
+  /** Runs each client on its own thread until closed. An exception in a client fails the test. */
+  private static final class Workload implements AutoCloseable {
+    /** The pause between calls. Without it, the clients of a very fast store rarely interleave. */
+    private static final long PAUSE_NANOS = 20_000;
+
+    private final Workers workers = new Workers();
+    private final Map<Bytes, AtomicInteger> written = new HashMap<>();
+    private volatile boolean ended;
+
+    Workload(List<Bytes> keys, List<RandomClient> clients) {
+      keys.forEach(key -> written.put(key, new AtomicInteger()));
+      for (RandomClient client : clients) {
+        workers.start(() -> run(client));
+      }
+    }
+
+    private void run(RandomClient client) {
+      while (!ended && !workers.hasFailed()) {
+        AtomicInteger count = written.get(client.step());
+        if (count != null) {
+          count.incrementAndGet();
+        }
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+    }
+
+    /** Waits until every key has been written three more times. */
+    void awaitProgress() throws Exception {
+      Map<Bytes, Integer> before = new HashMap<>();
+      written.forEach((key, count) -> before.put(key, count.get()));
+      Awaits.until(
+          "new writes to every key",
+          () ->
+              workers.hasFailed()
+                  || written.entrySet().stream()
+                      .allMatch(
+                          each ->
+                              each.getValue().get() >= before.getOrDefault(each.getKey(), 0) + 3));
+    }
+
+    @Override
+    public void close() {
+      ended = true;
+      workers.join();
     }
   }
 }

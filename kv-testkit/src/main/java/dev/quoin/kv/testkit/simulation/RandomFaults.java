@@ -112,7 +112,7 @@ final class RandomFaults {
       }
       case 11 -> {
         if (random.nextInt(4) == 0) {
-          world.trace().say("the power is gone everywhere");
+          world.trace().say("the simulated power loss everywhere");
           cluster.nodes().forEach(this::losePowerBriefly);
         }
       }

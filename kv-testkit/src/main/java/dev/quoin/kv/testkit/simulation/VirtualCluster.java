@@ -1,6 +1,8 @@
 package dev.quoin.kv.testkit.simulation;
 
+import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.Kv;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.client.KvClient;
 import dev.quoin.kv.consensus.catalog.CatalogState;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -8,6 +10,7 @@ import dev.quoin.kv.spi.internal.Futures;
 import dev.quoin.kv.spi.routing.ShardMap;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.transport.ClientTransport;
+import dev.quoin.kv.spi.transport.Connection;
 import dev.quoin.kv.spi.transport.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A deterministic simulated cluster into which a test can inject faults. Simulated time passes only
@@ -349,5 +353,31 @@ public final class VirtualCluster implements AutoCloseable {
   @Override
   public void close() {
     threads.forEach(SimulatedThread::end);
+  }
+
+  /**
+   * A client transport that can connect only to some nodes.
+   *
+   * @param reaches accepts the reachable endpoints
+   */
+  private record RestrictedTransport(ClientTransport delegate, Predicate<Endpoint> reaches)
+      implements ClientTransport {
+    @Override
+    public String name() {
+      return delegate.name();
+    }
+
+    @Override
+    public CompletableFuture<Connection> connect(Endpoint endpoint, Duration timeout) {
+      return reaches.test(endpoint)
+          ? delegate.connect(endpoint, timeout)
+          : CompletableFuture.failedFuture(
+              KvException.notApplied(ErrorCode.UNAVAILABLE, endpoint + " is unreachable"));
+    }
+
+    @Override
+    public void close() {
+      delegate.close();
+    }
   }
 }
