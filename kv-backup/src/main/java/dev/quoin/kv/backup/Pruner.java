@@ -19,14 +19,14 @@ final class Pruner {
 
   private final Repository repository;
   private final Retention retention;
-  private final boolean removes;
+  private final boolean deletes;
   private long files;
   private long bytes;
 
-  Pruner(Repository repository, Retention retention, boolean removes) {
+  Pruner(Repository repository, Retention retention, boolean deletes) {
     this.repository = repository;
     this.retention = retention;
-    this.removes = removes;
+    this.deletes = deletes;
   }
 
   Backups.Pruned run() {
@@ -154,7 +154,7 @@ final class Pruner {
         .forEach(
             (file, length) -> {
               if (which.test(file)) {
-                if (removes) {
+                if (deletes) {
                   repository.delete(folder, file);
                 }
                 files++;

@@ -60,8 +60,8 @@ public final class Restore implements Image {
     this.damage = damage;
   }
 
-  static Restore plan(Repository repository, Timelines timelines, Instant asked) {
-    Instant moment = asked.truncatedTo(ChronoUnit.MILLIS);
+  static Restore plan(Repository repository, Timelines timelines, Instant requested) {
+    Instant moment = requested.truncatedTo(ChronoUnit.MILLIS);
     List<ManifestName> bases = timelines.basesOf(moment);
     Manifest base =
         bases.stream()

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Spec;
  * <p>Each command is its own service provider, so subclasses must be public and listed in {@code
  * META-INF/services}.
  */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class BenchCommand implements Callable<Integer>, BenchContribution {
   /** The exit code of a benchmark that ran to completion. */
   protected static final int OK = 0;
@@ -55,10 +57,7 @@ public abstract class BenchCommand implements Callable<Integer>, BenchContributi
     }
   }
 
-  /**
-   * Validates the values of a list option and returns them without duplicates. The value "all"
-   * selects every known value.
-   */
+  /** Validates a list option and returns its distinct values, or every known value for "all". */
   protected final List<String> select(String option, List<String> requested, List<String> known) {
     if (requested.equals(List.of("all"))) {
       return known;

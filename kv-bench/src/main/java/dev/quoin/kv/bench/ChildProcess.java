@@ -45,10 +45,7 @@ public final class ChildProcess {
     return Path.of(System.getProperty("java.home"), "bin", "java").toString();
   }
 
-  /**
-   * Returns a {@code java} command line with this JVM's class path. The caller appends the main
-   * class.
-   */
+  /** Returns a {@code java} command line with this JVM's class path, but no main class. */
   public static List<String> command(String heap) {
     List<String> command = new ArrayList<>(List.of(java()));
     command.addAll(flags(heap));
@@ -117,10 +114,7 @@ public final class ChildProcess {
     }
   }
 
-  /**
-   * Returns the first exception or error in the log of a failed process, or else the log's last
-   * lines.
-   */
+  /** Returns the first exception or error in a log, or else the log's last lines. */
   public static String tail(Path log) throws IOException {
     List<String> lines =
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();

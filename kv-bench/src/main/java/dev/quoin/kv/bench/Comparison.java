@@ -40,11 +40,8 @@ final class Comparison {
   private static final int DISK_FACTOR = 8;
 
   /**
-   * The parameters of the benchmark.
-   *
-   * @param sizes the value sizes, in bytes
-   * @param rounds the number of runs per contender
-   * @param data the parent directory of the stores, or {@code null} for the current directory
+   * The parameters. {@code sizes} are value sizes in bytes; a null {@code data} directory means the
+   * current one.
    */
   record Plan(
       long keys,

@@ -20,8 +20,6 @@ import picocli.CommandLine.Option;
 /** {@code kv bench engines}: parses the options and runs a {@link Comparison}. */
 @Command(
     name = "engines",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Compares Quoin's storage engines with the libraries they use, with other embedded stores,"
           + " and with the machine's raw I/O and memory speed.",

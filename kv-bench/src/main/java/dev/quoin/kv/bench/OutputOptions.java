@@ -16,7 +16,6 @@ public final class OutputOptions {
   @Option(names = "-w", description = "Output format: table or json (default: table).")
   String format = "table";
 
-  /** Throws a usage error if an option is invalid. */
   public void validate(BenchCommand command) {
     command.check(
         List.of("table", "json").contains(format), "-w: %s (expected: table or json)", format);

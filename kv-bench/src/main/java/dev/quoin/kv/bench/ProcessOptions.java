@@ -14,7 +14,6 @@ public final class ProcessOptions {
       description = "Directory for temporary data (default: the current directory).")
   @Nullable Path data;
 
-  /** Throws a usage error if an option is invalid. */
   public void validate(BenchCommand command) {
     command.checkHeap(heap);
   }

@@ -19,10 +19,7 @@ public final class ScratchDirectory implements AutoCloseable {
     this.path = path;
   }
 
-  /**
-   * Creates a scratch directory in {@code parent}, or in the current directory if {@code parent} is
-   * null.
-   */
+  /** Creates a scratch directory in {@code parent}, or in the current directory if it is null. */
   public static ScratchDirectory in(@Nullable Path parent) throws IOException {
     ScratchDirectory scratch;
     try {
@@ -35,7 +32,6 @@ public final class ScratchDirectory implements AutoCloseable {
     return scratch;
   }
 
-  /** Returns the path of the directory. */
   public Path path() {
     return path;
   }

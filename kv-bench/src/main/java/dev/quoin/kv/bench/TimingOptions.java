@@ -32,7 +32,6 @@ public final class TimingOptions {
     this.burnIn = burnIn;
   }
 
-  /** Throws a usage error if an option is invalid. */
   public void validate(BenchCommand command) {
     command.check(
         seconds > 0 && seconds <= 3600, "--seconds: %s (expected: > 0, <= 3600)", seconds);

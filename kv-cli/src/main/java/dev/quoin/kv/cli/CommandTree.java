@@ -41,8 +41,7 @@ import picocli.CommandLine.IFactory;
 
 /**
  * Builds the picocli command tree of {@code kv}. When the arguments name a built-in command, only
- * that command is built, because reading the annotations of all commands takes longer than running
- * most of them.
+ * that command is built: reading all annotations takes longer than running most commands.
  */
 public final class CommandTree {
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
@@ -126,13 +125,7 @@ public final class CommandTree {
   }
 
   /** Instantiates commands for picocli, passing the terminal to each {@link TerminalCommand}. */
-  private static final class CommandFactory implements IFactory {
-    private final Terminal terminal;
-    private final IFactory others = CommandLine.defaultFactory();
-
-    CommandFactory(Terminal terminal) {
-      this.terminal = terminal;
-    }
+  private record CommandFactory(Terminal terminal) implements IFactory {
 
     @Override
     public <K> K create(Class<K> type) throws Exception {
@@ -141,7 +134,7 @@ public final class CommandTree {
         constructor.setAccessible(true);
         return constructor.newInstance(terminal);
       }
-      return others.create(type);
+      return CommandLine.defaultFactory().create(type);
     }
   }
 }

@@ -23,14 +23,11 @@ import picocli.CommandLine.TypeConversionException;
 final class ProcessArguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
   private static final char REPLACEMENT = '\uFFFD';
+  private static final String REMEDY = "run the command with LC_ALL=C.UTF-8";
 
   private ProcessArguments() {}
 
-  /**
-   * Returns the arguments of this process, encoded as {@link LosslessText}.
-   *
-   * @throws UsageException if the original bytes of an argument cannot be recovered
-   */
+  /** Returns the arguments as {@link LosslessText}, or fails if their bytes cannot be recovered. */
   static String[] ofProcess(String[] decoded) {
     if (String.join("", decoded).indexOf(REPLACEMENT) < 0) {
       return decoded;
@@ -67,7 +64,7 @@ final class ProcessArguments {
       if (before < 0 || !new String(raw.get(before + i), encoding).equals(words[i])) {
         throw new UsageException(
             "argument %s is not valid in the locale's encoding (%s); %s"
-                .formatted(i + 1, encoding, remedy()));
+                .formatted(i + 1, encoding, REMEDY));
       }
       words[i] = LosslessText.of(raw.get(before + i));
     }
@@ -96,25 +93,20 @@ final class ProcessArguments {
     } catch (InvalidPathException e) {
       throw new TypeConversionException(
           "%s is not a valid file name in the locale's encoding (%s); %s"
-              .formatted(LosslessText.bytes(word), encoding(), remedy()));
+              .formatted(LosslessText.bytes(word), encoding(), REMEDY));
     }
-    // If the JVM cannot decode the working directory's name, it resolves relative paths against the
-    // wrong directory.
+    // Relative paths would resolve wrongly if the JVM cannot decode the working directory's name.
     if (!path.isAbsolute()
         && !word.equals("-")
         && System.getProperty("user.dir").indexOf(REPLACEMENT) >= 0) {
       throw new TypeConversionException(
           "cannot resolve %s because the name of the working directory is not valid in the locale's encoding (%s); %s"
-              .formatted(word, encoding(), remedy()));
+              .formatted(word, encoding(), REMEDY));
     }
     return path;
   }
 
   private static Charset encoding() {
     return Charset.forName(System.getProperty("sun.jnu.encoding"));
-  }
-
-  private static String remedy() {
-    return "run the command with LC_ALL=C.UTF-8";
   }
 }

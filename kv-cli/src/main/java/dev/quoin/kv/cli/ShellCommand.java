@@ -27,8 +27,7 @@ import picocli.CommandLine.Spec;
       "Enter commands without the leading 'kv'. They share one open store or connection. When"
           + " reading from a file or a pipe, the shell stops at the first failed command and exits"
           + " with its code."
-    },
-    sortOptions = false)
+    })
 final class ShellCommand extends KeyspaceOptionsCommand {
   /**
    * Commands that cannot run in a shell, because they take over the process until it is stopped.

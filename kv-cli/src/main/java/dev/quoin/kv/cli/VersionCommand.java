@@ -14,8 +14,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "version",
-    description = "Print the version of kv and, with --endpoints, the version of a node.",
-    sortOptions = false)
+    description = "Print the version of kv and, with --endpoints, the version of a node.")
 final class VersionCommand extends AdminCommand {
   @Mixin NodeOptions nodes = new NodeOptions();
 

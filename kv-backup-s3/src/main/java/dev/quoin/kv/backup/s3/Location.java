@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bucket, key prefix and endpoint of a target.
  *
- * @param bucket the name of the bucket
  * @param prefix the prefix of all object keys; either empty or ending in a slash
  * @param region the region that requests are signed for
  * @param base the URL of the bucket, without a default port or a trailing slash

@@ -12,8 +12,6 @@ import picocli.CommandLine.Option;
 /** {@code kv bench cluster}: parses the options and runs a {@link ClusterComparison}. */
 @Command(
     name = "cluster",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Measures writes and linearizable reads on a cluster, and optionally compares them with"
           + " etcd.",

@@ -14,10 +14,10 @@ import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.bench.report.Machine;
 import dev.quoin.kv.bench.transports.EchoFloor;
 import dev.quoin.kv.bench.workload.Directories;
-import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -86,18 +86,15 @@ final class ClusterComparison {
         progress.accept("writing the keys to " + store);
         runner.fill(store);
       }
-      ClusterRun run = new ClusterRun(plan, runner, Platform.system().clock());
+
       // Round 0 warms up the JIT compilers, and its results are discarded.
       for (int round = 0; round <= plan.timing().rounds(); round++) {
         List<Row> rows = round == 0 ? new ArrayList<>() : measurements;
-        double seconds = plan.timing().seconds(round);
         for (Workload workload : plan.workloads()) {
           progress.accept(TimingOptions.label(round) + ": " + plan.describe(workload));
           for (StoreTarget store : stores) {
-            rows.add(
-                new Row(
-                    new Row.Key(workload, store.store().name()),
-                    run.run(store, workload, seconds, plan.seed() + round)));
+            LoadMetrics metrics = measure(runner, store, workload, round);
+            rows.add(new Row(new Row.Key(workload, store.store().name()), metrics));
           }
           if (workload == Workload.SINGLE) {
             floors(runner, echo, directory, rows);
@@ -156,44 +153,21 @@ final class ClusterComparison {
     plan.output().print(report.text(), report.json(measurements), out);
   }
 
-  /** Runs one workload against one store. */
-  private static final class ClusterRun {
-    private final ClusterPlan plan;
-    private final Runner runner;
-    private final Clock clock;
-
-    ClusterRun(ClusterPlan plan, Runner runner, Clock clock) {
-      this.plan = plan;
-      this.runner = runner;
-      this.clock = clock;
-    }
-
-    /**
-     * Runs the workload and returns its metrics.
-     *
-     * @param seconds the measurement time, excluding the warm-up
-     * @param seed the seed for the arrival times of an open-loop workload
-     */
-    LoadMetrics run(StoreTarget store, Workload workload, double seconds, long seed)
-        throws InterruptedException {
-      return switch (workload) {
-        case WRITES -> closed(store, Operation.SET, plan.clients(), seconds);
-        case OFFERED ->
-            new OfferedWrites(
-                    clock, runner.payload().keyCount(), plan.rate(), plan.timing().warmupSeconds())
-                .run(store, seconds, seed);
-        case SINGLE -> closed(store, Operation.SET, 1, seconds);
-        case READS -> closed(store, Operation.GET, plan.readers(), seconds);
-        case FSYNC, ECHO ->
-            throw new IllegalArgumentException(
-                workload + " is a baseline and cannot run against a store");
-      };
-    }
-
-    private LoadMetrics closed(StoreTarget store, Operation operation, int clients, double seconds)
-        throws InterruptedException {
-      return runner.run(store, operation, clients, 1, plan.timing().warmupSeconds(), seconds);
-    }
+  private LoadMetrics measure(Runner runner, StoreTarget store, Workload workload, int round)
+      throws InterruptedException {
+    double warmup = plan.timing().warmupSeconds();
+    double seconds = plan.timing().seconds(round);
+    return switch (workload) {
+      case WRITES -> runner.run(store, Operation.SET, plan.clients(), 1, warmup, seconds);
+      case OFFERED ->
+          new OfferedWrites(Platform.system().clock(), plan.keys(), plan.rate(), warmup)
+              .run(store, seconds, plan.seed() + round);
+      case SINGLE -> runner.run(store, Operation.SET, 1, 1, warmup, seconds);
+      case READS -> runner.run(store, Operation.GET, plan.readers(), 1, warmup, seconds);
+      case FSYNC, ECHO ->
+          throw new IllegalArgumentException(
+              workload + " is a baseline and cannot run against a store");
+    };
   }
 
   /**
@@ -240,7 +214,7 @@ final class ClusterComparison {
         }
         Files.delete(file);
       } catch (IOException e) {
-        throw new java.io.UncheckedIOException(e);
+        throw new UncheckedIOException(e);
       }
     }
   }

@@ -52,11 +52,7 @@ record ClusterReport(
         .toString();
   }
 
-  /**
-   * Returns the report as a JSON object.
-   *
-   * @param measurements the results of every round
-   */
+  /** Returns the report as a JSON object, including the {@code measurements} of every round. */
   String json(List<Row> measurements) throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {

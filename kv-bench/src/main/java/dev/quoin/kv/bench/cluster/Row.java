@@ -4,11 +4,7 @@ import dev.quoin.kv.bench.load.LoadMetrics;
 
 /** The result of one workload on one store. */
 record Row(Key key, LoadMetrics metrics) {
-  /**
-   * Identifies a row.
-   *
-   * @param store the store's name, or {@link #FLOOR} for a baseline
-   */
+  /** Identifies a row. The store of a baseline is {@link #FLOOR}. */
   record Key(Workload workload, String store) {
     static final String FLOOR = "floor";
   }

@@ -3,9 +3,8 @@
  * ClusterComparison}. Both systems get the same workloads, keys and values through their regular
  * client libraries.
  *
- * <p>The subpackages {@code backup}, {@code eventual}, {@code failures}, {@code transactions} and
- * {@code watch} hold one further command each. {@code local}, {@code store} and {@code scenario}
- * hold the code that the commands share.
+ * <p>The subpackages {@code local}, {@code store} and {@code scenario} hold shared code. Each of
+ * the others holds one further command.
  */
 @NullMarked
 package dev.quoin.kv.bench.cluster;

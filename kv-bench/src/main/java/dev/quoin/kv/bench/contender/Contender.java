@@ -12,7 +12,6 @@ import java.util.List;
  * bytes untouched. All methods except {@link #close} are thread-safe.
  */
 public interface Contender extends AutoCloseable {
-  /** Receives a value that was read. */
   @FunctionalInterface
   interface ValueSink {
     /**
@@ -24,7 +23,6 @@ public interface Contender extends AutoCloseable {
   /** Receives the entries of a scan. */
   @FunctionalInterface
   interface EntrySink {
-    /** Accepts one entry. */
     void entry(byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length);
   }
 

@@ -9,12 +9,10 @@ import java.util.Map;
  * Describes a store that the engine benchmark can run.
  *
  * @param name the name used with {@code --contenders}
- * @param role the store's role in the comparison
  * @param ordered whether scans return entries in key order
  * @param durabilities how the store provides each durability. An unsupported durability is absent
  *     and is shown as "—"; a weaker one is never substituted.
  * @param settings a description of the non-default settings
- * @param opener opens the store
  */
 public record ContenderKind(
     String name,
@@ -23,7 +21,6 @@ public record ContenderKind(
     Map<Durability, String> durabilities,
     String settings,
     Opener opener) {
-  /** Copies the durabilities. */
   public ContenderKind {
     durabilities = Map.copyOf(durabilities);
   }
@@ -44,10 +41,8 @@ public record ContenderKind(
    * The parameters for opening a store.
    *
    * @param directory an existing directory for the store's files
-   * @param durability the durability of a write when it returns
-   * @param entries the number of entries that will be written
-   * @param keyBytes the size of every key
-   * @param valueBytes the size of every value
+   * @param entries the number of entries that will be written, all with keys and values of the
+   *     given sizes
    * @param heapBytes the maximum heap size of the process
    */
   public record Setup(
@@ -63,14 +58,12 @@ public record ContenderKind(
     }
   }
 
-  /** Opens a store. */
   @FunctionalInterface
   public interface Opener {
     /** Opens the store, creating it if necessary. */
     Contender open(Setup setup) throws IOException;
   }
 
-  /** Returns whether the store supports the durability. */
   public boolean supports(Durability durability) {
     return durabilities.containsKey(durability);
   }

@@ -29,8 +29,8 @@ public final class Contenders {
     ServiceLoader.load(StorageEngineFactory.class).forEach(factories::add);
     factories.sort(Comparator.comparing(factory -> ENGINE_ORDER.getOrDefault(factory.name(), 9)));
     for (StorageEngineFactory factory : factories) {
-      add(
-          kinds,
+      kinds.put(
+          factory.name(),
           new ContenderKind(
               factory.name(),
               Role.ENGINE,
@@ -44,9 +44,7 @@ public final class Contenders {
                   : "storage SPI; default settings",
               setup -> new EngineContender(factory, setup, settings(factory, setup))));
     }
-    for (ContenderKind kind : others()) {
-      add(kinds, kind);
-    }
+    others().forEach(kind -> kinds.put(kind.name(), kind));
     return kinds;
   }
 
@@ -60,10 +58,6 @@ public final class Contenders {
     return factory.name().equals("lmdb") && setup.durability() != SYNC
         ? Map.of("crash-safety", "process-end")
         : Map.of();
-  }
-
-  private static void add(Map<String, ContenderKind> kinds, ContenderKind kind) {
-    kinds.put(kind.name(), kind);
   }
 
   private static List<ContenderKind> others() {

@@ -95,9 +95,9 @@ final class LmdbContender implements Contender {
   public void scan(boolean reverse, EntrySink sink) {
     try (Txn<ByteBuffer> txn = env.txnRead();
         Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
-      for (boolean there = reverse ? cursor.last() : cursor.first();
-          there;
-          there = reverse ? cursor.prev() : cursor.next()) {
+      for (boolean valid = reverse ? cursor.last() : cursor.first();
+          valid;
+          valid = reverse ? cursor.prev() : cursor.next()) {
         byte[] key = new byte[cursor.key().remaining()];
         cursor.key().get(key);
         byte[] value = new byte[cursor.val().remaining()];

@@ -11,7 +11,6 @@ public final class Arrivals {
   private final Random random;
   private double at;
 
-  /** Creates a sequence with the given mean rate. */
   public Arrivals(double perSecond, long seed) {
     this.pauseNanos = 1e9 / perSecond;
     this.random = new Random(seed);

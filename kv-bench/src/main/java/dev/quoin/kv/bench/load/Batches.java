@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * all responses have arrived. Responses may arrive on a different thread from the sender's.
  */
 public final class Batches {
-  /** Sends requests on a connection. */
+  @FunctionalInterface
   public interface Sender {
-    /** Sends the given number of requests. Each must be reported to {@link #ended} exactly once. */
-    void send(int requests);
+    /** Sends requests, each of which must be reported to {@link Batches#ended} exactly once. */
+    void send(Batches batches, int requests);
   }
 
   private final Load load;
@@ -23,7 +23,6 @@ public final class Batches {
   private volatile boolean broken;
   private volatile boolean began;
 
-  /** Creates the loop without sending anything. Call {@link #next} to start it. */
   public Batches(Load load, Sender sender) {
     this.load = load;
     this.sender = sender;
@@ -34,7 +33,6 @@ public final class Batches {
     return finished;
   }
 
-  /** Returns the load that this loop runs. */
   public Load load() {
     return load;
   }
@@ -44,8 +42,13 @@ public final class Batches {
     return inFlight.get();
   }
 
-  /** Sends the next batch, if there is one. The connection calls this once to start the loop. */
-  public void next() {
+  /** Sends the first batch and returns {@link #finished()}. Call it once. */
+  public CompletableFuture<Void> start() {
+    next();
+    return finished;
+  }
+
+  private void next() {
     int requests = broken || (began && load.isSingle()) ? 0 : load.take();
     began = true;
     if (requests == 0) {
@@ -54,7 +57,7 @@ public final class Batches {
     }
     inFlight.set(requests);
     sentNanos = System.nanoTime();
-    sender.send(requests);
+    sender.send(this, requests);
   }
 
   /** Records the completion of one request, with its error message, or null on success. */

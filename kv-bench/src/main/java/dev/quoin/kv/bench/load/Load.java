@@ -55,12 +55,10 @@ public final class Load {
     return new ConcurrentHistogram(MAX_LATENCY_NANOS, 3);
   }
 
-  /** Returns the keys and values. */
   public Payload payload() {
     return payload;
   }
 
-  /** Returns the operation that every request performs. */
   public Operation operation() {
     return operation;
   }
@@ -93,12 +91,7 @@ public final class Load {
         : ThreadLocalRandom.current().nextInt(payload.keyCount());
   }
 
-  /**
-   * Records the completion of one request.
-   *
-   * @param sentNanos when the request's batch was sent
-   * @param problem the error message, or null on success
-   */
+  /** Records a request whose batch was sent at {@code sentNanos}. A null problem means success. */
   void ended(long sentNanos, @Nullable String problem) {
     if (problem == null) {
       long nanos = System.nanoTime() - sentNanos;

@@ -40,14 +40,7 @@ public final class OpenLoad implements Pacer.Target {
   private long dropped;
   private long missed;
 
-  /**
-   * Creates a load.
-   *
-   * @param keys the number of keys to choose from
-   * @param limit the maximum number of requests in flight
-   * @param fromNanos the end of the warm-up
-   * @param seed the seed for choosing keys
-   */
+  /** Creates a load over the first {@code keys} keys. The seed determines their order. */
   public OpenLoad(Caller caller, int keys, Clock clock, int limit, long fromNanos, long seed) {
     this.caller = caller;
     this.keys = keys;

@@ -63,7 +63,6 @@ public final class Payload {
     return batch.build();
   }
 
-  /** Returns the number of keys. */
   public int keyCount() {
     return keys.length;
   }
@@ -88,7 +87,6 @@ public final class Payload {
     return keys[index];
   }
 
-  /** Returns a key. */
   public Bytes keyBytes(int index) {
     return keyBytes[index];
   }
@@ -98,7 +96,6 @@ public final class Payload {
     return values[index % VALUES];
   }
 
-  /** Returns the value for a key. */
   public Bytes valueBytes(int index) {
     return valueBytes[index % VALUES];
   }

@@ -1,8 +1,6 @@
 package dev.quoin.kv.bench.load;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs closed-loop loads, opening and closing the connections for each run. */
 public final class Runner {
-  private static final OperatingSystemMXBean SYSTEM =
-      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   private static final long TIMEOUT_SECONDS = 60;
   private static final int MAX_CONCURRENT_CONNECTS = 128;
   private static final int FILLING_CONNECTIONS = 2;
@@ -23,12 +19,10 @@ public final class Runner {
 
   private final Payload payload;
 
-  /** Creates a runner whose requests use the keys and values of a payload. */
   public Runner(Payload payload) {
     this.payload = payload;
   }
 
-  /** Returns the keys and values. */
   public Payload payload() {
     return payload;
   }
@@ -55,10 +49,7 @@ public final class Runner {
     }
   }
 
-  /**
-   * Waits up to a minute for a future. On failure, {@code what} names the activity in the
-   * exception's message.
-   */
+  /** Waits up to a minute for a future. {@code what} names the activity in error messages. */
   public static <T> T await(CompletableFuture<T> future, String what)
       throws IOException, InterruptedException {
     try {
@@ -116,13 +107,13 @@ public final class Runner {
     try (Running running = start(target, operation, connections, pipeline)) {
       running.runFor(warmupSeconds);
       double serverCpu = target.cpuNanos();
-      double clientCpu = SYSTEM.getProcessCpuTime();
+      double clientCpu = CpuTime.processNanos();
       var unused = running.drainLatencies();
       long start = System.nanoTime();
       running.runFor(seconds);
       Histogram latencies = running.drainLatencies();
       double took = (System.nanoTime() - start) / 1e9;
-      clientCpu = SYSTEM.getProcessCpuTime() - clientCpu;
+      clientCpu = CpuTime.processNanos() - clientCpu;
       serverCpu = target.cpuNanos() - serverCpu;
       running.stop();
       return LoadMetrics.of(
@@ -157,7 +148,6 @@ public final class Runner {
       return load.drainLatencies();
     }
 
-    /** Returns the number of failed requests so far. */
     public long errors() {
       return load.errors();
     }

@@ -101,9 +101,7 @@ final class Deployment implements AutoCloseable {
     return Double.parseDouble(readReply(probe, seconds));
   }
 
-  /**
-   * Reads the next reply from a process, and kills the process if the reply is two minutes overdue.
-   */
+  /** Reads the next reply from a process, killing it if the reply is two minutes overdue. */
   private String readReply(Process process, double seconds) throws IOException {
     Scheduler.Cancellable watchdog =
         Platform.system()

@@ -44,7 +44,6 @@ final class Probe {
   static final int SCANNED = 50;
   static final int CLIENTS = 64;
 
-  /** The operations that the probe measures. */
   enum Load {
     PUT,
     GET,

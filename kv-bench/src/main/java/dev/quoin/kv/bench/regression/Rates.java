@@ -6,9 +6,7 @@ import java.util.function.ToDoubleFunction;
 
 /** The throughput of both builds under one load, as pairs of back-to-back measurements. */
 final class Rates {
-  /**
-   * Student's t values for a two-sided 95 % confidence interval, starting at one degree of freedom.
-   */
+  /** Student's t for a two-sided 95 % confidence interval, from one degree of freedom up. */
   private static final double[] STUDENT = {
     12.71, 4.30, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26, 2.23
   };

@@ -23,14 +23,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * {@code kv bench regression}: finds the loads under which this build is slower than a released
- * build.
- */
+/** {@code kv bench regression}: finds loads under which this build is slower than a release. */
 @Command(
     name = "regression",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Compares the throughput of this build with a released build: embedded, on one node and on a"
           + " cluster.",

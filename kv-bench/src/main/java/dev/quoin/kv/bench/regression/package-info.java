@@ -1,7 +1,4 @@
-/**
- * {@code kv bench regression}, which compares the throughput of this build with that of a released
- * build.
- */
+/** {@code kv bench regression}, which compares this build's throughput with a release's. */
 @NullMarked
 package dev.quoin.kv.bench.regression;
 

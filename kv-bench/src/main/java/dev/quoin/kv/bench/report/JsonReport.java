@@ -8,10 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Writes the engine benchmark's report as a JSON object with the header, settings, measurements,
- * medians and ratios.
- */
+/** Writes the engine benchmark's report as JSON. */
 public final class JsonReport {
   private JsonReport() {}
 

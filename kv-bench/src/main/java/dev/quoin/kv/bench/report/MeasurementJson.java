@@ -9,6 +9,7 @@ import dev.quoin.kv.bench.workload.Metric;
 import dev.quoin.kv.spi.storage.Durability;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +28,7 @@ public final class MeasurementJson {
     try (JsonGenerator json = FACTORY.createGenerator(text)) {
       write(json, measurement);
     } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
+      throw new UncheckedIOException(e);
     }
     return text.toString();
   }
@@ -40,13 +41,9 @@ public final class MeasurementJson {
     json.writeStringField("durability", measurement.durability().name());
     json.writeNumberField("threads", measurement.threads());
     json.writeNumberField("repeat", measurement.repeat());
-    if (measurement.problem() != null) {
-      json.writeStringField("problem", measurement.problem());
-    }
+    JsonParts.problem(json, measurement.problem());
     for (Map.Entry<Metric, Double> metric : measurement.metrics().entrySet()) {
-      if (!metric.getValue().isNaN()) {
-        json.writeNumberField(metric.getKey().key(), metric.getValue());
-      }
+      JsonParts.number(json, metric.getKey().key(), metric.getValue());
     }
     json.writeEndObject();
   }

@@ -21,7 +21,6 @@ public final class Medians {
 
   private final Map<Key, Measurement> rows = new LinkedHashMap<>();
 
-  /** Computes the medians of the measurements from any number of rounds. */
   public Medians(Collection<Measurement> measurements) {
     Map<Key, List<Measurement>> groups = new LinkedHashMap<>();
     for (Measurement each : measurements) {

@@ -32,7 +32,6 @@ public final class Report {
     return row;
   }
 
-  /** Adds a section title. */
   public Report title(String title) {
     text.append(String.format("%n== %s ==%n", title));
     return this;

@@ -29,7 +29,7 @@ public final class SvgChart {
   private static final int COLUMNS = 2;
   private static final int PANEL_WIDTH = 430;
   private static final int NAME_WIDTH = 92;
-  private static final int FIGURE_WIDTH = 52;
+  private static final int VALUE_WIDTH = 52;
   private static final int BAR = 16;
   private static final int STEP = 21;
   private static final int PANEL_HEADER = 30;
@@ -117,7 +117,7 @@ public final class SvgChart {
     String threads = first.threads() == 1 ? "1 thread" : first.threads() + " threads";
     text(svg, "panel", x, y + 14, first.workload() + " · " + threads + " · ops/s");
     double longest = first.get(Metric.RATE);
-    int room = PANEL_WIDTH - NAME_WIDTH - FIGURE_WIDTH;
+    int room = PANEL_WIDTH - NAME_WIDTH - VALUE_WIDTH;
     for (int i = 0; i < rows.size(); i++) {
       Measurement row = rows.get(i);
       int top = y + PANEL_HEADER + i * STEP - 6;

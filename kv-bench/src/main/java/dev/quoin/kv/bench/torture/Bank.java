@@ -128,10 +128,7 @@ final class Bank {
     transfers.incrementAndGet();
   }
 
-  /**
-   * Reads all accounts in a single request. An optimistic transaction would always conflict with a
-   * transfer.
-   */
+  /** Reads all accounts in one request, as an optimistic transaction would always conflict. */
   private void audit(Kv kv) {
     TransactionRequest.Builder all = TransactionRequest.builder();
     for (int i = 0; i < ACCOUNTS; i++) {

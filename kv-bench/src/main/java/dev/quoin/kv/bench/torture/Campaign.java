@@ -39,7 +39,7 @@ final class Campaign {
   /** The lowest seed that has not finished. */
   private long next;
 
-  private long taken;
+  private long nextUnclaimed;
   private long calls;
   private long faults;
   private int violations;
@@ -59,7 +59,7 @@ final class Campaign {
     NODES.setLevel(Level.OFF);
     next =
         Files.exists(progressFile) ? Long.parseLong(Files.readString(progressFile).strip()) : first;
-    taken = next;
+    nextUnclaimed = next;
     long begun = next;
     if (begun > first) {
       progress.accept("resuming from seed " + begun + ", saved in " + progressFile);
@@ -91,13 +91,13 @@ final class Campaign {
         Simulation.Outcome outcome = simulation.run(seed);
         done(seed, outcome.calls(), outcome.faults());
       } catch (AssertionError e) {
-        found(seed, e, progress);
+        recordViolation(seed, e, progress);
       }
     }
   }
 
   private synchronized long take() {
-    return taken < end ? taken++ : end;
+    return nextUnclaimed < end ? nextUnclaimed++ : end;
   }
 
   private synchronized void done(long seed, int seedCalls, int seedFaults) {
@@ -109,7 +109,7 @@ final class Campaign {
     }
   }
 
-  private void found(long seed, AssertionError violation, Consumer<String> progress) {
+  private void recordViolation(long seed, AssertionError violation, Consumer<String> progress) {
     Path report = directory.resolve("seed-" + seed + ".txt");
     try {
       Files.writeString(report, violation.getMessage() + "\n");

@@ -52,10 +52,7 @@ final class FastWriter {
     }
   }
 
-  /**
-   * Returns a violation for each key that is not in its last acknowledged state. Call it after the
-   * last write.
-   */
+  /** Returns the keys that are not in their last acknowledged state. Call after the last write. */
   List<String> violations(Map<Bytes, Bytes> found) {
     List<String> violations = new ArrayList<>();
     for (int number : settled) {

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 final class FaultLog {
   private static final long SLOW_MILLIS = 2_000;
 
-  /** One fault and the slowest call after it. */
   private static final class Fault {
     private final String what;
     private long slowestMillis;
@@ -35,7 +34,6 @@ final class FaultLog {
     all.add(new Fault(kind + ": " + what));
   }
 
-  /** Records a completed operation. */
   void recordCall(Operation operation) {
     recordCall(
         operation.call() instanceof Operation.Read read
@@ -66,10 +64,10 @@ final class FaultLog {
   }
 
   synchronized void report(PrintWriter out) {
-    long beyond = all.stream().filter(each -> each.slowestMillis > SLOW_MILLIS).count();
+    long slowCount = all.stream().filter(each -> each.slowestMillis > SLOW_MILLIS).count();
     out.printf(
         "slowest successful call: %s ms; a call took more than 2 s after %s of %s faults%n",
-        slowestMillis(), beyond, all.size() - 1);
+        slowestMillis(), slowCount, all.size() - 1);
     for (Fault each : all) {
       out.printf("  %5s ms after %s (%s)%n", each.slowestMillis, each.what, each.slowest);
     }

@@ -21,10 +21,7 @@ final class Namespaces implements AutoCloseable {
   /** The source address of clients that use the second subnet. */
   static final String OTHER_CLIENTS = inSecondSubnet(CLIENTS);
 
-  /**
-   * The process at index {@code i} keeps the namespace of node {@code i + 1} alive until its input
-   * is closed.
-   */
+  /** Process {@code i} keeps the namespace of node {@code i + 1} alive until its input closes. */
   private final List<Process> holders = new ArrayList<>();
 
   static String address(int node) {

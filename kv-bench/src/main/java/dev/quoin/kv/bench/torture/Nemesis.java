@@ -32,11 +32,7 @@ final class Nemesis implements AutoCloseable {
   private final SplittableRandom random;
   private final FaultLog faultLog;
 
-  /**
-   * Creates a nemesis without injecting any fault.
-   *
-   * @param disk the last node's disk, or null to disable disk-full faults
-   */
+  /** Creates a nemesis. {@code disk} is the last node's, or null for no disk-full faults. */
   Nemesis(
       LocalCluster cluster, @Nullable SmallDisk disk, SplittableRandom random, FaultLog faultLog) {
     this.cluster = cluster;

@@ -67,10 +67,7 @@ final class PacketLoss {
   private final Namespaces network = new Namespaces();
   private final List<Process> nodes = new ArrayList<>();
 
-  /**
-   * During a partition, clients at even indexes stay with the majority and the others stay with the
-   * victim.
-   */
+  /** In a partition, clients at even indexes stay with the majority, the others with the victim. */
   private final List<KvClient> clients = new ArrayList<>();
 
   private final List<FastWriter> writers = new ArrayList<>();

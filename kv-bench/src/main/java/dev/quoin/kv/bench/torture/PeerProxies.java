@@ -37,10 +37,7 @@ final class PeerProxies implements AutoCloseable {
     return proxy.endpoint();
   }
 
-  /**
-   * Returns the name of the connecting node, which is at the end of its handshake, or an empty
-   * string if no name matches.
-   */
+  /** Returns the connecting node's name, which ends its handshake, or "" if no name matches. */
   private String caller(byte[] hello) {
     String text = new String(hello, StandardCharsets.ISO_8859_1);
     return nodes.stream().filter(text::endsWith).findFirst().orElse("");

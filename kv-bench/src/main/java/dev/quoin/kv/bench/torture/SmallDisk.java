@@ -20,12 +20,7 @@ final class SmallDisk {
   private final Path directory;
   private final Path filler;
 
-  /**
-   * Uses an existing directory.
-   *
-   * @throws IOException if the directory is not empty, or the size of its file system is out of
-   *     range
-   */
+  /** Uses an existing directory, which must be empty and on a file system of suitable size. */
   SmallDisk(Path directory) throws IOException {
     try (Stream<Path> content = Files.list(directory)) {
       if (content.findAny().isPresent()) {
@@ -43,7 +38,6 @@ final class SmallDisk {
     }
   }
 
-  /** Returns the node's data directory. */
   Path data() {
     return directory.resolve("data");
   }

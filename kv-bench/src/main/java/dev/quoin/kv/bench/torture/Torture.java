@@ -44,11 +44,7 @@ final class Torture {
   private long calls;
   private long failures;
 
-  /**
-   * Creates a run without starting it.
-   *
-   * @param disk the disk that holds one node's data and is filled from time to time, or null
-   */
+  /** Creates a run. {@code disk}, if any, holds one node's data and is filled from time to time. */
   Torture(
       String engine,
       String heap,
@@ -72,10 +68,7 @@ final class Torture {
         throws IOException, InterruptedException;
   }
 
-  /**
-   * Runs random operations for the given time, prints a report, and returns whether there were no
-   * violations.
-   */
+  /** Runs random operations, prints a report, and returns whether there were no violations. */
   boolean run(Duration time, PrintWriter out) throws IOException, InterruptedException {
     long end = System.nanoTime() + time.toNanos();
     List<String> violations =

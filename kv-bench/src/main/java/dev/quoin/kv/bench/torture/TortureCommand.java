@@ -20,8 +20,6 @@ import picocli.CommandLine.Option;
 /** {@code kv torture}: parses the options and runs a fault injection test. */
 @Command(
     name = "torture",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Injects faults into a cluster and checks every result for consistency.",
       "Runs three node processes on this machine, or simulated clusters that can be replayed from a"
@@ -120,8 +118,8 @@ public final class TortureCommand extends BenchCommand implements CommandContrib
       if (namespaces && !Boolean.getBoolean(ISOLATED)) {
         return rerunIsolated();
       }
-      boolean sound = simulated ? simulate() : torture();
-      return sound ? OK : VIOLATED;
+      boolean passed = simulated ? simulate() : torture();
+      return passed ? OK : VIOLATED;
     } catch (IOException e) {
       progress("error: " + e.getMessage());
       return UNAVAILABLE;

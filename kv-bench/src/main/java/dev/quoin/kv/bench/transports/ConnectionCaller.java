@@ -15,7 +15,6 @@ import java.util.List;
  * thread-safe.
  */
 final class ConnectionCaller implements Caller {
-  /** The timeout of a call. */
   private static final long CALL_NANOS = 10_000_000_000L;
 
   private final Requests requests;

@@ -6,10 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A minimal benchmark client for one protocol. Thread-safe; owns its threads. */
 interface Connector extends AutoCloseable {
-  /**
-   * Opens a connection without blocking. The future completes when the connection is ready for
-   * requests.
-   */
+  /** Opens a connection without blocking. The future completes when it is ready for requests. */
   CompletableFuture<LoadConnection> connect(Endpoint endpoint);
 
   @Override

@@ -19,11 +19,7 @@ public final class EchoFloor implements LoadTarget, AutoCloseable {
     this.connector = new TextConnector(new EchoFormat(), 1);
   }
 
-  /**
-   * Starts the server and waits until it accepts connections.
-   *
-   * @param log the file that receives the server's standard error
-   */
+  /** Starts the server, with its standard error in {@code log}, and waits until it listens. */
   public static EchoFloor start(String heap, Path log) throws IOException {
     return new EchoFloor(ServerProcess.start(heap, log, "netty-echo"));
   }

@@ -4,15 +4,9 @@ import dev.quoin.kv.bench.load.Operation;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes requests and decodes responses for a protocol that responds in request order. Stateless.
- */
+/** Encodes requests and decodes responses, which arrive in request order. Stateless. */
 interface Format {
-  /**
-   * The outcome of a request.
-   *
-   * @param problem the error message, or null on success
-   */
+  /** The outcome of a request: an error message, or null on success. */
   record Reply(@Nullable String problem) {
     static final Reply OK = new Reply(null);
   }

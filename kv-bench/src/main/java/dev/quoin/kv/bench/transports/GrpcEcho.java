@@ -96,9 +96,19 @@ final class GrpcEcho implements Connector {
   private record EchoConnection(ManagedChannel channel) implements LoadConnection {
     @Override
     public CompletableFuture<Void> run(Load load) {
-      Calls calls = new Calls(channel, load);
-      calls.batches.next();
-      return calls.batches.finished();
+      return new Batches(load, this::send).start();
+    }
+
+    private void send(Batches batches, int requests) {
+      Load load = batches.load();
+      for (int i = 0; i < requests; i++) {
+        BytesValue request =
+            BytesValue.newBuilder()
+                .setValue(UnsafeByteOperations.unsafeWrap(load.payload().value(load.nextKey())))
+                .build();
+        ClientCalls.asyncUnaryCall(
+            channel.newCall(METHOD, CallOptions.DEFAULT), request, new Reply(batches));
+      }
     }
 
     @Override
@@ -107,42 +117,19 @@ final class GrpcEcho implements Connector {
     }
   }
 
-  private static final class Calls {
-    private final Batches batches;
-    private final ManagedChannel channel;
-    private final Load load;
-
-    Calls(ManagedChannel channel, Load load) {
-      this.channel = channel;
-      this.load = load;
-      this.batches = new Batches(load, this::send);
-    }
-
-    private void send(int requests) {
-      for (int i = 0; i < requests; i++) {
-        BytesValue request =
-            BytesValue.newBuilder()
-                .setValue(UnsafeByteOperations.unsafeWrap(load.payload().value(load.nextKey())))
-                .build();
-        ClientCalls.asyncUnaryCall(
-            channel.newCall(METHOD, CallOptions.DEFAULT), request, new Reply(this));
-      }
-    }
-  }
-
-  private record Reply(Calls calls) implements StreamObserver<BytesValue> {
+  private record Reply(Batches batches) implements StreamObserver<BytesValue> {
     @Override
     public void onNext(BytesValue value) {}
 
     @Override
     public void onError(Throwable failure) {
-      calls.batches.broken();
-      calls.batches.ended(failure.toString());
+      batches.broken();
+      batches.ended(failure.toString());
     }
 
     @Override
     public void onCompleted() {
-      calls.batches.ended(null);
+      batches.ended(null);
     }
   }
 }

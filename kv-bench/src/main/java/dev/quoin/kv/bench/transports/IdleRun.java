@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Measures a load with and without many idle connections, each of which has sent one request. */
-final class IdleRun {
+record IdleRun(TransportPlan plan, Runner runner, Consumer<String> progress) {
   private static final int PIPELINE = 1;
 
   /**
@@ -25,16 +25,6 @@ final class IdleRun {
       double withoutIdle,
       double withIdle,
       double bytesEach) {}
-
-  private final TransportPlan plan;
-  private final Runner runner;
-  private final Consumer<String> progress;
-
-  IdleRun(TransportPlan plan, Runner runner, Consumer<String> progress) {
-    this.plan = plan;
-    this.runner = runner;
-    this.progress = progress;
-  }
 
   Result run(ProtocolTarget target) throws IOException, InterruptedException {
     if (!(target.server() instanceof ServerProcess server)) {

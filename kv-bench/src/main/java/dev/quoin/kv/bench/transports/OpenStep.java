@@ -49,10 +49,10 @@ record OpenStep(
 
   /** Computes the metrics of a load that ran for {@code seconds}. */
   static OpenStep of(OpenLoad load, double seconds, Server server, double clientCores) {
-    long made = load.lateness().getTotalCount();
+    long sent = load.lateness().getTotalCount();
     return new OpenStep(
-        (made + load.dropped() + load.missed()) / seconds,
-        made / seconds,
+        (sent + load.dropped() + load.missed()) / seconds,
+        sent / seconds,
         load.accepted().getTotalCount() / seconds,
         load.refused().getTotalCount() / seconds,
         load.failed(),

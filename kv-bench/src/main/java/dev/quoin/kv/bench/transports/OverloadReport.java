@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Renders the results of the overload benchmark as table rows or JSON. */
 final class OverloadReport {
@@ -143,31 +142,24 @@ final class OverloadReport {
 
   private static void write(JsonGenerator json, String name, OpenStep step) throws IOException {
     json.writeObjectFieldStart(name);
-    for (Map.Entry<String, Double> metric : metrics(step)) {
-      JsonParts.number(json, metric.getKey(), metric.getValue());
-    }
+    JsonParts.number(json, "wantedPerSecond", step.scheduled());
+    JsonParts.number(json, "offeredPerSecond", step.offered());
+    JsonParts.number(json, "acceptedPerSecond", step.accepted());
+    JsonParts.number(json, "refusedPerSecond", step.refused());
+    JsonParts.number(json, "p50Micros", step.p50());
+    JsonParts.number(json, "p99Micros", step.p99());
+    JsonParts.number(json, "maxMicros", step.max());
+    JsonParts.number(json, "refusedP50Micros", step.refusedP50());
+    JsonParts.number(json, "refusedP99Micros", step.refusedP99());
+    JsonParts.number(json, "lateP99Micros", step.lateP99());
+    JsonParts.number(json, "serverCores", step.serverCores());
+    JsonParts.number(json, "clientCores", step.clientCores());
+    JsonParts.number(json, "heapBytes", step.heapBytes());
+    JsonParts.number(json, "anonymousBytes", step.anonymousBytes());
     json.writeNumberField("failed", step.failed());
     json.writeNumberField("dropped", step.dropped());
     json.writeNumberField("missed", step.missed());
     JsonParts.problem(json, step.problem());
     json.writeEndObject();
-  }
-
-  private static List<Map.Entry<String, Double>> metrics(OpenStep step) {
-    return List.of(
-        Map.entry("wantedPerSecond", step.scheduled()),
-        Map.entry("offeredPerSecond", step.offered()),
-        Map.entry("acceptedPerSecond", step.accepted()),
-        Map.entry("refusedPerSecond", step.refused()),
-        Map.entry("p50Micros", step.p50()),
-        Map.entry("p99Micros", step.p99()),
-        Map.entry("maxMicros", step.max()),
-        Map.entry("refusedP50Micros", step.refusedP50()),
-        Map.entry("refusedP99Micros", step.refusedP99()),
-        Map.entry("lateP99Micros", step.lateP99()),
-        Map.entry("serverCores", step.serverCores()),
-        Map.entry("clientCores", step.clientCores()),
-        Map.entry("heapBytes", step.heapBytes()),
-        Map.entry("anonymousBytes", step.anonymousBytes()));
   }
 }

@@ -1,7 +1,7 @@
 package dev.quoin.kv.bench.transports;
 
-import com.sun.management.OperatingSystemMXBean;
 import dev.quoin.kv.bench.load.Arrivals;
+import dev.quoin.kv.bench.load.CpuTime;
 import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.OpenLoad;
 import dev.quoin.kv.bench.load.Operation;
@@ -10,7 +10,6 @@ import dev.quoin.kv.bench.load.Runner;
 import dev.quoin.kv.spi.runtime.Clock;
 import dev.quoin.kv.spi.transport.Connection;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,27 +18,17 @@ import org.jspecify.annotations.Nullable;
  * Measures one server and operation under overload in four steps: capacity in a closed loop,
  * latency under light load, behavior at a multiple of the capacity, and recovery afterwards.
  */
-final class OverloadRun {
+record OverloadRun(TransportPlan plan, Runner runner, Clock clock) {
   /** The light load, as a fraction of the server's capacity. */
   static final double UNLOADED = 0.15;
 
-  /**
-   * The load right after the overload, as a fraction of the capacity. It shows whether the server
-   * has recovered.
-   */
+  /** The load right after the overload, as a fraction of capacity. It shows any recovery. */
   static final double AFTERWARDS = 0.5;
 
   /** The maximum number of requests that the load generator keeps in flight. */
   static final int MAX_IN_FLIGHT = 65_536;
 
-  private static final OperatingSystemMXBean SYSTEM =
-      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-
-  /**
-   * The results of the four steps.
-   *
-   * @param capacity the closed-loop run with the highest throughput
-   */
+  /** The results of the four steps. {@code capacity} is the fastest closed-loop run. */
   record Result(
       ProtocolTarget target,
       Operation operation,
@@ -52,10 +41,7 @@ final class OverloadRun {
       return String.join(", ", operation.text(), target.name(), target.engine(), target.model());
     }
 
-    /**
-     * Returns the p99 latency of successful requests under overload, relative to that under light
-     * load.
-     */
+    /** Returns the p99 latency of successful requests under overload, relative to light load. */
     double p99Ratio() {
       return overloaded.p99() / unloaded.p99();
     }
@@ -75,7 +61,6 @@ final class OverloadRun {
       return null;
     }
 
-    /** Returns the medians across rounds. */
     static Result median(List<Result> rounds) {
       return new Result(
           rounds.get(0).target,
@@ -85,16 +70,6 @@ final class OverloadRun {
           OpenStep.median(rounds.stream().map(Result::overloaded).toList()),
           OpenStep.median(rounds.stream().map(Result::afterwards).toList()));
     }
-  }
-
-  private final TransportPlan plan;
-  private final Runner runner;
-  private final Clock clock;
-
-  OverloadRun(TransportPlan plan, Runner runner, Clock clock) {
-    this.plan = plan;
-    this.runner = runner;
-    this.clock = clock;
   }
 
   /** Runs the four steps. The seed determines the arrival times and keys. */
@@ -146,7 +121,7 @@ final class OverloadRun {
       }
       long unused = server.heapPeakBytes();
       long serverCpu = server.cpuNanos();
-      long clientCpu = SYSTEM.getProcessCpuTime();
+      long clientCpu = CpuTime.processNanos();
       long start = clock.nanos();
       long from = start + (long) (plan.warmupSeconds() * 1e9);
       long end = from + (long) (plan.seconds() * 1e9);
@@ -160,7 +135,7 @@ final class OverloadRun {
               seed);
       Pacer.of(clock).run(new Arrivals(rate, seed), start, end, load);
       double took = clock.nanos() - start;
-      double clientCores = (SYSTEM.getProcessCpuTime() - clientCpu) / took;
+      double clientCores = (CpuTime.processNanos() - clientCpu) / took;
       double serverCores = (server.cpuNanos() - serverCpu) / took;
       load.awaitResponses();
       OpenStep.Server usage =

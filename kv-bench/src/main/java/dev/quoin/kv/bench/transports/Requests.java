@@ -27,12 +27,12 @@ record Requests(Payload payload, Operation operation) {
 
   /** Returns an error message if the response is not the expected one, otherwise null. */
   @Nullable String problem(Response response) {
-    boolean right =
+    boolean isExpected =
         operation == Operation.GET
             ? response instanceof Response.Found found
                 && found.entry() != null
                 && found.entry().value().length() == payload.valueLength()
             : response instanceof Response.Written;
-    return right ? null : "unexpected response: " + response;
+    return isExpected ? null : "unexpected response: " + response;
   }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 
 /** A running server under test. */
 interface RunningServer extends AutoCloseable {
-  /** Returns the endpoint of the named listener. */
   Endpoint endpoint(String listener);
 
   /** Returns the CPU time that the server has used so far. */

@@ -33,14 +33,9 @@ final class ServerProcess implements RunningServer {
     Runtime.getRuntime().addShutdownHook(killer);
   }
 
-  /**
-   * Starts a server and waits until it accepts connections.
-   *
-   * @param log the file that receives the server's standard error
-   */
+  /** Starts a server, with its standard error in {@code log}, and waits until it listens. */
   static ServerProcess start(String heap, Path log, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(ChildProcess.java());
+    List<String> command = new ArrayList<>(List.of(ChildProcess.java()));
     command.addAll(ChildProcess.flags(heap));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(ServerMain.class.getName());

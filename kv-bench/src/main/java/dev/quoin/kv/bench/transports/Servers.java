@@ -24,14 +24,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Starts the servers under test and writes the keys to them. Closing it stops the servers and their
- * clients.
- */
+/** The servers under test, with the keys written. Closing stops them and their clients. */
 final class Servers implements AutoCloseable {
-  /**
-   * The connections to allow beyond the idle ones, for the measured load and for writing the keys.
-   */
+  /** Connections to allow beyond the idle ones, for the measured load and for writing keys. */
   private static final int SPARE_CONNECTIONS = 1024;
 
   private static final int DEFAULT_MAX_CONNECTIONS = 16_384;
@@ -118,10 +113,7 @@ final class Servers implements AutoCloseable {
         server.endpoint(listener));
   }
 
-  /**
-   * Returns the protocols to measure. An open loop needs a protocol that matches responses to
-   * requests by ID.
-   */
+  /** Returns the protocols to measure. An open loop needs one that has request IDs. */
   private List<String> protocols() {
     return plan.overload() == 0
         ? plan.protocols()
@@ -276,7 +268,6 @@ final class Servers implements AutoCloseable {
       return (long) ((metric(info, "used_cpu_sys:") + metric(info, "used_cpu_user:")) * 1e9);
     }
 
-    /** Returns the server's version and endpoint. */
     String describe() throws IOException {
       return "redis " + line(info("server"), "redis_version:") + " at " + endpoint;
     }

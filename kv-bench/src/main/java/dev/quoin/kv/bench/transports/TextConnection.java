@@ -35,12 +35,12 @@ final class TextConnection extends ByteToMessageDecoder implements LoadConnectio
     if (ctx == null) {
       throw new IllegalStateException("not connected");
     }
-    Batches current = new Batches(load, requests -> send(ctx, load, requests));
+    Batches current = new Batches(load, (loop, requests) -> send(ctx, load, requests));
     ctx.executor()
         .execute(
             () -> {
               batches = current;
-              current.next();
+              var unused = current.start();
               if (!ctx.channel().isActive()) {
                 current.fail("the connection was closed");
               }

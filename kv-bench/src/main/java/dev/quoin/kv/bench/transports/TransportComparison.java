@@ -1,5 +1,6 @@
 package dev.quoin.kv.bench.transports;
 
+import dev.quoin.kv.bench.TimingOptions;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.load.Pacer;
 import dev.quoin.kv.bench.load.Payload;
@@ -53,17 +54,15 @@ final class TransportComparison {
     Runtime.getRuntime().addShutdownHook(cleaner);
     Map<String, String> header = header(directory);
     Runner runner = new Runner(new Payload(plan.keys(), plan.valueBytes(), plan.seed()));
-    try {
-      try (Servers servers = Servers.start(plan, directory, runner, progress)) {
-        if (plan.overload() > 0) {
-          overload(servers, runner);
-        } else {
-          burnIn(servers, runner);
-          for (int round = 1; round <= plan.rounds(); round++) {
-            round(servers, runner, round);
-          }
-          idle(servers, runner);
+    try (Servers servers = Servers.start(plan, directory, runner, progress)) {
+      if (plan.overload() > 0) {
+        overload(servers, runner);
+      } else {
+        burnIn(servers, runner);
+        for (int round = 1; round <= plan.rounds(); round++) {
+          round(servers, runner, round);
         }
+        idle(servers, runner);
       }
     } finally {
       remove(directory);
@@ -134,9 +133,7 @@ final class TransportComparison {
     }
   }
 
-  /**
-   * Runs the overload benchmark. Round 0 warms up the JIT compilers, and its results are discarded.
-   */
+  /** Runs the overload benchmark. Round 0 only warms up the JIT compilers. */
   private void overload(Servers servers, Runner runner) throws IOException, InterruptedException {
     OverloadRun run = new OverloadRun(plan, runner, Platform.system().clock());
     for (int round = 0; round <= plan.rounds(); round++) {
@@ -145,7 +142,7 @@ final class TransportComparison {
           progress.accept(
               "%s: %s, %s, %s, %s"
                   .formatted(
-                      round == 0 ? "burn-in" : "round " + round,
+                      TimingOptions.label(round),
                       operation.text(),
                       target.name(),
                       target.engine(),

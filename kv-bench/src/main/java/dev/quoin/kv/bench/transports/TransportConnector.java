@@ -15,21 +15,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Connects through a Quoin client transport directly, bypassing {@code KvClient}. */
-final class TransportConnector implements Connector {
+record TransportConnector(ClientTransport transport, Clock clock) implements Connector {
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final long CALL_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private final ClientTransport transport;
-  private final Clock clock;
-
-  TransportConnector(ClientTransport transport, Clock clock) {
-    this.transport = transport;
-    this.clock = clock;
-  }
-
   @Override
   public CompletableFuture<LoadConnection> connect(Endpoint endpoint) {
-    return open(endpoint).thenApply(TransportConnection::new);
+    return open(endpoint).thenApply(connection -> new TransportConnection(connection, clock));
   }
 
   /** Opens a connection, which the caller must close. */
@@ -42,18 +34,11 @@ final class TransportConnector implements Connector {
     transport.close();
   }
 
-  private final class TransportConnection implements LoadConnection {
-    private final Connection connection;
-
-    TransportConnection(Connection connection) {
-      this.connection = connection;
-    }
+  private record TransportConnection(Connection connection, Clock clock) implements LoadConnection {
 
     @Override
     public CompletableFuture<Void> run(Load load) {
-      ResponseListener listener = new ResponseListener(load, connection, clock);
-      listener.batches.next();
-      return listener.batches.finished();
+      return new ResponseListener(load, connection, clock).batches.start();
     }
 
     @Override
@@ -62,10 +47,7 @@ final class TransportConnector implements Connector {
     }
   }
 
-  /**
-   * The listener for all calls on one connection. A closed loop does not need to match responses to
-   * requests.
-   */
+  /** Listens to all calls on one connection. A closed loop need not match responses to requests. */
   private static final class ResponseListener implements AnswerListener {
     private final Batches batches;
     private final Load load;
@@ -78,7 +60,7 @@ final class TransportConnector implements Connector {
       this.factory = new Requests(load.payload(), load.operation());
       this.connection = connection;
       this.clock = clock;
-      this.batches = new Batches(load, this::send);
+      this.batches = new Batches(load, (loop, requests) -> send(requests));
     }
 
     private void send(int requests) {

@@ -1,5 +1,7 @@
 package dev.quoin.kv.bench.transports;
 
+import static dev.quoin.kv.bench.transports.ProtocolTarget.NONE;
+
 import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.Operation;
 import dev.quoin.kv.bench.report.Numbers;
@@ -41,25 +43,19 @@ final class TransportRatios {
   }
 
   private void addLoad(String engine, String model, Operation operation, int pipeline) {
-    int referenceConnections = plan.referenceConnections();
+    int connections = plan.referenceConnections();
     String load =
         "%s, %s, %s, %s connections, pipeline %s: "
-            .formatted(engine, model, operation.text(), referenceConnections, pipeline);
+            .formatted(engine, model, operation.text(), connections, pipeline);
     LoadMetrics resp =
-        cell(TransportComparison.RESP, engine, model, operation, referenceConnections, pipeline);
+        cell(TransportComparison.RESP, engine, model, operation, connections, pipeline);
     LoadMetrics redis =
-        cell(
-            TransportComparison.REDIS,
-            ProtocolTarget.NONE,
-            ProtocolTarget.NONE,
-            operation,
-            referenceConnections,
-            pipeline);
+        cell(TransportComparison.REDIS, NONE, NONE, operation, connections, pipeline);
     if (resp != null && redis != null) {
       ratios.add(Ratio.ofRates(load + "resp / redis", resp.rate(), redis.rate()));
     }
     LoadMetrics binary =
-        cell(TransportComparison.NATIVE, engine, model, operation, referenceConnections, pipeline);
+        cell(TransportComparison.NATIVE, engine, model, operation, connections, pipeline);
     if (binary != null && resp != null && pipeline > 1) {
       ratios.add(Ratio.ofRates(load + "native / resp", binary.rate(), resp.rate()));
       ratios.add(
@@ -68,16 +64,8 @@ final class TransportRatios {
               binary.serverMicros(),
               resp.serverMicros()));
     }
-    LoadMetrics grpc =
-        cell(GrpcTransport.NAME, engine, model, operation, referenceConnections, pipeline);
-    LoadMetrics echo =
-        cell(
-            "grpc-echo",
-            ProtocolTarget.NONE,
-            ProtocolTarget.NONE,
-            Operation.ECHO,
-            referenceConnections,
-            pipeline);
+    LoadMetrics grpc = cell(GrpcTransport.NAME, engine, model, operation, connections, pipeline);
+    LoadMetrics echo = cell("grpc-echo", NONE, NONE, Operation.ECHO, connections, pipeline);
     if (grpc != null && echo != null) {
       ratios.add(Ratio.ofRates(load + "grpc / grpc-echo", grpc.rate(), echo.rate()));
     }
@@ -85,8 +73,7 @@ final class TransportRatios {
 
   private void addRoundTrip(String engine, String model) {
     LoadMetrics get = cell(TransportComparison.NATIVE, engine, model, Operation.GET, 1, 1);
-    LoadMetrics echo =
-        cell("netty-echo", ProtocolTarget.NONE, ProtocolTarget.NONE, Operation.ECHO, 1, 1);
+    LoadMetrics echo = cell("netty-echo", NONE, NONE, Operation.ECHO, 1, 1);
     if (get != null && echo != null) {
       String name = engine + ", " + model + ", p50 of a single get: native / netty-echo";
       ratios.add(Ratio.ofMicros(name, get.p50(), echo.p50()));

@@ -120,12 +120,7 @@ record TransportReport(
         Numbers.digits(result.bytesEach() / 1024));
   }
 
-  /**
-   * Returns the report as a JSON object.
-   *
-   * @param measurements the closed-loop results of every round
-   * @param overloadRounds the overload results of every round
-   */
+  /** Returns the report as a JSON object, including the given results of every round. */
   String json(Collection<Cell> measurements, Collection<OverloadRun.Result> overloadRounds)
       throws IOException {
     StringWriter text = new StringWriter();

@@ -15,8 +15,6 @@ import picocli.CommandLine.Option;
 /** {@code kv bench transports}: parses the options and runs a {@link TransportComparison}. */
 @Command(
     name = "transports",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Compares protocols, execution models and engines over sockets, against plain echo servers"
           + " and optionally Redis.",

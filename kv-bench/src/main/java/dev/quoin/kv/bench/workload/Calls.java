@@ -6,14 +6,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Factories for the operations that workloads run. */
 final class Calls {
   private Calls() {}
 
-  /**
-   * Returns puts that visit all keys in the given order. Each further pass over the keys writes the
-   * next version.
-   */
+  /** Returns puts that visit all keys in {@code order}. Each pass writes the next version. */
   static Phase.Operations puts(
       Contender store, Dataset data, int slots, int firstVersion, Order order) {
     return new Phase.Operations() {

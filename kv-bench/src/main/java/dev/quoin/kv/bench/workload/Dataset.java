@@ -107,11 +107,7 @@ public final class Dataset {
     return ((int) Mixing.mix(ordinal * 31 + version) & BLOCKS - 1) * 64;
   }
 
-  /**
-   * Verifies a value cheaply, by checking only its length and both ends.
-   *
-   * @throws IllegalStateException if the value does not belong to this ordinal
-   */
+  /** Verifies cheaply, by its length and both ends, that a value belongs to this ordinal. */
   public void check(long ordinal, byte[] array, int offset, int length) {
     int version = version(ordinal, array, offset, length);
     int last = block(ordinal, version) + valueBytes - 8;

@@ -19,10 +19,7 @@ public final class Directories {
 
   private Directories() {}
 
-  /**
-   * Creates a temporary directory in {@code parent}, or in the current directory if {@code parent}
-   * is null.
-   */
+  /** Creates a temporary directory in {@code parent}, or in the current directory if it is null. */
   public static Path temporary(@Nullable Path parent) throws IOException {
     Path base = parent != null ? parent : Path.of("").toAbsolutePath();
     Files.createDirectories(base);

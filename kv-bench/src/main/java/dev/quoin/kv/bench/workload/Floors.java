@@ -36,7 +36,6 @@ public final class Floors {
   private final Permutation order;
   private final List<MappedByteBuffer> maps = new ArrayList<>();
 
-  /** Creates a run. The parameters are the same as for {@link StoreRun}. */
   public Floors(
       RunPlan plan, Path directory, Consumer<String> progress, Consumer<Measurement> results) {
     this.plan = plan;

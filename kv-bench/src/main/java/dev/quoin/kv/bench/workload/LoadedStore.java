@@ -13,7 +13,13 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** The workloads that run on a fully loaded store. */
-final class LoadedStore {
+record LoadedStore(
+    ContenderKind kind,
+    RunPlan plan,
+    Path directory,
+    Dataset data,
+    Consumer<String> progress,
+    LoadedStore.Emitter rows) {
   private static final int CHUNK = StoreRun.CHUNK;
 
   /** The chunk size for background reads, which is small so that they stop promptly. */
@@ -28,28 +34,6 @@ final class LoadedStore {
   @FunctionalInterface
   interface Emitter {
     void emit(String row, int threads, Map<Metric, Double> metrics);
-  }
-
-  private final ContenderKind kind;
-  private final RunPlan plan;
-  private final Path directory;
-  private final Dataset data;
-  private final Consumer<String> progress;
-  private final Emitter rows;
-
-  LoadedStore(
-      ContenderKind kind,
-      RunPlan plan,
-      Path directory,
-      Dataset data,
-      Consumer<String> progress,
-      Emitter rows) {
-    this.kind = kind;
-    this.plan = plan;
-    this.directory = directory;
-    this.data = data;
-    this.progress = progress;
-    this.rows = rows;
   }
 
   /**
@@ -97,10 +81,7 @@ final class LoadedStore {
     }
   }
 
-  /**
-   * Measures a full scan. The scan is a single call, so the rate counts entries and there are no
-   * latencies.
-   */
+  /** Measures a full scan. It is one call, so the rate counts entries and has no latencies. */
   private void scan(Contender store, String row, boolean reverse) throws Exception {
     progress.accept(row);
     ScanCheck check = new ScanCheck(data, kind.ordered(), reverse);
@@ -137,10 +118,7 @@ final class LoadedStore {
     return (System.nanoTime() - start) / 1e9;
   }
 
-  /**
-   * Returns the store's size after compaction. Waits first, because stores delete replaced files in
-   * the background.
-   */
+  /** Returns the size after compaction. Waits first, as stores delete old files lazily. */
   private Map<Metric, Double> settled(Contender store, double seconds) throws Exception {
     Directories.awaitStableSize(directory.resolve("store"));
     Map<Metric, Double> metrics = new EnumMap<>(Metric.class);

@@ -8,13 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one workload on one contender.
  *
- * @param contender the contender's name
  * @param workload a row name from {@link Rows}
- * @param valueBytes the value size
- * @param durability the durability of the writes
  * @param threads the number of calling threads
  * @param repeat the round, starting at 1, or 0 for the median of all rounds
- * @param metrics the measured values
  * @param problem the reason why the workload failed, or {@code null}
  */
 public record Measurement(
@@ -26,7 +22,6 @@ public record Measurement(
     int repeat,
     Map<Metric, Double> metrics,
     @Nullable String problem) {
-  /** Copies the metrics. */
   public Measurement {
     metrics = metrics.isEmpty() ? Map.of() : new EnumMap<>(metrics);
   }

@@ -43,12 +43,10 @@ public enum Metric {
     this.key = key;
   }
 
-  /** Returns the JSON field name. */
   public String key() {
     return key;
   }
 
-  /** Returns the metric with the given JSON field name. */
   public static Metric of(String key) {
     for (Metric metric : values()) {
       if (metric.key.equals(key)) {

@@ -35,10 +35,7 @@ public final class Rows {
   /** A mix of 80 % reads and 20 % writes of existing keys, on several threads. */
   public static final String MIXED = "mixed";
 
-  /**
-   * Batches of ten puts in random order into an empty store. The rate counts keys, and latencies
-   * are per batch.
-   */
+  /** Batches of ten shuffled puts into an empty store. Rates count keys; latencies, batches. */
   public static final String BATCH = "batch";
 
   /** Durable puts from one thread. */

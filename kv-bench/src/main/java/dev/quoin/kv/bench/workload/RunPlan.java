@@ -1,7 +1,6 @@
 package dev.quoin.kv.bench.workload;
 
 import dev.quoin.kv.spi.storage.Durability;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +10,7 @@ import java.util.TreeSet;
 /**
  * The work of one child process: one round of the selected workloads on one contender.
  *
- * @param contender the contender's name
  * @param repeat the round, starting at 1
- * @param keys the number of keys
- * @param keyBytes the size of every key
- * @param valueBytes the size of every value
- * @param durability the durability of the writes
  * @param threads the number of threads in the mixed workload
  * @param workloads a subset of the keys of {@link Rows#WORKLOADS}
  * @param warmupKeys the number of keys in the unmeasured warm-up run
@@ -38,7 +32,6 @@ public record RunPlan(
     double capSeconds,
     double durableSeconds,
     long seed) {
-  /** Copies the workloads into a sorted set. */
   public RunPlan {
     workloads = new TreeSet<>(workloads);
   }
@@ -70,20 +63,19 @@ public record RunPlan(
 
   /** Encodes the plan as command-line arguments. */
   public List<String> arguments() {
-    List<String> arguments = new ArrayList<>();
-    arguments.add("contender=" + contender);
-    arguments.add("repeat=" + repeat);
-    arguments.add("keys=" + keys);
-    arguments.add("keyBytes=" + keyBytes);
-    arguments.add("valueBytes=" + valueBytes);
-    arguments.add("durability=" + durability);
-    arguments.add("threads=" + threads);
-    arguments.add("workloads=" + String.join(",", workloads));
-    arguments.add("warmupKeys=" + warmupKeys);
-    arguments.add("capSeconds=" + capSeconds);
-    arguments.add("durableSeconds=" + durableSeconds);
-    arguments.add("seed=" + seed);
-    return arguments;
+    return List.of(
+        "contender=" + contender,
+        "repeat=" + repeat,
+        "keys=" + keys,
+        "keyBytes=" + keyBytes,
+        "valueBytes=" + valueBytes,
+        "durability=" + durability,
+        "threads=" + threads,
+        "workloads=" + String.join(",", workloads),
+        "warmupKeys=" + warmupKeys,
+        "capSeconds=" + capSeconds,
+        "durableSeconds=" + durableSeconds,
+        "seed=" + seed);
   }
 
   /** Decodes the result of {@link #arguments}. */

@@ -93,31 +93,24 @@ public final class StoreRun {
       attempt(Rows.BATCH, "batch", this::batch);
     }
     if (plan.has("durable") && !kind.supports(Durability.SYNC)) {
-      fail(Rows.DURABLE_1, Durability.SYNC, 1, "durability SYNC is not supported");
-      fail(Rows.DURABLE_64, Durability.SYNC, WRITERS, "durability SYNC is not supported");
+      emit(Rows.DURABLE_1, Durability.SYNC, 1, Map.of(), "durability SYNC is not supported");
+      emit(Rows.DURABLE_64, Durability.SYNC, WRITERS, Map.of(), "durability SYNC is not supported");
     } else {
       attempt(Rows.DURABLE_1, "durable", () -> durable(Rows.DURABLE_1, 1));
       attempt(Rows.DURABLE_64, "durable", () -> durable(Rows.DURABLE_64, WRITERS));
     }
   }
 
-  private static boolean inWorkload(String row, String workload) {
-    List<String> rows = Rows.WORKLOADS.get(workload);
-    return rows != null && rows.contains(row);
-  }
-
   private boolean chosen(String row) {
-    return plan.workloads().stream().anyMatch(workload -> inWorkload(row, workload));
+    return plan.workloads().stream()
+        .anyMatch(workload -> Rows.WORKLOADS.getOrDefault(workload, List.of()).contains(row));
   }
 
   private interface Step {
     void run() throws Exception;
   }
 
-  /**
-   * Runs a step if its workload is selected. A failure is reported as a row, so that the remaining
-   * steps still run.
-   */
+  /** Runs a step if its workload is selected. A failure becomes a row, so later steps still run. */
   private void attempt(String row, @Nullable String workload, Step step) throws Exception {
     if (workload != null && !plan.has(workload)) {
       return;
@@ -186,16 +179,7 @@ public final class StoreRun {
               .run(
                   plan.keys(),
                   t -> Calls.puts(store, data, DURABLE_CHUNK, 1, (round, i) -> order.at(i)));
-      results.accept(
-          new Measurement(
-              kind.name(),
-              row,
-              plan.valueBytes(),
-              Durability.SYNC,
-              writers,
-              plan.repeat(),
-              result.metrics(1, 0),
-              null));
+      emit(row, Durability.SYNC, writers, result.metrics(1, 0), null);
     }
   }
 
@@ -293,23 +277,15 @@ public final class StoreRun {
 
   private void emit(String row, int threads, Map<Metric, Double> metrics) {
     metrics.values().removeIf(value -> value.isNaN());
-    results.accept(
-        new Measurement(
-            kind.name(),
-            row,
-            plan.valueBytes(),
-            plan.durability(),
-            threads,
-            plan.repeat(),
-            metrics,
-            null));
+    emit(row, plan.durability(), threads, metrics, null);
   }
 
-  private void fail(String row, String problem) {
-    fail(row, plan.durability(), 1, problem);
-  }
-
-  private void fail(String row, Durability durability, int threads, String problem) {
+  private void emit(
+      String row,
+      Durability durability,
+      int threads,
+      Map<Metric, Double> metrics,
+      @Nullable String problem) {
     results.accept(
         new Measurement(
             kind.name(),
@@ -318,7 +294,11 @@ public final class StoreRun {
             durability,
             threads,
             plan.repeat(),
-            Map.of(),
+            metrics,
             problem));
+  }
+
+  private void fail(String row, String problem) {
+    emit(row, plan.durability(), 1, Map.of(), problem);
   }
 }

@@ -36,10 +36,7 @@ enum Mix {
     return properties;
   }
 
-  /**
-   * Returns whether the workload adds records, in which case the store must be reloaded before the
-   * next workload.
-   */
+  /** Returns whether the workload adds records, so that the store must be reloaded afterwards. */
   boolean inserts() {
     return write.equals("insert");
   }

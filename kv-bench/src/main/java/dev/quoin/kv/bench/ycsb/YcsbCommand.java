@@ -23,8 +23,6 @@ import picocli.CommandLine.Option;
 /** {@code kv bench ycsb}: parses the options and runs a {@link YcsbComparison}. */
 @Command(
     name = "ycsb",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description =
         "Runs YCSB workloads A to F on embedded engines or a cluster, and optionally on other YCSB"
             + " bindings.")

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /** Runs each YCSB workload on every store, and reports the round with the median throughput. */
 final class YcsbComparison {
-  /** The placeholder in a property value for a directory that is recreated for each load phase. */
+  /** In a property value, stands for a directory that is recreated for each load phase. */
   static final String DIRECTORY = "{data}";
 
   private static final List<String> HEADINGS =
@@ -34,10 +34,7 @@ final class YcsbComparison {
   private final Map<String, String> problems = new LinkedHashMap<>();
   private int loads;
 
-  /**
-   * Creates a comparison. {@code stores} maps each store's name to its properties, which override
-   * those of the workload.
-   */
+  /** {@code stores} maps each store's name to properties that override those of the workload. */
   YcsbComparison(
       Map<String, Map<String, String>> stores,
       String heap,

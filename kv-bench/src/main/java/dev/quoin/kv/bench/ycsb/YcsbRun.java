@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** The metrics from one run of the YCSB client in a child process. */
 final class YcsbRun {
-  private static final Pattern FIGURE =
+  private static final Pattern METRIC_LINE =
       Pattern.compile("^\\[([A-Z-]+)], ([^,]+), ([0-9.E]+)$", Pattern.MULTILINE);
   private static final String RETURN = "Return=";
 
@@ -24,7 +24,7 @@ final class YcsbRun {
   private final List<String> failures = new ArrayList<>();
 
   YcsbRun(String output) {
-    for (Matcher line = FIGURE.matcher(output); line.find(); ) {
+    for (Matcher line = METRIC_LINE.matcher(output); line.find(); ) {
       String operation = line.group(1);
       String name = line.group(2);
       metrics.put(operation + name, Double.parseDouble(line.group(3)));

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv keyspace}: manages keyspaces. */
 @Command(
     name = "keyspace",
     mixinStandardHelpOptions = true,
@@ -40,8 +39,7 @@ public final class KeyspaceCommand {
         "Create a keyspace.",
         "The routing rule selects the part of a key that determines its shard, and cannot be"
             + " changed later. All keys in a batch must have the same route."
-      },
-      sortOptions = false)
+      })
   static final class Create extends NodeAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
     String name = "";
@@ -74,7 +72,7 @@ public final class KeyspaceCommand {
     }
   }
 
-  @Command(name = "list", description = "List keyspaces.", sortOptions = false)
+  @Command(name = "list", description = "List keyspaces.")
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);
@@ -114,10 +112,7 @@ public final class KeyspaceCommand {
     }
   }
 
-  @Command(
-      name = "drop",
-      description = "Drop a keyspace and delete all its entries.",
-      sortOptions = false)
+  @Command(name = "drop", description = "Drop a keyspace and delete all its entries.")
   static final class Drop extends StoreAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the keyspace.")
     String name = "";

@@ -11,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv node}: manages cluster membership. */
 @Command(
     name = "node",
     mixinStandardHelpOptions = true,
@@ -50,15 +49,14 @@ public final class NodeCommand {
   @Command(
       name = "add",
       description =
-          "Admit a running node that has joined the cluster, so that it can hold replicas.",
-      sortOptions = false)
+          "Admit a running node that has joined the cluster, so that it can hold replicas.")
   static final class Add extends Change {
     Add(Terminal terminal) {
       super(terminal, NodeChange.ADD);
     }
   }
 
-  @Command(name = "drain", description = "Move all replicas off a node.", sortOptions = false)
+  @Command(name = "drain", description = "Move all replicas off a node.")
   static final class Drain extends Change {
     @Option(
         names = "--force",
@@ -77,8 +75,7 @@ public final class NodeCommand {
 
   @Command(
       name = "remove",
-      description = "Remove a drained node from the cluster. The node must not hold any replicas.",
-      sortOptions = false)
+      description = "Remove a drained node from the cluster. The node must not hold any replicas.")
   static final class Remove extends Change {
     Remove(Terminal terminal) {
       super(terminal, NodeChange.REMOVE);

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv pool}: manages the pools of a cluster. */
 @Command(
     name = "pool",
     mixinStandardHelpOptions = true,
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {PoolCommand.Create.class, PoolCommand.ListAll.class})
 public final class PoolCommand {
-  @Command(name = "create", description = "Create a pool.", sortOptions = false)
+  @Command(name = "create", description = "Create a pool.")
   static final class Create extends NodeAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the pool.")
     String name = "";
@@ -70,7 +69,7 @@ public final class PoolCommand {
     }
   }
 
-  @Command(name = "list", description = "List pools.", sortOptions = false)
+  @Command(name = "list", description = "List pools.")
   static final class ListAll extends NodeAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);

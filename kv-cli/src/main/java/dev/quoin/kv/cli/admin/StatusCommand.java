@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code kv status}: prints the status of a cluster or of a standalone node. */
 @Command(
     name = "status",
     description = {
@@ -23,8 +22,7 @@ import picocli.CommandLine.Command;
       "For a cluster, shows the nodes, the leader of each group and the lag of each replica. Use -w"
           + " table for one row per replica.",
       "Exits with 3 if the cluster has no majority."
-    },
-    sortOptions = false)
+    })
 public final class StatusCommand extends NodeAdminCommand {
   StatusCommand(Terminal terminal) {
     super(terminal);
@@ -57,8 +55,7 @@ public final class StatusCommand extends NodeAdminCommand {
     long silent = members.stream().filter(status.silent()::contains).count();
     ClusterStatus.Group catalog = status.groups().get(CatalogState.CATALOG_GROUP);
     boolean hasLeader = catalog != null && catalog.leader() != null;
-    // If only one node out of three or more is down, a missing leader just means that an election
-    // is in progress.
+    // With one of three or more nodes down, a missing leader just means an election.
     boolean isElection = silent < 2 && 2 * silent < members.size();
     if (2 * silent > members.size() || !(hasLeader || isElection)) {
       throw KvException.notApplied(

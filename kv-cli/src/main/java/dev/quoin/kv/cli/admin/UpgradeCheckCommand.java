@@ -28,12 +28,10 @@ import picocli.CommandLine.Option;
       "Check whether the next step of an upgrade is safe.",
       "Shows the release and feature level of each node, and changes nothing. Exits with 0 if the"
           + " step is safe and with 1 otherwise."
-    },
-    sortOptions = false)
+    })
 final class UpgradeCheckCommand extends NodeAdminCommand {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** The upgrade step to check. */
   enum Step {
     STOP,
     FINISH

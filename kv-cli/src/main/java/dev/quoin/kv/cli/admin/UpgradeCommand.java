@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** {@code kv upgrade}: checks and finishes a rolling upgrade. */
 @Command(
     name = "upgrade",
     mixinStandardHelpOptions = true,
@@ -20,8 +19,7 @@ public final class UpgradeCommand {
       description = {
         "Enable the features of the new release.",
         "All nodes must run the new release. Afterwards, nodes with an older release cannot join."
-      },
-      sortOptions = false)
+      })
   static final class Finish extends NodeAdminCommand {
     Finish(Terminal terminal) {
       super(terminal);

@@ -16,14 +16,12 @@ import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 
-/** {@code kv verify}: checks all checksums of a local store. */
 @Command(
     name = "verify",
     description = {
       "Verify the checksums of all data in a local store.",
       "Exits with 5 if any data is damaged."
-    },
-    sortOptions = false)
+    })
 public final class VerifyCommand extends StoreCommand {
   VerifyCommand(Terminal terminal) {
     super(terminal);
@@ -42,7 +40,7 @@ public final class VerifyCommand extends StoreCommand {
   protected int run(OpenStore opened, Keyspace keyspace) throws IOException {
     Progress progress = new Progress(terminal(), "verified", 0);
     VerifyReport report =
-        Objects.requireNonNull(opened.embedded()).verify(new Watcher(terminal(), progress));
+        Objects.requireNonNull(opened.embedded()).verify(new Listener(terminal(), progress));
     progress.end(report.entries());
     printer()
         .result(
@@ -56,15 +54,15 @@ public final class VerifyCommand extends StoreCommand {
     return report.damaged() == 0 ? 0 : Failures.DAMAGED;
   }
 
-  private record Watcher(Terminal terminal, Progress progress) implements VerifyListener {
+  private record Listener(Terminal terminal, Progress progress) implements VerifyListener {
     @Override
     public void progress(String keyspace, long entries, long bytes) {
       progress.at(entries, 0);
     }
 
     @Override
-    public void damaged(String keyspace, Bytes key, KvException why) {
-      terminal.err().println("kv: " + why.getMessage());
+    public void damaged(String keyspace, Bytes key, KvException cause) {
+      terminal.err().println("kv: " + cause.getMessage());
     }
   }
 }

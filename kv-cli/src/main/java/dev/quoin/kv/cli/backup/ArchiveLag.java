@@ -63,8 +63,7 @@ final class ArchiveLag {
                       .anyMatch(ArchiveLag::isBackupStatus));
     } catch (KvException e) {
       if (e.code() == ErrorCode.FORBIDDEN) {
-        // The user may restore but not inspect the nodes. The command still reports where the
-        // backups end.
+        // The user may restore but not inspect nodes. The command still reports where backups end.
         return false;
       } else if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;

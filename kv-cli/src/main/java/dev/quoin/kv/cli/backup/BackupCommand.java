@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv backup}: creates and maintains backups. */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
@@ -55,8 +54,7 @@ public final class BackupCommand {
         "Back up all keyspaces while the store stays online.",
         "The backup is a point-in-time snapshot. Only data that changed since the last backup is"
             + " written."
-      },
-      sortOptions = false)
+      })
   static final class Create extends StoreAdminCommand {
     @Option(
         names = "--to",
@@ -164,8 +162,7 @@ public final class BackupCommand {
       description = {
         "List backups.",
         "Any point in time between a backup's 'moment' and 'until' columns can be restored."
-      },
-      sortOptions = false)
+      })
   static final class ListAll extends LocationCommand {
     ListAll(Terminal terminal) {
       super(terminal);
@@ -219,8 +216,7 @@ public final class BackupCommand {
       description = {
         "Check all backups and archived changes for damage.",
         "Lists each damaged or missing file, and exits with 5 if there are any."
-      },
-      sortOptions = false)
+      })
   static final class Verify extends LocationCommand {
     Verify(Terminal terminal) {
       super(terminal);
@@ -260,8 +256,7 @@ public final class BackupCommand {
         "Delete old backups.",
         "A backup is kept if a --keep option selects it or if it is needed to restore the last"
             + " --log-days. The newest backup is always kept."
-      },
-      sortOptions = false)
+      })
   static final class Prune extends LocationCommand {
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N backups.")
     int last;

@@ -32,15 +32,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv recover}: builds a new cluster from the surviving disks after a loss of quorum. */
 @Command(
     name = "recover",
     description = {
       "Rebuild a cluster after a majority of its nodes was lost.",
       "Creates a new cluster from the surviving data directories, which keep their data. Reports"
           + " which writes may be missing and asks for confirmation first."
-    },
-    sortOptions = false)
+    })
 public final class RecoverCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
       names = "--from",

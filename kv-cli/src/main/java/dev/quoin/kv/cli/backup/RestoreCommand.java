@@ -46,8 +46,7 @@ import picocli.CommandLine.TypeConversionException;
       "Restore data from backups to a point in time.",
       "Restores everything into the new directory --data, or one --keyspace into a running cluster"
           + " or a local store. Existing data is never overwritten."
-    },
-    sortOptions = false)
+    })
 public final class RestoreCommand extends AdminCommand {
   @Option(
       names = "--from",

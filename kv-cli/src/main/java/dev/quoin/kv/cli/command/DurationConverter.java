@@ -19,11 +19,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     return parse(text, "");
   }
 
-  /**
-   * Parses a positive duration.
-   *
-   * @param alternatives text for the error message that describes any other accepted values
-   */
+  /** Parses a positive duration. {@code alternatives} names other valid values in the error. */
   public static Duration parse(String text, String alternatives) {
     Matcher matcher = DURATION.matcher(text);
     if (!matcher.matches() || millis(matcher) == 0) {

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up the installed storage engines. */
 public final class Engines {
   /** The engine of a new store unless the user chooses another. */
   static final String DEFAULT = "mmap";
@@ -49,7 +48,6 @@ public final class Engines {
     return new NodeStorage(Platform.system(), new MmapLogFactory(), factory, settings);
   }
 
-  /** Returns the names of all installed engines. */
   static SortedSet<String> names() {
     return new TreeSet<>(all().keySet());
   }

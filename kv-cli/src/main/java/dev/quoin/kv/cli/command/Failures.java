@@ -50,17 +50,17 @@ public final class Failures {
     command
         .getErr()
         .println(
-            asTyped(
+            withCommandName(
                 "kv: "
-                    + mistake(failure)
-                    + meant(failure)
+                    + describeUsageError(failure)
+                    + suggestion(failure)
                     + "; see '"
                     + command.getCommandSpec().qualifiedName()
                     + " --help'"));
     return USAGE;
   }
 
-  private static String mistake(ParameterException failure) {
+  private static String describeUsageError(ParameterException failure) {
     if (!(failure instanceof UnmatchedArgumentException unmatched)) {
       return oneLine(String.valueOf(failure.getMessage()));
     }
@@ -78,13 +78,13 @@ public final class Failures {
   }
 
   /** Replaces {@code kv} in suggested commands with the name that the user invoked. */
-  private static String asTyped(String message) {
+  private static String withCommandName(String message) {
     return message
         .replace("'kv ", "'" + Terminal.commandName() + " ")
         .replace("`kv ", "`" + Terminal.commandName() + " ");
   }
 
-  private static String meant(ParameterException failure) {
+  private static String suggestion(ParameterException failure) {
     CommandLine command = failure.getCommandLine();
     List<String> left =
         failure instanceof UnmatchedArgumentException unmatched
@@ -114,7 +114,7 @@ public final class Failures {
     if (System.getenv("KV_STACKTRACE") != null) {
       failure.printStackTrace(terminal.err());
     }
-    terminal.err().println("kv: " + asTyped(oneLine(describe(failure))));
+    terminal.err().println("kv: " + withCommandName(oneLine(describe(failure))));
     return exitCode(failure);
   }
 
@@ -202,7 +202,7 @@ public final class Failures {
               "restore the data from a backup; run 'kv verify' to find all damaged entries";
           case DEADLINE_EXCEEDED -> "run the command again with a longer --timeout";
           case UNAVAILABLE ->
-              isUnreached(failure)
+              isConnectionError(failure)
                   ? "check --endpoints, start a local cluster with 'kv dev', or open a local store"
                       + " with --data"
                   : "";
@@ -228,7 +228,7 @@ public final class Failures {
   /**
    * Returns whether the failure is a connection error rather than an error response from a node.
    */
-  private static boolean isUnreached(KvException failure) {
+  private static boolean isConnectionError(KvException failure) {
     Throwable cause = failure;
     while (cause instanceof KvException && cause.getCause() != null) {
       cause = cause.getCause();

@@ -5,10 +5,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/**
- * Reads lines as bytes, tracking the offset and a checksum of the input consumed so far. Not
- * thread-safe.
- */
+/** Reads lines as bytes, tracking the offset and checksum of the input. Not thread-safe. */
 public final class LineReader {
   /** The maximum line length: enough for the largest value, its key and quoting. */
   private static final int MAX_LINE_BYTES = 64 << 20;
@@ -42,7 +39,6 @@ public final class LineReader {
     return offset;
   }
 
-  /** Returns the number of lines read. */
   public long lines() {
     return lines;
   }

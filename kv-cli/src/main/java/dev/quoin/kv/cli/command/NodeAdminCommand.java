@@ -29,6 +29,5 @@ public abstract class NodeAdminCommand extends AdminCommand {
     }
   }
 
-  /** Runs the command with a connected client. */
   protected abstract void run(KvClient client) throws IOException;
 }

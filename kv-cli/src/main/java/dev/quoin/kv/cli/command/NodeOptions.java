@@ -71,7 +71,7 @@ public final class NodeOptions {
       description = {
         "Use TLS and verify the nodes with the CA certificate in this PEM file (default: $KV_CA)."
       })
-  @Nullable Path authority;
+  @Nullable Path ca;
 
   @Option(
       names = "--cert",
@@ -100,14 +100,12 @@ public final class NodeOptions {
     if (transportKind != null) {
       return "--transport";
     }
-    return authority != null
-        ? "--ca"
-        : certificate != null ? "--cert" : key != null ? "--key" : null;
+    return ca != null ? "--ca" : certificate != null ? "--cert" : key != null ? "--key" : null;
   }
 
   private @Nullable Tls tls() {
     String variable = variable("KV_CA");
-    Path trusted = authority == null && variable != null ? Path.of(variable) : authority;
+    Path trusted = ca == null && variable != null ? Path.of(variable) : ca;
     if (trusted == null && (certificate != null || key != null)) {
       throw new UsageException(
           "%s requires --ca, because client certificates are used only with TLS"

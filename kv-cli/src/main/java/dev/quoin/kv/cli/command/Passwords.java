@@ -23,9 +23,7 @@ public final class Passwords {
     }
   }
 
-  /**
-   * Prompts twice for a new password, or reads a line from standard input if it is not a terminal.
-   */
+  /** Prompts twice for a new password, or reads a line of non-terminal standard input. */
   public static String readNew(Terminal terminal, String name) throws IOException {
     Console console = Terminal.isInputTerminal() ? System.console() : null;
     if (console == null) {

@@ -19,7 +19,6 @@ public final class RangeOptions {
   @Option(names = "--to", paramLabel = "KEY", description = "Stop at KEY (exclusive).")
   @Nullable Bytes to;
 
-  /** Returns the intersection of the ranges that the options select. */
   public KeyRange range() {
     KeyRange byPrefix = prefix == null ? KeyRange.all() : KeyRange.prefix(prefix);
     Bytes first = byPrefix.from();

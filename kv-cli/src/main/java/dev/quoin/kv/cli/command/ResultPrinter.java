@@ -40,9 +40,7 @@ public abstract class ResultPrinter {
   /** Prints the footer of a scan, if the format has one. */
   public void end() throws IOException {}
 
-  /**
-   * Prints the outcome of a command: {@code plain} in the simple format, otherwise {@code fields}.
-   */
+  /** Prints an outcome: {@code plain} in the simple format, otherwise {@code fields}. */
   public abstract void result(String plain, Map<String, Object> fields) throws IOException;
 
   final void raw(Bytes bytes) {

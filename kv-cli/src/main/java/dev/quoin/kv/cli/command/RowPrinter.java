@@ -1,11 +1,14 @@
 package dev.quoin.kv.cli.command;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Prints rows as tab-separated values, as JSON objects or as an aligned table. Table rows are
@@ -40,7 +43,7 @@ public final class RowPrinter {
       }
       ResultPrinter.of(format, terminal.out()).result("", fields);
     } else if (format == OutputFormat.SIMPLE) {
-      terminal.out().println(String.join("\t", texts(List.of(values))));
+      terminal.out().println(Stream.of(values).map(Object::toString).collect(joining("\t")));
     } else {
       rows.add(List.of(values));
     }
@@ -77,9 +80,5 @@ public final class RowPrinter {
       }
       out.print(last ? System.lineSeparator() : right ? "  " : blank + "  ");
     }
-  }
-
-  private static List<String> texts(List<Object> values) {
-    return values.stream().map(Object::toString).toList();
   }
 }

@@ -16,11 +16,7 @@ public final class ShellStore implements AutoCloseable {
     this.terminal = terminal;
   }
 
-  /**
-   * Returns the shared store, opening it on first use. Closing the result has no effect.
-   *
-   * @param mustExist whether to fail if the directory contains no store
-   */
+  /** Returns the shared store, opening it on first use. Closing the result has no effect. */
   public OpenStore open(boolean mustExist) {
     if (opened == null) {
       opened = options.open(terminal, mustExist);

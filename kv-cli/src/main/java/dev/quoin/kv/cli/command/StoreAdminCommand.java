@@ -15,11 +15,10 @@ public abstract class StoreAdminCommand extends AdminCommand {
   @Override
   protected final void run(Duration timeout) throws IOException {
     store.check();
-    try (OpenStore opened = store.openExisting(terminal(), timeout)) {
+    try (OpenStore opened = store.open(terminal(), true, timeout)) {
       run(opened);
     }
   }
 
-  /** Runs the command on the open store. */
   protected abstract void run(OpenStore opened) throws IOException;
 }

@@ -77,22 +77,13 @@ public final class StoreOptions {
     }
   }
 
-  /**
-   * Opens the store.
-   *
-   * @param mustExist whether to fail if the directory contains no store
-   */
+  /** Opens the store. If {@code mustExist} is true, fails instead of creating a local store. */
   OpenStore open(Terminal terminal, boolean mustExist) {
     OpenStore shared = shared(terminal, mustExist);
     if (shared != null) {
       return shared;
     }
     return data == null ? new OpenStore(nodes.client(), null) : open(terminal, data, mustExist);
-  }
-
-  /** Opens an existing store. The timeout applies to each request to a node. */
-  OpenStore openExisting(Terminal terminal, Duration timeout) {
-    return open(terminal, true, timeout);
   }
 
   /** Opens the store. The timeout applies to each request to a node. */

@@ -50,7 +50,6 @@ public record Terminal(
   private static final int PIPE = 0x1000;
   private static final int SOCKET = 0xC000;
 
-  /** Creates a terminal for a command that runs outside a shell. */
   public Terminal(
       InputStream in,
       PrintStream out,

@@ -10,10 +10,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(
-    name = "append",
-    description = "Append to a value and print its new length in bytes.",
-    sortOptions = false)
+@Command(name = "append", description = "Append to a value and print its new length in bytes.")
 public final class AppendCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key whose value is extended.")
   Bytes key = Bytes.EMPTY;

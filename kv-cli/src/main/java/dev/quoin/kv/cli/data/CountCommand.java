@@ -10,7 +10,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "count", description = "Count keys by scanning them.", sortOptions = false)
+@Command(name = "count", description = "Count keys by scanning them.")
 public final class CountCommand extends StoreCommand {
   @Mixin RangeOptions keys = new RangeOptions();
 

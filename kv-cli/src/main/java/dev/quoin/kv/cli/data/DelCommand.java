@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "del", description = "Delete a key.", sortOptions = false)
+@Command(name = "del", description = "Delete a key.")
 public final class DelCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to delete.")
   Bytes key = Bytes.EMPTY;

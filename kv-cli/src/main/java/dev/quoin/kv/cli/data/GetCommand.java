@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "get", description = "Print the value of a key.", sortOptions = false)
+@Command(name = "get", description = "Print the value of a key.")
 public final class GetCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to read.")
   Bytes key = Bytes.EMPTY;

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Increment an integer value and print the result.",
       "A missing key counts as 0."
-    },
-    sortOptions = false)
+    })
 public final class IncrCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to increment.")
   Bytes key = Bytes.EMPTY;

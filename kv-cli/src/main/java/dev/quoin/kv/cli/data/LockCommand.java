@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
       "Run a command while holding a lock.",
       "Exits with the command's exit code. The fencing token is passed in the KV_LOCK_TOKEN"
           + " environment variable. If the lock is lost, stops the command and exits with 6."
-    },
-    sortOptions = false)
+    })
 public final class LockCommand extends TerminalCommand implements Callable<Integer> {
   @Mixin StoreOptions store = new StoreOptions();
 

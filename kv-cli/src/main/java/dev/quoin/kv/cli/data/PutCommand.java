@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "put", description = "Set the value of a key.", sortOptions = false)
+@Command(name = "put", description = "Set the value of a key.")
 public final class PutCommand extends StoreCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
   Bytes key = Bytes.EMPTY;
@@ -66,8 +66,7 @@ public final class PutCommand extends StoreCommand {
     boolean isPiped = terminal().store() == null && !Terminal.isInputTerminal();
     byte[] input = isPiped ? terminal().in().readAllBytes() : new byte[0];
     if (input.length == 0) {
-      // Empty input usually comes from an unset script variable. An empty value must be passed as
-      // ''.
+      // Empty input usually means an unset script variable. An empty value must be given as ''.
       throw new UsageException(
           "missing value; use put KEY VALUE, or pipe the value to standard input");
     }

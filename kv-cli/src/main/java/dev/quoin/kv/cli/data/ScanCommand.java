@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "scan", description = "Print entries in key order.", sortOptions = false)
+@Command(name = "scan", description = "Print entries in key order.")
 public final class ScanCommand extends StoreCommand {
   @Mixin RangeOptions keys = new RangeOptions();
 

@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show or change the time to live of a key.",
       "Without TIME, prints the remaining seconds, or 'never' if the key does not expire."
-    },
-    sortOptions = false)
+    })
 public final class TtlCommand extends StoreCommand {
   private static final long MILLIS = 1000;
 

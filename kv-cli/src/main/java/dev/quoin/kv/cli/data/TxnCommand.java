@@ -32,8 +32,7 @@ import picocli.CommandLine.Parameters;
       "{\"if\":[{\"key\":\"a\",\"absent\":true}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"1\"}}],",
       " \"else\":[{\"get\":{\"key\":\"a\"}}]}",
       "Prints the result as JSON. Exits with 1 if an \"if\" condition is not met."
-    },
-    sortOptions = false)
+    })
 public final class TxnCommand extends StoreCommand {
   private static final Path STANDARD_INPUT = Path.of("-");
 

@@ -23,8 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = "Stream changes to keys until interrupted.",
-    modelTransformer = WatchCommand.NodesOnly.class,
-    sortOptions = false)
+    modelTransformer = WatchCommand.NodesOnly.class)
 public final class WatchCommand extends StoreCommand {
   @Option(
       names = "--prefix",

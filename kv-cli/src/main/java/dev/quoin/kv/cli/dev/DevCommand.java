@@ -32,15 +32,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv dev}: runs a local development cluster. */
 @Command(
     name = "dev",
     description = {
       "Run a development cluster on localhost.",
       "Each node is a separate process, so you can kill one and restart it with the command that is"
           + " then printed. Press Ctrl-C to stop the cluster cleanly."
-    },
-    sortOptions = false)
+    })
 public final class DevCommand extends TerminalCommand implements Callable<Integer> {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_NODES = 9;

@@ -24,10 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node of the local cluster that {@code kv dev} runs.
  *
- * @param name the node's name in the cluster
  * @param config the node's configuration file, as passed to {@code kv server}
  * @param port the port for the native protocol, RESP and JSON lines; gRPC uses {@code port + 1},
- *     peer traffic {@code port + 2} and HTTP_OFFSET {@code port + 3}
+ *     peer traffic {@code port + 2} and HTTP {@code port + 3}
  */
 record DevNode(String name, Path config, int port) {
   /** The distance between the base ports of consecutive nodes. */
@@ -35,7 +34,7 @@ record DevNode(String name, Path config, int port) {
 
   private static final int PORTS_PER_NODE = 4;
 
-  /** The offset of the HTTP_OFFSET port from a node's base port. */
+  /** The offset of the HTTP port from a node's base port. */
   static final int HTTP_OFFSET = 3;
 
   private static final int MAX_PORT = 65_535;
@@ -153,9 +152,7 @@ record DevNode(String name, Path config, int port) {
     }
   }
 
-  /**
-   * Returns the environment without {@code QUOIN_*} settings, keeping S3 credentials and the like.
-   */
+  /** Returns the environment without {@code QUOIN_*} settings. S3 credentials are kept. */
   static Map<String, String> withoutSettings(Map<String, String> environment) {
     Map<String, String> others = new HashMap<>(environment);
     others.keySet().removeIf(name -> name.startsWith("QUOIN_"));
@@ -185,7 +182,8 @@ record DevNode(String name, Path config, int port) {
       int first = 20_000 + random.nextInt(10_000);
       boolean free = true;
       for (int i = 0; free && i < count * PORTS_PER_NODE; i++) {
-        free = isFree(first + PORT_STRIDE * (i / PORTS_PER_NODE) + i % PORTS_PER_NODE);
+        int port = first + PORT_STRIDE * (i / PORTS_PER_NODE) + i % PORTS_PER_NODE;
+        free = isFree(new Endpoint("localhost", port));
       }
       if (free) {
         return first;
@@ -194,10 +192,6 @@ record DevNode(String name, Path config, int port) {
     throw new UsageException(
         "cannot find %s free ports; choose a base port with --port"
             .formatted(count * PORTS_PER_NODE));
-  }
-
-  private static boolean isFree(int port) {
-    return isFree(new Endpoint("localhost", port));
   }
 
   private static boolean isFree(Endpoint endpoint) {

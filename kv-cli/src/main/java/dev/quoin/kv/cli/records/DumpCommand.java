@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv dump FILE}: exports entries. A regular file is replaced atomically. */
-@Command(name = "dump", description = "Export entries to a file in key order.", sortOptions = false)
+@Command(name = "dump", description = "Export entries to a file in key order.")
 public final class DumpCommand extends StoreCommand {
   private static final Path STANDARD_OUTPUT = Path.of("-");
   private static final int OUT_BUFFER_BYTES = 1 << 18;

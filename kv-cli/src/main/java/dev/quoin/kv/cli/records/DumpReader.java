@@ -33,11 +33,7 @@ final class DumpReader {
   private @Nullable Scan next;
   private @Nullable Function<Bytes, CompletableFuture<Optional<Instant>>> expiry;
 
-  /**
-   * Creates a reader positioned at the start of {@code range}.
-   *
-   * @param expiry looks up the expiry time of a key; null if the file format cannot store expiry
-   */
+  /** Creates a reader. {@code expiry} looks up a key's expiry, or is null to omit expiries. */
   DumpReader(
       Keyspace keyspace,
       KeyRange range,

@@ -24,18 +24,13 @@ import org.jspecify.annotations.Nullable;
  * has an additional field: {@code "expires":"2026-01-31T12:00:00Z"}.
  */
 final class JsonRecords {
-  /** The name of the field that holds the expiry time. */
   static final String EXPIRES = "expires";
 
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private JsonRecords() {}
 
-  /**
-   * Parses one line.
-   *
-   * @throws UsageException if the line is not a valid record
-   */
+  /** Parses one line, or throws {@link UsageException} if it is not a valid record. */
   static FileRecord parse(byte[] line) {
     Bytes key = null;
     Bytes value = null;

@@ -41,8 +41,7 @@ final class LoadCheckpoint {
     Bytes path = Bytes.utf8(file.toRealPath().toString());
     CRC32C crc = new CRC32C();
     crc.update(path.asByteBuffer());
-    // The path may exceed the maximum key length, so use its tail plus a checksum of the whole
-    // path.
+    // The path may exceed the key length limit, so use its tail and a checksum of all of it.
     int tailLength = Math.min(path.length(), 300);
     Bytes key =
         Bytes.utf8(keyspace + " %08x ".formatted(crc.getValue()))
@@ -102,13 +101,6 @@ final class LoadCheckpoint {
     checkpoints.delete(key);
   }
 
-  /**
-   * A position between two records of a file.
-   *
-   * @param offset the byte offset
-   * @param lines the number of preceding lines
-   * @param records the number of preceding records
-   * @param checksum the checksum of all preceding bytes
-   */
+  /** The byte offset of a record, with the lines, records and checksum of the input before it. */
   record Position(long offset, long lines, long records, long checksum) {}
 }

@@ -28,8 +28,7 @@ import picocli.CommandLine.Parameters;
       "Prints 'acknowledged N' every second and at the end, meaning that the first N records are"
           + " stored with the configured durability. To resume an interrupted load, run the same"
           + " command again."
-    },
-    sortOptions = false)
+    })
 public final class LoadCommand extends StoreCommand {
   private static final Path STANDARD_INPUT = Path.of("-");
 
@@ -102,19 +101,18 @@ public final class LoadCommand extends StoreCommand {
     try (InputStream in = Files.newInputStream(file)) {
       RecordReader reader = new RecordReader(in, chosen);
       LoadCheckpoint.Position position = restart || checkpoint == null ? null : checkpoint.read();
-      if (position != null) {
-        if (reader.skip(position.offset()) && reader.checksum() == position.checksum()) {
-          terminal().err().println("resuming after record " + position.records());
-          copy(reader, target, checkpoint, position.records());
-          return 0;
-        }
-        terminal()
-            .err()
-            .println("the file has changed since the interrupted load; loading from the start");
-      } else {
+      if (position == null) {
         copy(reader, target, checkpoint, 0);
         return 0;
       }
+      if (reader.skip(position.offset()) && reader.checksum() == position.checksum()) {
+        terminal().err().println("resuming after record " + position.records());
+        copy(reader, target, checkpoint, position.records());
+        return 0;
+      }
+      terminal()
+          .err()
+          .println("the file has changed since the interrupted load; loading from the start");
     }
     try (InputStream in = Files.newInputStream(file)) {
       copy(new RecordReader(in, chosen), target, checkpoint, 0);

@@ -29,7 +29,6 @@ final class RecordReader {
     return lines.offset();
   }
 
-  /** Returns the number of lines read. */
   long lines() {
     return lines.lines();
   }
@@ -46,12 +45,7 @@ final class RecordReader {
     return lines.checksum();
   }
 
-  /**
-   * Reads the next record.
-   *
-   * @return the record, or {@code null} at the end of the file
-   * @throws UsageException if the line is malformed, with its number
-   */
+  /** Returns the next record, or null at the end. Fails with the line number if it is malformed. */
   @Nullable FileRecord next() throws IOException {
     if (format == RecordFormat.CSV) {
       return nextCsv();

@@ -59,8 +59,7 @@ public final class CertificateAuthority {
     withTemporaryStore(
         temporary -> {
           keytool(temporary, "ca", DAYS, "CN=Quoin authority", "bc:c=ca:true", "ku:c=keyCertSign");
-          KeyFiles.writePublic(
-              certificate(), KeyFiles.pem("CERTIFICATE", chain(open(temporary), "ca").get(0)));
+          KeyFiles.writePublic(certificate(), certificatePem(open(temporary), "ca"));
           KeyFiles.writeSecret(store(), Files.readAllBytes(temporary));
         });
   }
@@ -85,9 +84,9 @@ public final class CertificateAuthority {
           Files.copy(store(), temporary);
           keytool(temporary, "issued", days, "CN=" + name, extensions.toArray(String[]::new));
           KeyStore issued = open(temporary);
-          List<byte[]> chain = chain(issued, "issued");
-          KeyFiles.writeSecret(key, KeyFiles.pem("PRIVATE KEY", key(issued)));
-          KeyFiles.writePublic(certificate, KeyFiles.pem("CERTIFICATE", chain.get(0)));
+          byte[] privateKey = issued.getKey("issued", PASSWORD.toCharArray()).getEncoded();
+          KeyFiles.writeSecret(key, KeyFiles.pem("PRIVATE KEY", privateKey));
+          KeyFiles.writePublic(certificate, certificatePem(issued, "issued"));
         });
   }
 
@@ -137,16 +136,9 @@ public final class CertificateAuthority {
     return opened;
   }
 
-  private static byte[] key(KeyStore store) throws GeneralSecurityException {
-    return store.getKey("issued", PASSWORD.toCharArray()).getEncoded();
-  }
-
-  private static List<byte[]> chain(KeyStore store, String alias) throws GeneralSecurityException {
-    List<byte[]> chain = new ArrayList<>();
-    for (var certificate : store.getCertificateChain(alias)) {
-      chain.add(certificate.getEncoded());
-    }
-    return chain;
+  private static byte[] certificatePem(KeyStore store, String alias)
+      throws GeneralSecurityException {
+    return KeyFiles.pem("CERTIFICATE", store.getCertificateChain(alias)[0].getEncoded());
   }
 
   private interface StoreAction {

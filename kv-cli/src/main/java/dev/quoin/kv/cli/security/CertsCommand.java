@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv certs}: creates TLS certificates for a test or a small cluster. */
 @Command(
     name = "certs",
     mixinStandardHelpOptions = true,
@@ -25,7 +24,6 @@ import picocli.CommandLine.Parameters;
 public final class CertsCommand {
   private CertsCommand() {}
 
-  /** Base class of the commands that issue a certificate. */
   abstract static class IssueCommand extends TerminalCommand implements Callable<Integer> {
     @Option(
         names = "--dir",
@@ -74,8 +72,7 @@ public final class CertsCommand {
       description = {
         "Create a node certificate (node.pem) and its key (node.key).",
         "Also creates the CA certificate (ca.pem) and its key (ca.p12) if the directory has no CA."
-      },
-      sortOptions = false)
+      })
   static final class Create extends IssueCommand {
     @Option(
         names = "--host",
@@ -100,8 +97,7 @@ public final class CertsCommand {
       description = {
         "Create a client certificate (NAME.pem) and its key (NAME.key).",
         "The certificate is signed by the CA from 'kv certs create'."
-      },
-      sortOptions = false)
+      })
   static final class Client extends IssueCommand {
     @Parameters(
         index = "0",

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv role}: manages roles. */
 @Command(
     name = "role",
     mixinStandardHelpOptions = true,
@@ -29,8 +28,7 @@ import picocli.CommandLine.Parameters;
 public final class RoleCommand {
   @Command(
       name = "create",
-      description = "Create a role, or replace the grants of an existing role.",
-      sortOptions = false)
+      description = "Create a role, or replace the grants of an existing role.")
   static final class Create extends StoreAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the role.")
     String name = "";
@@ -55,7 +53,7 @@ public final class RoleCommand {
     }
   }
 
-  @Command(name = "list", description = "List roles and their grants.", sortOptions = false)
+  @Command(name = "list", description = "List roles and their grants.")
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);
@@ -75,8 +73,7 @@ public final class RoleCommand {
 
   @Command(
       name = "remove",
-      description = "Remove a role. Its users lose the permissions that no other role grants them.",
-      sortOptions = false)
+      description = "Remove a role. Its users lose the permissions that no other role grants them.")
   static final class Remove extends StoreAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the role.")
     String name = "";

@@ -29,8 +29,7 @@ public final class TokenCommand {
   @Command(
       name = "key",
       description =
-          "Create an ES256 key pair: token.key to sign tokens and token.pem to verify them.",
-      sortOptions = false)
+          "Create an ES256 key pair: token.key to sign tokens and token.pem to verify them.")
   static final class CreateKey extends TerminalCommand implements Callable<Integer> {
     @Option(
         names = "--dir",
@@ -65,8 +64,7 @@ public final class TokenCommand {
       description = {
         "Print a signed token for a user.",
         "Anyone who has the token can act as that user."
-      },
-      sortOptions = false)
+      })
   static final class Create extends TerminalCommand implements Callable<Integer> {
     @Parameters(
         index = "0",

@@ -41,12 +41,10 @@ public final class TokenSigner {
     this.key = key;
   }
 
-  /** Returns the path of the private key in {@code directory}. */
   public static Path keyIn(Path directory) {
     return directory.resolve("token.key");
   }
 
-  /** Returns the path of the public key in {@code directory}. */
   static Path publicKeyIn(Path directory) {
     return directory.resolve("token.pem");
   }
@@ -107,11 +105,7 @@ public final class TokenSigner {
     throw last;
   }
 
-  /**
-   * Returns a signed token for the user {@code name}.
-   *
-   * @param roles the roles to include; if empty, nodes apply the roles stored for the user
-   */
+  /** Returns a signed token. If {@code roles} is empty, nodes apply the user's stored roles. */
   public String sign(
       String name, List<String> roles, Duration validity, String issuer, String audience) {
     JwtClaims claims = new JwtClaims();

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv user}: manages user accounts. */
 @Command(
     name = "user",
     mixinStandardHelpOptions = true,
@@ -32,7 +31,6 @@ import picocli.CommandLine.Parameters;
       UserCommand.Remove.class
     })
 public final class UserCommand {
-  /** Base class of the commands that take a user name. */
   abstract static class SingleUserCommand extends StoreAdminCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
     String name = "";
@@ -47,8 +45,7 @@ public final class UserCommand {
       description = {
         "Create a user.",
         "Prompts for the password, or reads it from the first line of standard input."
-      },
-      sortOptions = false)
+      })
   static final class Create extends SingleUserCommand {
     @Option(
         names = "--role",
@@ -74,7 +71,7 @@ public final class UserCommand {
     }
   }
 
-  @Command(name = "list", description = "List users and their roles.", sortOptions = false)
+  @Command(name = "list", description = "List users and their roles.")
   static final class ListAll extends StoreAdminCommand {
     ListAll(Terminal terminal) {
       super(terminal);
@@ -90,7 +87,7 @@ public final class UserCommand {
     }
   }
 
-  @Command(name = "roles", description = "Replace the roles of a user.", sortOptions = false)
+  @Command(name = "roles", description = "Replace the roles of a user.")
   static final class Roles extends SingleUserCommand {
     @Parameters(
         index = "1..*",
@@ -115,8 +112,7 @@ public final class UserCommand {
         "Change the password of a user.",
         "Prompts for the password, or reads it from the first line of standard input. Connections"
             + " authenticated with the old password lose access."
-      },
-      sortOptions = false)
+      })
   static final class Password extends SingleUserCommand {
     Password(Terminal terminal) {
       super(terminal);
@@ -129,7 +125,7 @@ public final class UserCommand {
     }
   }
 
-  @Command(name = "remove", description = "Remove a user.", sortOptions = false)
+  @Command(name = "remove", description = "Remove a user.")
   static final class Remove extends SingleUserCommand {
     Remove(Terminal terminal) {
       super(terminal);

@@ -14,7 +14,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv cluster}: converts a standalone store into a cluster. */
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
@@ -28,8 +27,7 @@ public final class ClusterCommand {
         "Create the data directory of a cluster's first node from an existing store.",
         "The store must not be in use, and is not modified. Afterwards, start the node by running"
             + " 'kv server' with the same configuration."
-      },
-      sortOptions = false)
+      })
   static final class Create extends TerminalCommand implements Callable<Integer> {
     @Option(
         names = "--from",

@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv config}: prints the effective configuration of a node. */
 @Command(
     name = "config",
     description = {
       "Show the effective node configuration.",
       "Prints each setting that 'kv server' would use in this environment, along with its source."
           + " Secrets are masked."
-    },
-    sortOptions = false)
+    })
 public final class ConfigCommand extends TerminalCommand implements Callable<Integer> {
   @Option(
       names = "--config",

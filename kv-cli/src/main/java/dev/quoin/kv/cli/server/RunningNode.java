@@ -42,10 +42,7 @@ public final class RunningNode {
     this.listening = listening;
   }
 
-  /**
-   * Runs the node until a signal or a disk failure stops it, closes its store, and returns the exit
-   * code.
-   */
+  /** Runs the node until a signal or a disk failure stops it, and returns the exit code. */
   public int run(NodeConfig config) throws InterruptedException {
     Engines.check(config.store().engine());
     return run(

@@ -23,15 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv server --config FILE}: runs one node. */
 @Command(
     name = "server",
     description = {
       "Run a node.",
       "On Ctrl-C or SIGTERM, the node completes in-flight requests and closes its store. See"
           + " docs/reference/configuration.md for all settings."
-    },
-    sortOptions = false)
+    })
 public final class ServerCommand extends TerminalCommand implements Callable<Integer> {
   /** The system property that holds the ID of a parent process that the node must not outlive. */
   public static final String PARENT_PROPERTY = "quoin.kv.parent";

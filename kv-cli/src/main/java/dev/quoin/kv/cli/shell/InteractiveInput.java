@@ -66,8 +66,7 @@ public final class InteractiveInput implements ShellInput {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       return true;
     } catch (FileAlreadyExistsException e) {
-      // The file may belong to another user, for example after sudo. JLine would then warn on every
-      // line.
+      // If another user owns the file, as after sudo, JLine would warn on every line.
       return Files.isRegularFile(history) && Files.isReadable(history) && Files.isWritable(history);
     } catch (IOException | UnsupportedOperationException e) {
       // Keep the history in memory for this session only.

@@ -1,7 +1,6 @@
 package dev.quoin.kv.cli.shell;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.Entry;
 import dev.quoin.kv.Keyspace;
 import dev.quoin.kv.Kv;
 import dev.quoin.kv.KvException;
@@ -65,12 +64,8 @@ final class ShellCompleter implements Completer {
         option >= 0 && option + 1 < words.size() ? words.get(option + 1) : Kv.DEFAULT_KEYSPACE;
     Keyspace keyspace = store.get().keyspace(name).withTimeout(TIMEOUT);
     List<String> keys = new ArrayList<>();
-    ScanIterator entries =
-        new ScanIterator(keyspace, Scan.prefix(Bytes.utf8(prefix)).keysOnly().limit(MAX_KEYS));
-    while (entries.hasNext()) {
-      Entry entry = entries.next();
-      keys.add(entry.key().toUtf8());
-    }
+    new ScanIterator(keyspace, Scan.prefix(Bytes.utf8(prefix)).keysOnly().limit(MAX_KEYS))
+        .forEachRemaining(entry -> keys.add(entry.key().toUtf8()));
     return keys;
   }
 

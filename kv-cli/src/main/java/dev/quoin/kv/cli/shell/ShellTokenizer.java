@@ -5,8 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a line into words using the quoting and comment rules of a POSIX shell. Performs no
- * expansion.
+ * Splits a line into words by the quoting and comment rules of a POSIX shell, without expansion.
  */
 final class ShellTokenizer {
   private final String text;

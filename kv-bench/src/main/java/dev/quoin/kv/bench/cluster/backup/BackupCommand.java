@@ -2,7 +2,6 @@ package dev.quoin.kv.bench.cluster.backup;
 
 import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioCommand;
-import dev.quoin.kv.bench.cluster.scenario.ScenarioPlan;
 import dev.quoin.kv.bench.load.Payload;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,8 +11,6 @@ import picocli.CommandLine.Option;
 /** {@code kv bench backup}: parses the options and runs a {@link BackupRun}. */
 @Command(
     name = "backup",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Measures write latency during a backup, the size of an incremental backup, and restore"
           + " time.",
@@ -35,14 +32,13 @@ public final class BackupCommand extends ScenarioCommand {
   int rate = (int) (Backup.USUAL_RATE >> 20);
 
   @Override
-  protected boolean run(ScenarioPlan plan, PrintWriter out)
-      throws IOException, InterruptedException {
+  protected boolean run(PrintWriter out) throws IOException, InterruptedException {
     checkRange("--keys", keys, 100, 100_000_000);
     checkRange("--value-bytes", valueBytes, 1, 1 << 20);
     checkRange("--writes", writes, 1, 1_000_000);
     checkRange("--rate", rate, 1, 1 << 20);
-    return new BackupRun(
-            plan, new Payload(keys, valueBytes, 1), writes, (long) rate << 20, this::progress)
+    Payload payload = new Payload(keys, valueBytes, 1);
+    return new BackupRun(nodes, timing, payload, writes, (long) rate << 20, this::progress)
         .run(out);
   }
 }

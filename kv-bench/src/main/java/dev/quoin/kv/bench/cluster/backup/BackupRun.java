@@ -8,7 +8,7 @@ import dev.quoin.kv.backup.Backup;
 import dev.quoin.kv.backup.Backups;
 import dev.quoin.kv.bench.TimingOptions;
 import dev.quoin.kv.bench.cluster.local.LocalCluster;
-import dev.quoin.kv.bench.cluster.scenario.ScenarioPlan;
+import dev.quoin.kv.bench.cluster.local.NodeOptions;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioResults;
 import dev.quoin.kv.bench.cluster.store.OfferedWrites;
 import dev.quoin.kv.bench.cluster.store.QuoinStore;
@@ -41,16 +41,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/**
- * Measures writes with and without a concurrent backup, then an incremental backup, then a restore.
- */
+/** Measures writes with and without a backup, then an incremental backup, then a restore. */
 final class BackupRun {
   private static final int NODES = 3;
   private static final int FILL_CONCURRENCY = 500;
   private static final String WITHOUT_BACKUP = "writes";
   private static final String WITH_BACKUP = "writes during a full backup";
 
-  private final ScenarioPlan plan;
+  private final NodeOptions nodes;
+  private final TimingOptions timing;
   private final Payload payload;
   private final int writes;
   private final long rate;
@@ -58,8 +57,15 @@ final class BackupRun {
   private final Platform platform = Platform.system();
   private final ScenarioResults loads = new ScenarioResults();
 
-  BackupRun(ScenarioPlan plan, Payload payload, int writes, long rate, Consumer<String> progress) {
-    this.plan = plan;
+  BackupRun(
+      NodeOptions nodes,
+      TimingOptions timing,
+      Payload payload,
+      int writes,
+      long rate,
+      Consumer<String> progress) {
+    this.nodes = nodes;
+    this.timing = timing;
     this.payload = payload;
     this.writes = writes;
     this.rate = rate;
@@ -68,9 +74,9 @@ final class BackupRun {
 
   /** Runs the benchmark, prints its report, and returns whether every measurement succeeded. */
   boolean run(PrintWriter out) throws IOException, InterruptedException {
-    Path directory = plan.nodes().createDirectory();
+    Path directory = nodes.createDirectory();
     Map<String, String> header = Machine.describe(directory);
-    header.put("nodes", plan.nodes().describe(NODES));
+    header.put("nodes", nodes.describe(NODES));
     header.put(
         "data",
         "%s keys of 16 bytes, values of %s bytes"
@@ -78,11 +84,11 @@ final class BackupRun {
     header.put(
         "runs",
         "%s; %s writes/s offered; backups at %s MiB/s to the same disk"
-            .formatted(plan.timing().describe(), writes, rate >> 20));
+            .formatted(timing.describe(), writes, rate >> 20));
     List<List<String>> steps = new ArrayList<>(List.of(List.of("step", "result")));
     try {
       Path location = directory.resolve("backups");
-      try (LocalCluster cluster = plan.nodes().start(NODES, directory);
+      try (LocalCluster cluster = nodes.start(NODES, directory);
           QuoinStore store = new QuoinStore(cluster.endpoints(), 1, payload)) {
         progress.accept("writing the keys");
         fill(store);
@@ -120,7 +126,7 @@ final class BackupRun {
   }
 
   private void rounds(QuoinStore store, Path location) throws InterruptedException {
-    for (int round = 0; round <= plan.timing().rounds(); round++) {
+    for (int round = 0; round <= timing.rounds(); round++) {
       offer(WITHOUT_BACKUP, store, round);
       CompletableFuture<?> backingUp;
       try (Backups backups = Backups.open(location);
@@ -158,10 +164,9 @@ final class BackupRun {
   }
 
   private void offer(String load, QuoinStore store, int round) throws InterruptedException {
-    double seconds = plan.timing().seconds(round);
+    double seconds = timing.seconds(round);
     LoadMetrics metrics =
-        new OfferedWrites(
-                platform.clock(), payload.keyCount(), writes, plan.timing().warmupSeconds())
+        new OfferedWrites(platform.clock(), payload.keyCount(), writes, timing.warmupSeconds())
             .run(new StoreTarget(store), seconds, round);
     progress.accept(
         "%s: %s, p99 %s µs"
@@ -211,7 +216,7 @@ final class BackupRun {
   private double restore(Path location, Path directory) throws IOException, InterruptedException {
     progress.accept("restoring the backup into a new cluster");
     long began = platform.clock().nanos();
-    List<String> command = new ArrayList<>(LocalCluster.java(plan.nodes().heap()));
+    List<String> command = new ArrayList<>(LocalCluster.java(nodes.heap()));
     command.addAll(
         List.of(
             "restore",
@@ -224,7 +229,7 @@ final class BackupRun {
     if (restore.waitFor() != 0) {
       throw new IOException("the restore failed: " + output.strip());
     }
-    try (LocalCluster cluster = plan.nodes().start(NODES, directory);
+    try (LocalCluster cluster = nodes.start(NODES, directory);
         QuoinStore store = new QuoinStore(cluster.endpoints(), 1, payload)) {
       store.call(Operation.GET, 0).join();
       store.call(Operation.SET, 0).join();

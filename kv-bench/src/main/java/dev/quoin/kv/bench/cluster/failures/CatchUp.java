@@ -21,19 +21,18 @@ record CatchUp(LocalCluster cluster, QuoinStore store, Runner runner, Consumer<S
   private static final double WARMUP_SECONDS = 5;
   private static final long STEP_MILLIS = 100;
 
-  /** Pauses and resumes the last node, and returns a summary. */
-  String run(FailuresPlan plan) throws IOException, InterruptedException {
+  /** Pauses the last node for {@code writeCount} writes, resumes it, and returns a summary. */
+  String run(int clients, int writeCount, double seconds) throws IOException, InterruptedException {
     ClusterAdmin admin = store.client().admin();
     String node = cluster.nodes().get(cluster.nodes().size() - 1);
-    try (Runner.Running writes =
-        runner.start(new StoreTarget(store), Operation.SET, plan.clients(), 1)) {
+    try (Runner.Running writes = runner.start(new StoreTarget(store), Operation.SET, clients, 1)) {
       writes.runFor(WARMUP_SECONDS);
       progress.accept("measuring write throughput before the pause");
-      double before = rate(writes, () -> false, plan.seconds());
-      progress.accept("pausing " + node + " for " + plan.missed() + " writes");
+      double before = rate(writes, () -> false, seconds);
+      progress.accept("pausing " + node + " for " + writeCount + " writes");
       cluster.pause(node, true);
       long missed = 0;
-      while (missed < plan.missed()) {
+      while (missed < writeCount) {
         missed += next(writes);
       }
       cluster.pause(node, false);

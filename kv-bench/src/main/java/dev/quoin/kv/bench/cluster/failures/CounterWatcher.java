@@ -51,7 +51,6 @@ final class CounterWatcher implements AutoCloseable {
     changes++;
   }
 
-  /** Returns the number of changes received. */
   long changes() {
     return changes;
   }

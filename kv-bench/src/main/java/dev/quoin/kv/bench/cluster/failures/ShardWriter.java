@@ -91,7 +91,6 @@ final class ShardWriter implements AutoCloseable {
     return allAcknowledged;
   }
 
-  /** Returns the number of failed calls. */
   long failed() {
     return failed;
   }

@@ -1,7 +1,4 @@
-/**
- * {@code kv bench failures}, which measures how node failures affect clients. Start at {@code
- * Failures}.
- */
+/** {@code kv bench failures}, which measures how node failures affect clients. */
 @NullMarked
 package dev.quoin.kv.bench.cluster.failures;
 

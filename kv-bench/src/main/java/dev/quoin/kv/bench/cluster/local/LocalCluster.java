@@ -101,10 +101,7 @@ public final class LocalCluster implements AutoCloseable {
     return builder.start();
   }
 
-  /**
-   * Waits until the cluster is ready and returns its client endpoints. Call it once, before any
-   * other method.
-   */
+  /** Waits until the cluster is ready and returns its endpoints. Call it first, and only once. */
   public List<String> endpoints() throws IOException {
     BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -127,7 +124,6 @@ public final class LocalCluster implements AutoCloseable {
     reader.start();
   }
 
-  /** Returns the node names. */
   public List<String> nodes() {
     return List.copyOf(nodes.keySet());
   }
@@ -146,7 +142,6 @@ public final class LocalCluster implements AutoCloseable {
     handle.onExit().join();
   }
 
-  /** Returns whether a node's process is alive. */
   public boolean isRunning(String node) {
     return node(node).isAlive();
   }

@@ -24,7 +24,6 @@ public final class NodeOptions {
 
   @Mixin final ProcessOptions process = new ProcessOptions();
 
-  /** Throws a usage error if an option is invalid. */
   public void validate(BenchCommand command) {
     process.validate(command);
     command.checkSettings(settings);
@@ -43,7 +42,6 @@ public final class NodeOptions {
     return Directories.temporary(process.data());
   }
 
-  /** Starts a cluster that keeps its data under {@code directory}. */
   public LocalCluster start(int nodes, Path directory) throws IOException {
     return LocalCluster.start(nodes, engine, heap(), settings, directory);
   }

@@ -27,9 +27,7 @@ public final class Recovery {
 
   private Recovery() {}
 
-  /**
-   * Waits up to two minutes until every shard has a leader and all of its replicas have caught up.
-   */
+  /** Waits up to two minutes until {@link #isRecovered(ClusterAdmin)} holds. */
   public static void await(ClusterAdmin admin) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (!isRecovered(admin)) {

@@ -11,22 +11,20 @@ import picocli.CommandLine.Option;
 /** Base class of the commands that compare several loads on three local nodes. */
 public abstract class ScenarioCommand extends BenchCommand {
   @Option(names = "--clients", description = "Number of concurrent clients (default: 64).")
-  int clients = 64;
+  protected int clients = 64;
 
-  @Mixin final TimingOptions timing = new TimingOptions(20);
+  @Mixin protected final TimingOptions timing = new TimingOptions(20);
 
-  @Mixin final NodeOptions nodes = new NodeOptions();
+  @Mixin protected final NodeOptions nodes = new NodeOptions();
 
   @Override
   public Integer call() throws InterruptedException {
     checkRange("--clients", clients, 1, 1_000);
     timing.validate(this);
     nodes.validate(this);
-    ScenarioPlan plan = new ScenarioPlan(clients, timing, nodes);
-    return measure(out -> run(plan, out));
+    return measure(this::run);
   }
 
   /** Runs the benchmark, prints its report, and returns whether every measurement succeeded. */
-  protected abstract boolean run(ScenarioPlan plan, PrintWriter out)
-      throws IOException, InterruptedException;
+  protected abstract boolean run(PrintWriter out) throws IOException, InterruptedException;
 }

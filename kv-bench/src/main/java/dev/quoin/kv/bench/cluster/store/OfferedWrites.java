@@ -1,13 +1,12 @@
 package dev.quoin.kv.bench.cluster.store;
 
-import com.sun.management.OperatingSystemMXBean;
 import dev.quoin.kv.bench.load.Arrivals;
+import dev.quoin.kv.bench.load.CpuTime;
 import dev.quoin.kv.bench.load.LoadMetrics;
 import dev.quoin.kv.bench.load.OpenLoad;
 import dev.quoin.kv.bench.load.Pacer;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 
 /**
  * An open-loop workload that sends writes at a fixed rate per second, without waiting for earlier
@@ -18,9 +17,6 @@ public record OfferedWrites(Clock clock, int keys, double rate, double warmupSec
   /** The maximum number of writes in flight. */
   static final int MAX_IN_FLIGHT = 4_096;
 
-  private static final OperatingSystemMXBean SYSTEM =
-      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-
   public LoadMetrics run(StoreTarget store, double seconds, long seed) throws InterruptedException {
     long start = clock.nanos();
     long from = start + (long) (warmupSeconds * 1e9);
@@ -29,10 +25,10 @@ public record OfferedWrites(Clock clock, int keys, double rate, double warmupSec
     Pacer pacer = Pacer.neverSkipping(clock);
     pacer.run(new Arrivals(rate, seed), start, from, load);
     double serverCpu = store.cpuNanos();
-    double clientCpu = SYSTEM.getProcessCpuTime();
+    double clientCpu = CpuTime.processNanos();
     pacer.run(new Arrivals(rate, ~seed), from, end, load);
     double elapsed = Math.max(seconds, (clock.nanos() - from) / 1e9);
-    clientCpu = SYSTEM.getProcessCpuTime() - clientCpu;
+    clientCpu = CpuTime.processNanos() - clientCpu;
     serverCpu = store.cpuNanos() - serverCpu;
     try {
       load.awaitResponses();

@@ -4,6 +4,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.bench.load.Batches;
 import dev.quoin.kv.bench.load.Caller;
+import dev.quoin.kv.bench.load.CpuTime;
 import dev.quoin.kv.bench.load.Load;
 import dev.quoin.kv.bench.load.LoadConnection;
 import dev.quoin.kv.bench.load.LoadTarget;
@@ -65,41 +66,28 @@ public record StoreTarget(Store store) implements LoadTarget, Caller {
   private record Client(Store store) implements LoadConnection {
     @Override
     public CompletableFuture<Void> run(Load load) {
-      Calls calls = new Calls(store, load);
-      calls.batches.next();
-      return calls.batches.finished();
+      return new Batches(load, this::send).start();
     }
 
-    @Override
-    public void close() {}
-  }
-
-  private static final class Calls {
-    private final Store store;
-    private final Load load;
-    private final Batches batches;
-
-    Calls(Store store, Load load) {
-      this.store = store;
-      this.load = load;
-      this.batches = new Batches(load, this::send);
-    }
-
-    private void send(int requests) {
+    private void send(Batches batches, int requests) {
+      Load load = batches.load();
       for (int i = 0; i < requests; i++) {
         var unused =
             store
                 .call(load.operation(), load.nextKey())
-                .whenComplete((response, failure) -> ended(cause(failure)));
+                .whenComplete((response, failure) -> ended(batches, cause(failure)));
       }
     }
 
-    private void ended(@Nullable Throwable failure) {
+    private static void ended(Batches batches, @Nullable Throwable failure) {
       if (failure == null) {
         batches.ended(null);
       } else {
         PAUSE.execute(() -> batches.ended(failure.toString()));
       }
     }
+
+    @Override
+    public void close() {}
   }
 }

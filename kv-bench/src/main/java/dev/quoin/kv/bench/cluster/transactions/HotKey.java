@@ -17,10 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A contention workload in which many clients increment one key, each running transactions back to
- * back.
- */
+/** A contention workload: many clients increment one key in back-to-back transactions. */
 final class HotKey {
   private static final long MAX_LATENCY_NANOS = 60_000_000_000L;
 
@@ -29,11 +26,7 @@ final class HotKey {
     void count(Transaction tx, Bytes key);
   }
 
-  /**
-   * The result of a run.
-   *
-   * @param slowestShare the slowest client's transaction count divided by the mean of all clients
-   */
+  /** A result. {@code slowestShare} is the slowest client's commit count divided by the mean. */
   record Outcome(LoadMetrics metrics, double slowestShare) {}
 
   private final Kv kv;
@@ -67,9 +60,7 @@ final class HotKey {
     tx.increment(Kv.DEFAULT_KEYSPACE, key, 1);
   }
 
-  /**
-   * Runs the workload, then verifies that the counter grew by the number of committed transactions.
-   */
+  /** Runs the workload, then verifies that the counter grew by the number of commits. */
   Outcome run(int clients, double warmupSeconds, double seconds) throws InterruptedException {
     long before = count();
     AtomicLongArray counts = new AtomicLongArray(clients);

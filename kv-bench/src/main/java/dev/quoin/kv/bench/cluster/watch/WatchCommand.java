@@ -1,22 +1,48 @@
 package dev.quoin.kv.bench.cluster.watch;
 
+import dev.quoin.kv.Bytes;
+import dev.quoin.kv.KeyRange;
+import dev.quoin.kv.bench.TimingOptions;
+import dev.quoin.kv.bench.cluster.scenario.ScenarioCluster;
 import dev.quoin.kv.bench.cluster.scenario.ScenarioCommand;
-import dev.quoin.kv.bench.cluster.scenario.ScenarioPlan;
+import dev.quoin.kv.bench.cluster.scenario.ScenarioResults;
+import dev.quoin.kv.bench.cluster.store.OfferedWrites;
+import dev.quoin.kv.bench.cluster.store.QuoinStore;
+import dev.quoin.kv.bench.cluster.store.StoreTarget;
+import dev.quoin.kv.bench.load.Payload;
+import dev.quoin.kv.bench.load.Runner;
+import dev.quoin.kv.bench.report.Ratio;
+import dev.quoin.kv.spi.runtime.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv bench watch}: parses the options and runs a {@link WatchRun}. */
+/** {@code kv bench watch}: measures fixed-rate writes with and without watches, and watch lag. */
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Measures the effect of open watches on writes, and how long changes take to arrive.",
       "Starts three nodes on this machine."
     })
 public final class WatchCommand extends ScenarioCommand {
+  private static final String WITHOUT_WATCHES = "writes, no watches";
+
+  /** The key range that each watch covers. */
+  private enum Scope {
+    SLICE("one range per watch"),
+    ALL("all keys per watch");
+
+    final String text;
+
+    Scope(String text) {
+      this.text = text;
+    }
+  }
+
   @Option(names = "--watchers", description = "Number of open watches (default: 1000).")
   int watchers = 1_000;
 
@@ -28,12 +54,57 @@ public final class WatchCommand extends ScenarioCommand {
   @Option(names = "--writes", description = "Writes sent per second (default: 5000).")
   int writes = 5_000;
 
+  private final ScenarioResults loads = new ScenarioResults();
+
   @Override
-  protected boolean run(ScenarioPlan plan, PrintWriter out)
-      throws IOException, InterruptedException {
+  protected boolean run(PrintWriter out) throws IOException, InterruptedException {
     checkRange("--watchers", watchers, 1, 10_000);
     checkRange("--watching-clients", watchingClients, 1, Math.min(watchers, 100));
     checkRange("--writes", writes, 1, 1_000_000);
-    return new WatchRun(plan, watchers, watchingClients, writes, this::progress).run(out);
+    Map<String, String> header =
+        ScenarioCluster.run(
+            nodes, this::progress, cluster -> rounds(cluster.store(), cluster.runner()));
+    header.put(
+        "runs",
+        "%s; %s writes/s offered; %s watches on %s client(s)"
+            .formatted(timing.describe(), writes, watchers, watchingClients));
+    header.put("lag", "time from the leader's timestamp to delivery, with millisecond resolution");
+    List<Ratio> ratios = new ArrayList<>();
+    for (Scope scope : Scope.values()) {
+      ratios.add(loads.throughput("writes, " + scope.text, WITHOUT_WATCHES));
+    }
+    return loads.report(header, ratios, out);
+  }
+
+  private void rounds(QuoinStore store, Runner runner) throws IOException, InterruptedException {
+    StoreTarget target = new StoreTarget(store);
+    runner.fill(target);
+    OfferedWrites offered =
+        new OfferedWrites(
+            Platform.system().clock(), runner.payload().keyCount(), writes, timing.warmupSeconds());
+    for (int round = 0; round <= timing.rounds(); round++) {
+      String name = TimingOptions.label(round) + ": ";
+      double seconds = timing.seconds(round);
+      progress(name + WITHOUT_WATCHES);
+      loads.add(round, WITHOUT_WATCHES, offered.run(target, seconds, round));
+      for (Scope scope : Scope.values()) {
+        progress(name + scope.text);
+        try (Watchers watching = new Watchers(store, watchingClients)) {
+          for (int i = 0; i < watchers; i++) {
+            watching.add(scope == Scope.ALL ? KeyRange.all() : slice(runner.payload(), i));
+          }
+          watching.measureAfter(timing.warmupSeconds());
+          loads.add(round, "writes, " + scope.text, offered.run(target, seconds, round));
+          loads.add(round, "lag, " + scope.text, watching.lag(seconds));
+        }
+      }
+    }
+  }
+
+  private KeyRange slice(Payload payload, int watcher) {
+    Bytes from = payload.keyBytes(watcher * payload.keyCount() / watchers);
+    return watcher + 1 == watchers
+        ? KeyRange.atLeast(from)
+        : KeyRange.of(from, payload.keyBytes((watcher + 1) * payload.keyCount() / watchers));
   }
 }

@@ -52,10 +52,7 @@ final class Watchers implements AutoCloseable {
     fromMillis = System.currentTimeMillis() + (long) (seconds * 1e3);
   }
 
-  /**
-   * Returns the lag metrics. Waits for outstanding changes first, because they have the highest
-   * lag.
-   */
+  /** Returns the lag metrics. First waits for outstanding changes, which lag the most. */
   LoadMetrics lag(double seconds) throws InterruptedException {
     long before;
     do {

@@ -1,4 +1,4 @@
-package dev.quoin.kv.bench.cluster.store;
+package dev.quoin.kv.bench.load;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Estimates the CPU time of other processes from {@code /proc/stat}. */
-final class CpuTime {
+/** Measures the CPU time of this process and, from {@code /proc/stat}, of all others. */
+public final class CpuTime {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   private static final Path STAT = Path.of("/proc/stat");
@@ -20,12 +20,16 @@ final class CpuTime {
 
   private CpuTime() {}
 
+  public static long processNanos() {
+    return SYSTEM.getProcessCpuTime();
+  }
+
   /**
    * Returns the CPU time of the whole machine, including the kernel but excluding this process. On
    * an otherwise idle machine this is the CPU time of the servers. Returns NaN if {@code
    * /proc/stat} is unavailable.
    */
-  static double othersNanos() {
+  public static double othersNanos() {
     try (Stream<String> lines = Files.lines(STAT)) {
       // cpu user nice system idle iowait irq softirq …
       String[] words = lines.findFirst().orElse("").split("\\s+", 12);
