@@ -27,7 +27,6 @@ final class BatchPool {
     return pooled != null ? pooled : engine.newBatch();
   }
 
-  /** Clears a batch and returns it to the pool. */
   void release(WriteBatch batch) {
     if (closed || batch.bytes() > MAX_POOLED_BYTES) {
       batch.close();

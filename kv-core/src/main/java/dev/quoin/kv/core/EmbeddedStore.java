@@ -75,7 +75,6 @@ final class EmbeddedStore {
     return expiries.now();
   }
 
-  /** Throws CLOSED if the store was closed. */
   void checkOpen() {
     if (closed) {
       throw KvException.notApplied(ErrorCode.CLOSED, "the store is closed");

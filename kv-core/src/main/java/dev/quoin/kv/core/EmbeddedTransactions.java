@@ -108,11 +108,7 @@ final class EmbeddedTransactions implements TransactionalStore {
     }
   }
 
-  /**
-   * Executes a transaction.
-   *
-   * @param receipt stores the result in the same batch as the effect; null without a session
-   */
+  /** Executes a transaction. A receipt, if any, stores the result in the batch of the effect. */
   Result execute(
       Request.Transact request,
       @Nullable Receipt receipt,
@@ -170,12 +166,7 @@ final class EmbeddedTransactions implements TransactionalStore {
     LockSupport.parkNanos(time.toNanos());
   }
 
-  /**
-   * A transaction's view of several keyspaces of an embedded store. All changes go into one batch.
-   *
-   * @param keyspaces the view of each keyspace, by number; not empty
-   * @param index the view of the expiry index
-   */
+  /** A transaction's view of its keyspaces, by number, and the expiry index. Uses one batch. */
   private record TransactionView(Map<Integer, LockedView> keyspaces, IndexView index)
       implements WriteView {
     private WriteView of(int keyspace) {

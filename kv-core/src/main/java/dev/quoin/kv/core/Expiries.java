@@ -195,17 +195,13 @@ final class Expiries {
     try (Cursor cursor = engine.scan(table, ScanRange.forward(ExpiryIndex.due(from, now)))) {
       while (due.size() < RECORDS_PER_SCAN && cursor.next()) {
         Bytes record = cursor.key();
-        due.add(new Due(record, place(table, record, cursor.value())));
+        Bytes value = StoredEntry.decode(table.name(), record, cursor.value()).value();
+        due.add(new Due(record, ExpiryIndex.place(record, value)));
       }
     }
     if (due.size() == RECORDS_PER_SCAN) {
       nextFrom = ExpiryIndex.notBefore(due.getLast().record());
     }
-  }
-
-  private static ExpiryIndex.Place place(Table table, Bytes record, Bytes stored) {
-    ValueHeader header = ValueHeader.decode(table.name(), record, stored);
-    return ExpiryIndex.place(record, StoredEntry.of(header, stored).value());
   }
 
   private void remove(List<Due> next, Table table, WriteBatch batch) {

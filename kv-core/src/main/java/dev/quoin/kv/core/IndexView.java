@@ -32,9 +32,7 @@ record IndexView(
   @Override
   public @Nullable StoredEntry find(int keyspace, Bytes key) {
     Bytes stored = engine.get(table.get(), key);
-    return stored == null
-        ? null
-        : StoredEntry.of(ValueHeader.decode(table.get().name(), key, stored), stored);
+    return stored == null ? null : StoredEntry.decode(table.get().name(), key, stored);
   }
 
   @Override

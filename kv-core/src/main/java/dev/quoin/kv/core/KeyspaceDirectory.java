@@ -144,11 +144,7 @@ final class KeyspaceDirectory {
     limit = max;
   }
 
-  /**
-   * Returns a keyspace, creating it durably if it does not exist.
-   *
-   * @throws KvException with the outcome NOT_APPLIED if it cannot be created
-   */
+  /** Returns a keyspace, creating it durably if necessary. A failure is NOT_APPLIED. */
   KeyspaceTable findOrCreate(String name) {
     KeyspaceTable found = byName.get(name);
     if (found != null) {
@@ -163,11 +159,7 @@ final class KeyspaceDirectory {
     }
   }
 
-  /**
-   * Creates a keyspace durably.
-   *
-   * @throws KvException CONDITION_FAILED if it exists, or as {@link #findOrCreate} does
-   */
+  /** Like {@link #findOrCreate}, but throws CONDITION_FAILED if the keyspace exists. */
   void create(String name, RouteRule rule) {
     lock.lock();
     try {

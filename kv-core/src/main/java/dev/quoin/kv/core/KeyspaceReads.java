@@ -28,7 +28,6 @@ final class KeyspaceReads {
     this.name = name;
   }
 
-  /** Returns the keyspace, or null if it does not exist. */
   private @Nullable KeyspaceTable find() {
     store.checkOpen();
     KeyspaceTable found = table;

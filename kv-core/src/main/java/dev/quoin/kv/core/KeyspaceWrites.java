@@ -85,7 +85,8 @@ final class KeyspaceWrites {
         return put(keyspace, key, value, feedWrite);
       }
       long revision = store.revisions.next();
-      Bytes head = head(revision, key, value);
+      long timestamp = store.revisions.timestamp();
+      Bytes head = ValueHeader.encode(revision, 0, timestamp, ValueHeader.NEVER, key, value);
       store.engine.put(keyspace.table(), key, head, value, durability);
       return new Version(revision, 0);
     } finally {
@@ -105,11 +106,6 @@ final class KeyspaceWrites {
     } finally {
       feedWrite.end(written);
     }
-  }
-
-  private Bytes head(long revision, Bytes key, Bytes value) {
-    return ValueHeader.encode(
-        revision, 0, store.revisions.timestamp(), ValueHeader.NEVER, key, value);
   }
 
   /** Returns whether {@link #put} would reject this key or value. */
@@ -180,7 +176,7 @@ final class KeyspaceWrites {
     WriteBatch batch = store.batches.acquire();
     try {
       if (keyspace == null || operation == null) {
-        return commit(EmptyKeyspace.remove(write), false, null, batch, receipt);
+        return commit(EmptyKeyspace.write(write), false, null, batch, receipt);
       }
       LockedView view = new LockedView(store, keyspace, durability, batch);
       return execute(operation, view, batch, receipt, deadline);

@@ -39,12 +39,7 @@ final class LockedView implements WriteView {
   /** The view that publishes this view's changes, if both belong to one transaction. */
   private @Nullable LockedView publisher;
 
-  /**
-   * Creates the view for one operation.
-   *
-   * @param durability the durability of a direct write
-   * @param batch the batch for the changes, or null if there is at most one change
-   */
+  /** If {@code batch} is null, the one change is written directly, with the given durability. */
   LockedView(
       EmbeddedStore store,
       KeyspaceTable keyspace,

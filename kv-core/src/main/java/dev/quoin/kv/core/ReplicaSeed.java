@@ -22,7 +22,6 @@ import java.util.List;
  * @param lastKeyspace the highest keyspace number ever assigned
  */
 public record ReplicaSeed(long index, List<KeyspaceRoute> keyspaces, int lastKeyspace) {
-  /** Copies the list. */
   public ReplicaSeed {
     keyspaces = List.copyOf(keyspaces);
   }

@@ -28,7 +28,6 @@ public final class ResponseBudget {
 
   private long bytes;
 
-  /** Creates an unused budget. */
   public ResponseBudget() {}
 
   /** Returns the response, or OVERLOADED if it exceeds the budget. The first always fits. */

@@ -51,11 +51,7 @@ final class RevisionSource {
     this.time = new HybridLogicalClock(platform.clock(), floor);
   }
 
-  /**
-   * Returns a revision greater than all earlier ones.
-   *
-   * @throws KvException with the outcome NOT_APPLIED if the ceiling cannot be raised
-   */
+  /** Returns a revision greater than all earlier ones. A failure to reserve is NOT_APPLIED. */
   long next() {
     long revision = last.incrementAndGet();
     long remaining = ceiling - revision;

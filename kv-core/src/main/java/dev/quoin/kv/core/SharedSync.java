@@ -17,11 +17,7 @@ final class SharedSync {
   private final StorageEngine engine;
   private final List<Member> members = new ArrayList<>();
 
-  /**
-   * A write that awaits the sync.
-   *
-   * @param part its index in the request
-   */
+  /** A write that awaits the sync, and its index in the request. */
   private record Member(int part, Attempt attempt) {}
 
   SharedSync(StorageEngine engine) {

@@ -19,7 +19,6 @@ import dev.quoin.kv.spi.storage.Snapshot;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.StorageReader;
 import dev.quoin.kv.spi.storage.Table;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,9 +78,7 @@ public final class StoreExport implements Export, AutoCloseable {
   }
 
   private static void saveIdentity(StorageEngine engine, String identity) {
-    Bytes text = Bytes.utf8(identity);
-    Bytes record =
-        MetaRecord.seal(IDENTITY, ByteBuffer.allocate(text.length()).put(text.asByteBuffer()));
+    Bytes record = MetaRecord.seal(IDENTITY, Bytes.utf8(identity));
     engine.put(engine.table(MetaRecord.TABLE), IDENTITY, record, Durability.SYNC);
   }
 

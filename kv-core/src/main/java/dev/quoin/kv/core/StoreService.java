@@ -40,17 +40,15 @@ public final class StoreService implements AutoCloseable {
   /** The maximum size of the keys and values in a page. Larger page sizes are reduced to this. */
   public static final int MAX_PAGE_BYTES = KeyspaceReader.MAX_PAGE_BYTES;
 
+  /** The total size of values at which no further put joins a combined write. */
+  private static final int MAX_COMBINED_BYTES = 1 << 20;
+
   private final EmbeddedStore store;
   private final SessionTable sessions;
   private final EmbeddedTransactions transactions;
   private final ConcurrentHashMap<String, KeyspaceAccess> accessByName = new ConcurrentHashMap<>();
 
-  /**
-   * The operations on one keyspace.
-   *
-   * @param writes writes with the store's durability
-   * @param unsynced writes that the caller syncs afterwards
-   */
+  /** The operations on one keyspace. The caller must sync the writes of {@code unsynced}. */
   private record KeyspaceAccess(
       KeyspaceReads reads, KeyspaceWrites writes, KeyspaceWrites unsynced) {
     KeyspaceWrites writes(Durability durability) {
@@ -268,7 +266,7 @@ public final class StoreService implements AutoCloseable {
     if (access == null) {
       return false;
     }
-    List<Batch.Write> puts = PlainPuts.from(parts, responses.size(), access.writes());
+    List<Batch.Write> puts = plainPuts(parts, responses.size(), access.writes());
     if (puts.size() < 2) {
       return false;
     }
@@ -285,6 +283,25 @@ public final class StoreService implements AutoCloseable {
       responses.addAll(Collections.nCopies(puts.size(), Response.Failed.of(e)));
     }
     return true;
+  }
+
+  /** Returns the consecutive valid, unconditional puts to one keyspace from {@code first} on. */
+  private static List<Batch.Write> plainPuts(
+      List<Request> parts, int first, KeyspaceWrites keyspace) {
+    List<Batch.Write> writes = new ArrayList<>(parts.size() - first);
+    int bytes = 0;
+    for (int i = first; i < parts.size() && bytes < MAX_COMBINED_BYTES; i++) {
+      if (!RequestType.isPlainPut(parts.get(i))) {
+        break;
+      }
+      Request.Put put = (Request.Put) parts.get(i);
+      if (!put.keyspace().equals(keyspace.name()) || keyspace.isInvalid(put.key(), put.value())) {
+        break;
+      }
+      writes.add(new Batch.Put(put.key(), put.value()));
+      bytes += put.value().length();
+    }
+    return writes;
   }
 
   private Response part(
@@ -324,34 +341,5 @@ public final class StoreService implements AutoCloseable {
   @Override
   public void close() {
     sessions.close();
-  }
-
-  /**
-   * Finds puts that can be combined into one engine write: consecutive unconditional puts to one
-   * keyspace, none of which depends on the result of another.
-   */
-  private static final class PlainPuts {
-    /** The total size of values at which no further put is added. */
-    private static final int MAX_BYTES = 1 << 20;
-
-    /**
-     * Returns the run of plain puts that starts at {@code first} and ends before any invalid one.
-     */
-    static List<Batch.Write> from(List<Request> parts, int first, KeyspaceWrites keyspace) {
-      List<Batch.Write> writes = new ArrayList<>(parts.size() - first);
-      int bytes = 0;
-      for (int i = first; i < parts.size() && bytes < MAX_BYTES; i++) {
-        if (!RequestType.isPlainPut(parts.get(i))) {
-          break;
-        }
-        Request.Put put = (Request.Put) parts.get(i);
-        if (!put.keyspace().equals(keyspace.name()) || keyspace.isInvalid(put.key(), put.value())) {
-          break;
-        }
-        writes.add(new Batch.Put(put.key(), put.value()));
-        bytes += put.value().length();
-      }
-      return writes;
-    }
   }
 }

@@ -57,7 +57,6 @@ final class StripedLocks {
     return stripes;
   }
 
-  /** Returns all stripes. */
   BitSet all() {
     return all;
   }

@@ -43,11 +43,7 @@ final class WriteFeed {
   private final Deque<Write> inFlight = new ArrayDeque<>();
   private long last;
 
-  /**
-   * Creates a feed that is off until the first watch.
-   *
-   * @param now supplies the hybrid time that decides which entries have expired
-   */
+  /** {@code now} supplies the hybrid time that decides which entries have expired. */
   WriteFeed(Platform platform, StripedLocks locks, RevisionSource revisions, LongSupplier now) {
     this.group = platform.random().nextLong() >>> 2;
     this.history = new ChangeHistory(HistoryBudget.defaults(), platform, StoredChange.endOf(0));

@@ -205,10 +205,10 @@ final class ClusterBackend implements NodeBackend {
 
   @Override
   public void advertise(Map<String, Endpoint> endpoints) {
-    Map<String, Endpoint> reached = new TreeMap<>();
+    Map<String, Endpoint> advertised = new TreeMap<>();
     endpoints.forEach(
-        (transport, endpoint) -> reached.put(transport, clusterConfig.reached(endpoint)));
-    cluster.serves(reached);
+        (transport, endpoint) -> advertised.put(transport, clusterConfig.reached(endpoint)));
+    cluster.serves(advertised);
   }
 
   @Override

@@ -157,7 +157,7 @@ public final class Node implements AutoCloseable {
           new NodeStorage(
               platform,
               // Resolved lazily: a standalone node needs no log implementation.
-              (directory, world) -> supplied.log().open(directory, world),
+              (directory, logPlatform) -> supplied.log().open(directory, logPlatform),
               supplied.engine(config.store().engine()),
               config.store().settings());
       NodeBackups backups =
@@ -295,11 +295,11 @@ public final class Node implements AutoCloseable {
         boolean isFailed = backend.failure().isDone() && timeout.compareTo(FAILED_TIMEOUT) > 0;
         Duration limit = isFailed ? FAILED_TIMEOUT : timeout;
         dispatcher.endWatches();
-        boolean answered = drain(limit);
+        boolean completed = drain(limit);
         Duration left = limit.minusNanos(platform.clock().nanos() - startNanos);
-        answered &= dispatcher.close(left.isNegative() ? Duration.ZERO : left);
+        completed &= dispatcher.close(left.isNegative() ? Duration.ZERO : left);
         closers.close();
-        stopped.complete(answered && !backend.failure().isDone());
+        stopped.complete(completed && !backend.failure().isDone());
       } catch (RuntimeException | Error e) {
         if (!backend.failure().isDone()) {
           stopped.completeExceptionally(e);
@@ -314,7 +314,7 @@ public final class Node implements AutoCloseable {
   /** Drains all listeners in parallel, so that none accepts requests while another is draining. */
   private boolean drain(Duration timeout) {
     CountDownLatch drained = new CountDownLatch(listeners.size());
-    AtomicBoolean answered = new AtomicBoolean(true);
+    AtomicBoolean completed = new AtomicBoolean(true);
     for (Listener listener : listeners.values()) {
       platform
           .scheduler()
@@ -322,18 +322,18 @@ public final class Node implements AutoCloseable {
               () -> {
                 try {
                   if (!listener.drain(timeout)) {
-                    answered.set(false);
+                    completed.set(false);
                   }
                 } catch (RuntimeException e) {
                   events.drainFailed(e);
-                  answered.set(false);
+                  completed.set(false);
                 } finally {
                   drained.countDown();
                 }
               });
     }
     try {
-      return drained.await(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS) && answered.get();
+      return drained.await(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS) && completed.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -342,7 +342,7 @@ public final class Node implements AutoCloseable {
 
   /** Runs a task when the node has stopped, or immediately if it already has. */
   void whenStopped(Runnable task) {
-    var unused = stopped.whenComplete((answered, failure) -> task.run());
+    var unused = stopped.whenComplete((completed, failure) -> task.run());
   }
 
   /** Calls {@link #stop} with the timeout {@code quoin.shutdown.patience}. */

@@ -21,7 +21,6 @@ interface NodeBackend {
   /** Returns whether the backend expects to be able to execute requests. */
   boolean isReady();
 
-  /** Returns the number of client sessions. */
   int sessions();
 
   /** Returns the view of the data that backups read. */

@@ -17,19 +17,19 @@ final class NodeEvents implements DispatchListener, SessionListener {
   private static final Logger LOG = System.getLogger(Node.class.getName());
 
   private final String node;
-  private final DispatchListener own;
+  private final DispatchListener builtIn;
   private final Guarded[] listeners;
 
   /** An application's listener, guarded so that its exceptions cannot fail a request. */
   private record Guarded(DispatchListener listener, ListenerGuard guard) {
-    void tell(Consumer<DispatchListener> event) {
+    void deliver(Consumer<DispatchListener> event) {
       guard.tell(() -> event.accept(listener));
     }
   }
 
-  NodeEvents(String node, DispatchListener own, List<DispatchListener> listeners) {
+  NodeEvents(String node, DispatchListener builtIn, List<DispatchListener> listeners) {
     this.node = node;
-    this.own = own;
+    this.builtIn = builtIn;
     this.listeners =
         listeners.stream()
             .map(listener -> new Guarded(listener, new ListenerGuard(listener)))
@@ -38,25 +38,25 @@ final class NodeEvents implements DispatchListener, SessionListener {
 
   @Override
   public void ended(RequestKind kind, @Nullable ErrorCode failure, long queuedNanos, long nanos) {
-    own.ended(kind, failure, queuedNanos, nanos);
+    builtIn.ended(kind, failure, queuedNanos, nanos);
     for (Guarded listener : listeners) {
-      listener.tell(it -> it.ended(kind, failure, queuedNanos, nanos));
+      listener.deliver(it -> it.ended(kind, failure, queuedNanos, nanos));
     }
   }
 
   @Override
   public void endedTogether(int reads, int writes) {
-    own.endedTogether(reads, writes);
+    builtIn.endedTogether(reads, writes);
     for (Guarded listener : listeners) {
-      listener.tell(it -> it.endedTogether(reads, writes));
+      listener.deliver(it -> it.endedTogether(reads, writes));
     }
   }
 
   @Override
   public void refused(RequestKind kind, ErrorCode why, long nanos) {
-    own.refused(kind, why, nanos);
+    builtIn.refused(kind, why, nanos);
     for (Guarded listener : listeners) {
-      listener.tell(it -> it.refused(kind, why, nanos));
+      listener.deliver(it -> it.refused(kind, why, nanos));
     }
   }
 
@@ -66,9 +66,9 @@ final class NodeEvents implements DispatchListener, SessionListener {
         Level.ERROR,
         node + ": internal error while executing a " + kind.label() + " request",
         defect);
-    own.defect(kind, defect);
+    builtIn.defect(kind, defect);
     for (Guarded listener : listeners) {
-      listener.tell(it -> it.defect(kind, defect));
+      listener.deliver(it -> it.defect(kind, defect));
     }
   }
 

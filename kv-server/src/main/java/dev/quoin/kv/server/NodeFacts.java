@@ -42,7 +42,7 @@ final class NodeFacts {
   }
 
   /** Returns all facts, including the given current load. */
-  Map<String, String> describe(int requestsUnderWay, long bytesUnderWay) {
+  Map<String, String> describe(int requestsInFlight, long bytesInFlight) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("version", version());
     facts.put("node", config.name());
@@ -53,8 +53,8 @@ final class NodeFacts {
         "uptime_seconds",
         Long.toString(Duration.ofNanos(clock.nanos() - startedNanos).toSeconds()));
     facts.put("connections", Integer.toString(connections()));
-    facts.put("requests_under_way", Integer.toString(requestsUnderWay));
-    facts.put("bytes_under_way", Long.toString(bytesUnderWay));
+    facts.put("requests_under_way", Integer.toString(requestsInFlight));
+    facts.put("bytes_under_way", Long.toString(bytesInFlight));
     return facts;
   }
 

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +49,14 @@ public final class NodeMetrics implements DispatchListener {
         .register(registry);
   }
 
-  /** Returns the number of reads received inside {@code many} requests. */
   long readsTogether() {
     return (long) readsTogether.count();
   }
 
-  /** Returns the number of writes received inside {@code many} requests. */
   long writesTogether() {
     return (long) writesTogether.count();
   }
 
-  /** Returns the number of rejected requests. */
   long refused() {
     return meters.values().stream().mapToLong(Meters::refused).sum();
   }
@@ -98,11 +96,7 @@ public final class NodeMetrics implements DispatchListener {
   }
 
   private Meters of(RequestKind kind) {
-    Meters kindMeters = meters.get(kind);
-    if (kindMeters == null) {
-      throw new IllegalStateException("no meters for " + kind);
-    }
-    return kindMeters;
+    return Objects.requireNonNull(meters.get(kind));
   }
 
   /** The meters of one request kind. Failure meters are created on first use. */

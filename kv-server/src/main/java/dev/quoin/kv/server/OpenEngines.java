@@ -20,7 +20,7 @@ final class OpenEngines {
   private final Queue<WeakReference<StorageEngine>> engines = new ConcurrentLinkedQueue<>();
 
   /** Wraps a factory so that the engines it opens are tracked. */
-  StorageEngineFactory of(StorageEngineFactory factory) {
+  StorageEngineFactory track(StorageEngineFactory factory) {
     return new StorageEngineFactory() {
       @Override
       public String name() {

@@ -43,10 +43,7 @@ import org.jspecify.annotations.Nullable;
  * so an unmonitored node does not pay for them.
  */
 final class PrometheusTelemetry implements Telemetry, DispatchListener {
-  /**
-   * The meters that {@link RequestHistograms} replaces, because Micrometer timers can cost more
-   * than a request.
-   */
+  /** The meters that {@link RequestHistograms} replaces: a timer can cost more than a request. */
   private static final Set<String> TIMED = Set.of("quoin.server.requests", "quoin.server.queue");
 
   private final NodeConfig config;
@@ -76,7 +73,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     ClusterListener listener = given.clusterListener();
     return new NodeParts(
         given.platform(),
-        given.engines().stream().map(engines::of).toList(),
+        given.engines().stream().map(engines::track).toList(),
         given.transports(),
         given.logs(),
         given.peerTransports(),
@@ -108,7 +105,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
       ReplicaGauges replicas = new ReplicaGauges(registry);
       beforeScrape = () -> replicas.set(cluster.replicas());
     }
-    closers.add(ProcessMetrics.in(registry, config.store().data())::close);
+    closers.add(bindProcessMetrics(registry, config.store().data())::close);
   }
 
   @Override
@@ -184,10 +181,7 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     closers.close();
   }
 
-  /**
-   * Forwards each event to the node's own listener, which never throws, and then to the
-   * application's.
-   */
+  /** Forwards each event to the built-in listener, which never throws, then the application's. */
   private record CompositeClusterListener(ClusterListener builtIn, ClusterListener application)
       implements ClusterListener {
     @Override
@@ -264,7 +258,6 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
       return replica.role() == ReplicaStatus.Role.LEADER ? 1 : 0;
     }
 
-    /** Updates all gauges from the replicas' current status. */
     void set(List<ReplicaStatus> replicas) {
       gauges.forEach(
           (gauge, metric) ->
@@ -284,52 +277,41 @@ final class PrometheusTelemetry implements Telemetry, DispatchListener {
     }
   }
 
-  /** Metrics of the node's build, process, JVM and data disk. */
-  private static final class ProcessMetrics implements AutoCloseable {
-    private static final double NANOS = 1e9;
-
-    private final JvmGcMetrics pauses = new JvmGcMetrics();
-
-    static ProcessMetrics in(MeterRegistry registry, Path data) {
-      ProcessMetrics metrics = new ProcessMetrics();
-      Gauge.builder("quoin.build.info", () -> 1)
-          .description("Versions of Quoin and Java")
-          .tag("version", NodeFacts.version())
-          .tag("java", Runtime.version().toString())
-          .register(registry);
-      // Micrometer's built-in meter reports nanoseconds rather than seconds.
-      FunctionCounter.builder(
-              "process.cpu",
-              ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class),
-              system -> system.getProcessCpuTime() / NANOS)
-          .baseUnit("seconds")
-          .description("CPU time used by the process")
-          .register(registry);
-      Stream.<MeterBinder>of(
-              metrics.pauses,
-              new JvmMemoryMetrics(),
-              new JvmThreadMetrics(),
-              new UptimeMetrics(),
-              new FileDescriptorMetrics())
-          .forEach(binder -> binder.bindTo(registry));
-      // Micrometer's binder would publish the directory's path to anyone who can scrape.
-      File directory = data.toFile();
-      Gauge.builder("disk.free", directory::getUsableSpace)
-          .tag("path", "data")
-          .baseUnit("bytes")
-          .description("Usable space on the data disk")
-          .register(registry);
-      Gauge.builder("disk.total", directory::getTotalSpace)
-          .tag("path", "data")
-          .baseUnit("bytes")
-          .description("Size of the data disk")
-          .register(registry);
-      return metrics;
-    }
-
-    @Override
-    public void close() {
-      pauses.close();
-    }
+  /** Registers the build, process, JVM and data disk metrics. The caller closes the result. */
+  private static JvmGcMetrics bindProcessMetrics(MeterRegistry registry, Path data) {
+    JvmGcMetrics pauses = new JvmGcMetrics();
+    Gauge.builder("quoin.build.info", () -> 1)
+        .description("Versions of Quoin and Java")
+        .tag("version", NodeFacts.version())
+        .tag("java", Runtime.version().toString())
+        .register(registry);
+    // Micrometer's built-in meter reports nanoseconds rather than seconds.
+    FunctionCounter.builder(
+            "process.cpu",
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class),
+            system -> system.getProcessCpuTime() / 1e9)
+        .baseUnit("seconds")
+        .description("CPU time used by the process")
+        .register(registry);
+    Stream.<MeterBinder>of(
+            pauses,
+            new JvmMemoryMetrics(),
+            new JvmThreadMetrics(),
+            new UptimeMetrics(),
+            new FileDescriptorMetrics())
+        .forEach(binder -> binder.bindTo(registry));
+    // Micrometer's binder would publish the directory's path to anyone who can scrape.
+    File directory = data.toFile();
+    Gauge.builder("disk.free", directory::getUsableSpace)
+        .tag("path", "data")
+        .baseUnit("bytes")
+        .description("Usable space on the data disk")
+        .register(registry);
+    Gauge.builder("disk.total", directory::getTotalSpace)
+        .tag("path", "data")
+        .baseUnit("bytes")
+        .description("Size of the data disk")
+        .register(registry);
+    return pauses;
   }
 }

@@ -8,7 +8,6 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -23,10 +22,11 @@ final class RequestHistograms implements MultiCollector {
   private static final int STRIPES = 16;
   private static final RequestKind[] KINDS = RequestKind.values();
   private static final ErrorCode[] FAILURES = ErrorCode.values();
-  private static final Duration[] BOUNDS = LatencyBuckets.latencies();
+  private static final long[] BOUND_NANOS =
+      LatencyBuckets.latencyNanos().stream().mapToLong(Long::longValue).toArray();
 
   /** Cells per row: one per bucket bound, the overflow bucket, and the sum of all samples. */
-  private static final int CELLS = BOUNDS.length + 2;
+  private static final int CELLS = BOUND_NANOS.length + 2;
 
   private static final int SUM = CELLS - 1;
 
@@ -36,16 +36,11 @@ final class RequestHistograms implements MultiCollector {
   /** The first bucket that a value may fall into, indexed by the value's bit length. */
   private static final byte[] FIRST_BUCKET = new byte[Long.SIZE + 1];
 
-  private static final long[] BOUND_NANOS = new long[BOUNDS.length];
-
   static {
-    for (int i = 0; i < BOUNDS.length; i++) {
-      BOUND_NANOS[i] = BOUNDS[i].toNanos();
-    }
     for (int bits = 0; bits <= Long.SIZE; bits++) {
       long min = bits == 0 ? 0 : 1L << (bits - 1);
       byte bucket = 0;
-      while (bucket < BOUNDS.length && (min < 0 || BOUND_NANOS[bucket] < min)) {
+      while (bucket < BOUND_NANOS.length && (min < 0 || BOUND_NANOS[bucket] < min)) {
         bucket++;
       }
       FIRST_BUCKET[bits] = bucket;
@@ -81,7 +76,7 @@ final class RequestHistograms implements MultiCollector {
     long reads = others.readsTogether();
     long writes = others.writesTogether();
     long failures = others.refused();
-    long[] buckets = new long[BOUNDS.length + 1];
+    long[] buckets = new long[BOUND_NANOS.length + 1];
     for (RequestKind kind : KINDS) {
       for (int outcome = 1; kind.isDataRequest() && outcome < ROWS; outcome++) {
         long count = 0;
@@ -138,7 +133,8 @@ final class RequestHistograms implements MultiCollector {
   private HistogramSnapshot.HistogramDataPointSnapshot point(int row, Labels labels) {
     ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
     for (int bucket = 0; bucket < SUM; bucket++) {
-      double bound = bucket < BOUNDS.length ? BOUND_NANOS[bucket] / 1e9 : Double.POSITIVE_INFINITY;
+      double bound =
+          bucket < BOUND_NANOS.length ? BOUND_NANOS[bucket] / 1e9 : Double.POSITIVE_INFINITY;
       buckets.bucket(bound, sum(row, bucket));
     }
     return HistogramSnapshot.HistogramDataPointSnapshot.builder()

@@ -16,7 +16,7 @@ final class SecurityWarnings {
   private SecurityWarnings() {}
 
   static void warn(NodeConfig config) {
-    List<String> open = open(config);
+    List<String> open = plaintextEndpoints(config);
     if (!open.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -50,7 +50,7 @@ final class SecurityWarnings {
   }
 
   /** Returns the non-loopback endpoints that have no TLS, each with the name of its listener. */
-  static List<String> open(NodeConfig config) {
+  static List<String> plaintextEndpoints(NodeConfig config) {
     List<String> open = new ArrayList<>();
     for (ListenerConfig listener : config.listeners()) {
       Endpoint endpoint = listener.options().endpoint();

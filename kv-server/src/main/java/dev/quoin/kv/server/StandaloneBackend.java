@@ -81,7 +81,7 @@ final class StandaloneBackend implements NodeBackend {
 
   @Override
   public boolean isReady() {
-    return !device.failure().isDone();
+    return !device.failure.isDone();
   }
 
   @Override
@@ -106,7 +106,7 @@ final class StandaloneBackend implements NodeBackend {
 
   @Override
   public CompletableFuture<KvException> failure() {
-    return device.failure();
+    return device.failure;
   }
 
   /** Completes a future when the engine reports that the storage device has failed. */
@@ -121,11 +121,6 @@ final class StandaloneBackend implements NodeBackend {
               "the storage device of %s failed (%s); the node has stopped, and its latest writes may not be durable until it is restarted"
                   .formatted(directory, cause.getMessage()),
               cause));
-    }
-
-    /** Returns a future that completes with a descriptive exception when the device fails. */
-    CompletableFuture<KvException> failure() {
-      return failure;
     }
   }
 

@@ -13,7 +13,7 @@ class SecurityWarningsTest {
           + " n1\n";
 
   private static Iterable<String> open(String text) {
-    return SecurityWarnings.open(NodeConfig.parse(text, "test", Map.of()));
+    return SecurityWarnings.plaintextEndpoints(NodeConfig.parse(text, "test", Map.of()));
   }
 
   @Test

@@ -14,7 +14,6 @@ public sealed interface Condition {
   /** Returns whether the condition holds; {@code current} is null if the entry is absent. */
   boolean holds(@Nullable Version current);
 
-  /** Returns the condition of a put. */
   static Condition of(PutOptions options) {
     Version version = options.expectedVersion();
     if (version != null) {
@@ -23,13 +22,11 @@ public sealed interface Condition {
     return options.mustBeAbsent() ? ABSENT : ALWAYS;
   }
 
-  /** Returns the condition of a delete. */
   static Condition of(DeleteOptions options) {
     Version version = options.expectedVersion();
     return version == null ? ALWAYS : new VersionIs(version);
   }
 
-  /** Always holds. */
   record Always() implements Condition {
     @Override
     public boolean holds(@Nullable Version current) {
@@ -37,7 +34,6 @@ public sealed interface Condition {
     }
   }
 
-  /** Holds if the entry is absent. */
   record Absent() implements Condition {
     @Override
     public boolean holds(@Nullable Version current) {
@@ -45,7 +41,6 @@ public sealed interface Condition {
     }
   }
 
-  /** Holds if the entry has the given version. */
   record VersionIs(Version version) implements Condition {
     @Override
     public boolean holds(@Nullable Version current) {

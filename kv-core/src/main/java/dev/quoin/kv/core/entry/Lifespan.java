@@ -16,7 +16,6 @@ public final class Lifespan {
 
   private Lifespan() {}
 
-  /** Encodes an expiry. */
   public static long of(Expiry expiry) {
     if (expiry instanceof Expiry.After after) {
       Duration time = after.time().compareTo(MAX_DURATION) < 0 ? after.time() : MAX_DURATION;

@@ -29,7 +29,11 @@ public final class MetaRecord {
     return seal(key, fields, FORMAT);
   }
 
-  /** Like {@link #seal}, but the record makes releases without expiry support reject the store. */
+  public static Bytes seal(Bytes key, Bytes fields) {
+    return seal(key, ByteBuffer.allocate(fields.length()).put(fields.asByteBuffer()));
+  }
+
+  /** Seals a record that makes releases without expiry support reject the store. */
   static Bytes sealWithExpiry(Bytes key, ByteBuffer fields) {
     return seal(key, fields, FORMAT_WITH_EXPIRY);
   }
@@ -42,11 +46,7 @@ public final class MetaRecord {
     return UnsafeBytes.wrap(record.array());
   }
 
-  /**
-   * Verifies a record and returns its fields.
-   *
-   * @throws KvException DAMAGED or FORMAT_TOO_NEW
-   */
+  /** Verifies a record and returns its fields. Throws DAMAGED or FORMAT_TOO_NEW. */
   public static ByteBuffer open(Bytes key, Bytes record) {
     int end = record.length() - Integer.BYTES;
     byte[] content = record.toByteArray();

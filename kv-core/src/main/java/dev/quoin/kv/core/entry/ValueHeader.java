@@ -83,7 +83,6 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return UnsafeBytes.wrap(head);
   }
 
-  /** Encodes this header for a write of {@code value} under {@code key}. */
   public Bytes encode(Bytes key, Bytes value) {
     return encode(index, ordinal, timestamp, expiresAtMillis, key, value);
   }
@@ -108,8 +107,7 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
   public static @Nullable Entry readUnexpired(
       String keyspace, Bytes key, Bytes stored, long hybridTime) {
     Entry entry = read(keyspace, key, stored);
-    long expiresAtMillis = expiry(UnsafeBytes.array(stored), UnsafeBytes.offset(stored));
-    return isExpired(expiresAtMillis, hybridTime) ? null : entry;
+    return isExpired(expiresAtMillis(stored), hybridTime) ? null : entry;
   }
 
   /** Returns the expiry field of a stored value that {@link #read} has verified. */
@@ -117,12 +115,7 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return expiry(UnsafeBytes.array(stored), UnsafeBytes.offset(stored));
   }
 
-  /**
-   * Verifies a stored value and returns its header.
-   *
-   * @param keyspace the name of the keyspace, for error messages
-   * @throws KvException DAMAGED or FORMAT_TOO_NEW
-   */
+  /** Like {@link #read}, but returns the header. */
   public static ValueHeader decode(String keyspace, Bytes key, Bytes stored) {
     check(keyspace, key, stored);
     return trusted(stored);
@@ -180,7 +173,6 @@ public record ValueHeader(long index, int ordinal, long timestamp, long expiresA
     return Math.max(0, -expiresAtMillis);
   }
 
-  /** Returns the version of the entry. */
   public Version version() {
     return new Version(index, ordinal);
   }

@@ -32,7 +32,6 @@ public final class EngineImport {
   private long pendingBytes;
   private long lastIndex;
 
-  /** Creates an import into an engine. */
   public EngineImport(StorageEngine engine, RandomSource random) {
     this.skipped = SKIPPED_VERSIONS + Math.floorMod(random.nextLong(), SKIPPED_VERSIONS);
     this.engine = engine;
@@ -47,7 +46,6 @@ public final class EngineImport {
     }
   }
 
-  /** Writes all buffered rows. */
   public void flush() {
     if (pending.isEmpty()) {
       return;

@@ -16,11 +16,7 @@ public interface Export {
   /** The size at which a page is full. */
   int PAGE_BYTES = 256 << 10;
 
-  /**
-   * A point in a group's change history.
-   *
-   * @param millis an upper bound on the times of all changes up to {@code position}
-   */
+  /** A position in a group's history, and an upper bound on the times of changes up to it. */
   record Mark(long position, long millis) {}
 
   /**
@@ -39,11 +35,7 @@ public interface Export {
    */
   record Entries(List<Scanned> entries, @Nullable Bytes next, long bytes) {}
 
-  /**
-   * A page of changes, in the order in which they were applied.
-   *
-   * @param position the position from which to request the next page
-   */
+  /** A page of changes in the order they were applied, and the position of the next page. */
   record Changes(List<Row> rows, long position, boolean more) {}
 
   /** Returns the pools and keyspaces, reflecting every change acknowledged before this call. */

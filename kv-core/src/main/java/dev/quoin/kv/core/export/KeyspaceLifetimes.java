@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Records when this process saw keyspaces created and dropped, which the catalog does not store.
- * Thread-safe.
- */
+/** Tracks when this process saw keyspaces created and dropped (not in the catalog). Thread-safe. */
 public final class KeyspaceLifetimes {
   /** The maximum number of dropped keyspaces to remember. */
   private static final int MAX_DROPPED = 1024;
@@ -21,7 +18,6 @@ public final class KeyspaceLifetimes {
   private final Deque<Integer> dropped = new ArrayDeque<>();
   private long latest;
 
-  /** Creates an empty record of keyspaces. */
   public KeyspaceLifetimes(Clock clock) {
     this.clock = clock;
   }
@@ -32,7 +28,6 @@ public final class KeyspaceLifetimes {
         route.number(), number -> new Layout.Lifetime(route, now(), Layout.Lifetime.NEVER));
   }
 
-  /** Records that a keyspace was dropped. */
   public synchronized void dropped(KeyspaceRoute route) {
     byNumber.computeIfPresent(
         route.number(),

@@ -48,12 +48,10 @@ public record Layout(
     }
   }
 
-  /** Returns whether this describes a cluster. */
   public boolean isCluster() {
     return !nodes.isEmpty();
   }
 
-  /** Returns the pool of a keyspace. */
   public Pool pool(KeyspaceRoute keyspace) {
     return pools.stream()
         .filter(pool -> pool.name().equals(keyspace.pool()))
@@ -80,18 +78,15 @@ public record Layout(
     return routes;
   }
 
-  /** Returns a copy with the given time. */
   public Layout at(long other) {
     return new Layout(store, timeline, engine, nodes, pools, keyspaces, lastKeyspace, other);
   }
 
-  /** Returns a copy with the given keyspaces. */
   public Layout withKeyspaces(Collection<Lifetime> others) {
     return new Layout(
         store, timeline, engine, nodes, pools, List.copyOf(others), lastKeyspace, millis);
   }
 
-  /** Encodes this layout. */
   public void write(BinaryWriter out) {
     out.text(store).text(timeline).text(engine).list(nodes, out::text);
     out.list(
@@ -112,7 +107,6 @@ public record Layout(
     out.number(lastKeyspace).number(millis);
   }
 
-  /** Decodes a layout. */
   public static Layout read(BinaryReader in) {
     return new Layout(
         name(in),

@@ -21,7 +21,6 @@ public record Row(long group, int keyspace, Bytes key, long millis, @Nullable By
     return FIXED_BYTES + key.length() + (stored == null ? 0 : stored.length());
   }
 
-  /** Encodes this row. */
   public void write(BinaryWriter out) {
     out.number(group).number(keyspace).bytes(key).number(millis).optional(stored);
   }

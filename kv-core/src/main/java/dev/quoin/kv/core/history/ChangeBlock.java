@@ -43,7 +43,8 @@ sealed interface ChangeBlock {
     /** Shared by lagging watches that read this block. Weak, so the collector never copies it. */
     private volatile WeakReference<List<StoredChange>> unpacked = new WeakReference<>(null);
 
-    private Packed(Bytes encoded) {
+    /** Wraps an encoded block. If it is malformed, {@link #changes} throws INVALID_ARGUMENT. */
+    Packed(Bytes encoded) {
       this.encoded = encoded;
     }
 
@@ -64,11 +65,6 @@ sealed interface ChangeBlock {
         }
       }
       return new Packed(out.finish());
-    }
-
-    /** Wraps an encoded block. If it is malformed, {@link #changes} throws INVALID_ARGUMENT. */
-    static Packed decode(Bytes encoded) {
-      return new Packed(encoded);
     }
 
     Bytes encoded() {

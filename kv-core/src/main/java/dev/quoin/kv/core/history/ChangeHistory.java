@@ -101,11 +101,7 @@ public final class ChangeHistory {
     return keepsPrevious;
   }
 
-  /**
-   * Appends changes and notifies waiting queries.
-   *
-   * @param position the new end of the history, greater than the previous one
-   */
+  /** Appends changes, advances the end to {@code position}, and notifies waiting queries. */
   public void add(List<StoredChange> changes, long position) {
     boolean isAwaited = false;
     synchronized (this) {
@@ -149,7 +145,6 @@ public final class ChangeHistory {
     budget.add(block.bytes());
   }
 
-  /** Returns the approximate memory use. */
   synchronized long bytes() {
     return bytes;
   }
@@ -243,7 +238,7 @@ public final class ChangeHistory {
         || !budget.hasRoom(page.changes().length())) {
       return false;
     }
-    retain(begin, ChangeBlock.Packed.decode(page.changes()));
+    retain(begin, new ChangeBlock.Packed(page.changes()));
     packed = Math.max(packed, begin);
     begin = page.from();
     return true;

@@ -20,7 +20,6 @@ public final class HistoryBudget {
   private final AtomicLong bytes = new AtomicLong();
   private final Set<ChangeHistory> histories = ConcurrentHashMap.newKeySet();
 
-  /** Creates a budget with the given limit. */
   public HistoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
   }

@@ -4,22 +4,14 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 
-/**
- * All changes of a group between two positions, in the form that replicas transfer and save.
- *
- * @param from the start position, exclusive
- * @param until the end position, inclusive
- * @param changes the encoded changes
- */
+/** A group's encoded changes at positions in (from, until], as replicas transfer and save them. */
 public record HistoryPage(long from, long until, Bytes changes) {
   private static final int FORMAT = 1;
 
-  /** Returns whether this page covers no positions. */
   public boolean isEmpty() {
     return from >= until;
   }
 
-  /** Encodes this page. */
   public Bytes encode() {
     return new BinaryWriter().octet(FORMAT).number(from).number(until).bytes(changes).finish();
   }

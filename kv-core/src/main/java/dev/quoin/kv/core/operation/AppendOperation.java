@@ -9,11 +9,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Edit;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
-/**
- * Appends bytes to a value. A missing entry counts as empty.
- *
- * @param limitBytes the keyspace's maximum value size
- */
+/** Appends to a value, up to the keyspace's value limit. A missing entry counts as empty. */
 public record AppendOperation(int keyspace, Bytes key, Bytes suffix, int limitBytes)
     implements Operation.OnKey {
   static AppendOperation of(KeyspaceRoute keyspace, Bytes key, Edit.Append edit) {

@@ -34,11 +34,7 @@ public interface Command {
     return 0;
   }
 
-  /**
-   * A command that belongs to a trace. The trace is not written to the log.
-   *
-   * @param trace the context of the parent span
-   */
+  /** A command with the context of its parent span, which is not written to the log. */
   record Traced(Command command, String trace) implements Command {
     /** Room for the trace parent and 512 characters of trace state. */
     private static final int MAX_CHARS = 1024;
@@ -220,15 +216,11 @@ public interface Command {
     public void encode(BinaryWriter out) {
       TransactionCodec.id(
           id, out.octet(notBefore == 0 ? CommandCodec.DECIDE : CommandCodec.DECIDE_TIMED));
-      out.number(others.size());
-      others.forEach(out::number);
-      out.number(failedCheck + 1);
+      out.list(others, out::number).number(failedCheck + 1);
       TransactionCodec.checks(checks, out);
       TransactionCodec.steps(steps, out);
-      out.number(results.size());
-      results.forEach(result -> out.bytes(ResultCodec.encode(result)));
-      out.number(places.size());
-      places.forEach(out::number);
+      out.list(results, result -> out.bytes(ResultCodec.encode(result)));
+      out.list(places, place -> out.number(place));
       if (notBefore != 0) {
         out.number(notBefore);
       }
@@ -264,11 +256,7 @@ public interface Command {
     }
   }
 
-  /**
-   * Executes or discards the prepared steps, and releases their locks.
-   *
-   * @param time the commit time, or 0 if the transaction was aborted
-   */
+  /** Executes or discards the prepared steps, and unlocks. The commit time is 0 for an abort. */
   record Resolve(TransactionId id, long time) implements TwoPhase {
     @Override
     public void encode(BinaryWriter out) {

@@ -2,8 +2,6 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
-import dev.quoin.kv.Version;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
@@ -50,7 +48,6 @@ public final class CommandCodec {
 
   private CommandCodec() {}
 
-  /** Encodes a submission. */
   public static Bytes encode(Submission submission) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(submission.session());
     if (submission.session() != Submission.NO_SESSION) {
@@ -60,11 +57,7 @@ public final class CommandCodec {
     return out.finish();
   }
 
-  /**
-   * Decodes a submission.
-   *
-   * @throws KvException INVALID_ARGUMENT, with the offset, if it is malformed; FORMAT_TOO_NEW
-   */
+  /** Throws INVALID_ARGUMENT, with the offset, for malformed input; or FORMAT_TOO_NEW. */
   public static Submission decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "command");
     in.format(FORMAT);
@@ -164,10 +157,7 @@ public final class CommandCodec {
     return switch (kind) {
       case ALWAYS -> Condition.ALWAYS;
       case ABSENT -> Condition.ABSENT;
-      case VERSION_IS -> {
-        Version version = in.version();
-        yield new Condition.VersionIs(version);
-      }
+      case VERSION_IS -> new Condition.VersionIs(in.version());
       default -> throw in.malformed("condition: " + kind + " (expected: 0 to 2)");
     };
   }

@@ -60,7 +60,6 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
         : new Response.Found(entry, endMillis(ValueHeader.expiresAtMillis(stored)));
   }
 
-  /** Returns the expiry of an entry. */
   public Response.Lifetime lifetime(Bytes key, long now) {
     Bytes stored = engine.get(table, key);
     ValueHeader header = stored == null ? null : ValueHeader.decode(name, key, stored);
@@ -188,9 +187,7 @@ public record KeyspaceReader(String name, int number, StorageEngine engine, Tabl
     Bytes key = LeaseIndex.key(number, -expiry);
     Bytes stored = engine.get(index, key);
     return LeaseIndex.endMillis(
-        stored == null
-            ? null
-            : StoredEntry.of(ValueHeader.decode(index.name(), key, stored), stored));
+        stored == null ? null : StoredEntry.decode(index.name(), key, stored));
   }
 
   private static void check(int examined, Runnable checkDeadline) {

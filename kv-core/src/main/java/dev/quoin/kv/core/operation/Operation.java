@@ -59,7 +59,6 @@ public interface Operation extends Command {
 
   /** An operation on one key. Only these may be the steps of a transaction. */
   interface OnKey extends Operation {
-    /** Returns the number of the keyspace. */
     int keyspace();
 
     Bytes key();
@@ -92,11 +91,7 @@ public interface Operation extends Command {
     return operation;
   }
 
-  /**
-   * Validates one step of a transaction and returns its operation.
-   *
-   * @throws KvException INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects the key or value
-   */
+  /** Like {@link #of}, for one step of a transaction. */
   static OnKey step(KeyspaceRoute keyspace, Request step) {
     Bytes key = Objects.requireNonNull(step.key(), "key");
     KeyspaceLimits.checkKey(keyspace, key);

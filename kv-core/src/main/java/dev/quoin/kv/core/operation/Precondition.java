@@ -2,7 +2,6 @@ package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KeyRange;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.Condition;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
@@ -10,11 +9,7 @@ import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 /** A check of a transaction, with its keyspace identified by number. Immutable. */
 public sealed interface Precondition {
 
-  /**
-   * Validates a check of a transaction and returns its precondition.
-   *
-   * @throws KvException INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects the key
-   */
+  /** Throws INVALID_ARGUMENT or TOO_LARGE if the keyspace rejects the check's key. */
   static Precondition of(KeyspaceRoute keyspace, Check check, boolean isNegated) {
     if (check instanceof Check.Unchanged one) {
       KeyspaceLimits.checkKey(keyspace, one.key());
@@ -26,11 +21,7 @@ public sealed interface Precondition {
     return new OfRange(keyspace.number(), range.range(), range.count(), range.digest(), isNegated);
   }
 
-  /**
-   * A condition on one entry.
-   *
-   * @param isNegated whether the check passes if the condition does not hold
-   */
+  /** A condition on one entry. If negated, the check passes when the condition does not hold. */
   record OfEntry(int keyspace, Bytes key, Condition condition, boolean isNegated)
       implements Precondition {}
 

@@ -9,11 +9,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 
-/**
- * Writes a value if a condition holds.
- *
- * @param lifespan the expiry, as encoded by {@link Lifespan}
- */
+/** Writes a value if a condition holds. {@link Lifespan} encodes the expiry. */
 public record PutOperation(int keyspace, Bytes key, Bytes value, Condition condition, long lifespan)
     implements Operation.OnKey {
   static PutOperation of(KeyspaceRoute keyspace, Request.Put put) {

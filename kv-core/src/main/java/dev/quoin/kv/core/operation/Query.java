@@ -66,7 +66,6 @@ public sealed interface Query {
    */
   Response execute(@Nullable KeyspaceReader reader, long now, Runnable checkDeadline);
 
-  /** Reads one entry. */
   record Get(int keyspace, Bytes key) implements Query {
     @Override
     public List<Bytes> keys() {
@@ -75,8 +74,7 @@ public sealed interface Query {
 
     @Override
     public void encode(BinaryWriter out) {
-      out.octet(QueryCodec.GET).number(keyspace);
-      out.bytes(key);
+      out.octet(QueryCodec.GET).number(keyspace).bytes(key);
     }
 
     @Override
@@ -85,7 +83,6 @@ public sealed interface Query {
     }
   }
 
-  /** Reads the expiry of one entry. */
   record GetExpiry(int keyspace, Bytes key) implements Query {
     @Override
     public List<Bytes> keys() {
@@ -94,8 +91,7 @@ public sealed interface Query {
 
     @Override
     public void encode(BinaryWriter out) {
-      out.octet(QueryCodec.GET_EXPIRY).number(keyspace);
-      out.bytes(key);
+      out.octet(QueryCodec.GET_EXPIRY).number(keyspace).bytes(key);
     }
 
     @Override
@@ -112,9 +108,7 @@ public sealed interface Query {
 
     @Override
     public void encode(BinaryWriter out) {
-      out.octet(QueryCodec.GET_ALL).number(keyspace);
-      out.number(keys.size());
-      keys.forEach(out::bytes);
+      out.octet(QueryCodec.GET_ALL).number(keyspace).list(keys, out::bytes);
     }
 
     @Override
@@ -150,7 +144,6 @@ public sealed interface Query {
     }
   }
 
-  /** Counts the entries of a range. */
   record Count(int keyspace, KeyRange range) implements Query {
 
     @Override

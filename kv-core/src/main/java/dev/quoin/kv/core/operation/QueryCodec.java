@@ -1,12 +1,9 @@
 package dev.quoin.kv.core.operation;
 
 import dev.quoin.kv.Bytes;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Encodes a {@link Query} with {@link BinaryWriter}: a format byte, a type byte, the keyspace, and
@@ -26,27 +23,22 @@ public final class QueryCodec {
 
   private QueryCodec() {}
 
-  /** Encodes a query. */
   public static Bytes encode(Query query) {
     BinaryWriter out = new BinaryWriter().octet(FORMAT);
     query.encode(out);
     return out.finish();
   }
 
-  /**
-   * Decodes a query, whose byte strings are views of the input.
-   *
-   * @throws KvException INVALID_ARGUMENT, with the offset, if it is malformed; FORMAT_TOO_NEW
-   */
+  /** Decodes like {@link CommandCodec#decode}: with the same errors, and without copying. */
   public static Query decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "query");
     in.format(FORMAT);
     int kind = in.octet();
-    int keyspace = in.number("keyspace", 1, Integer.MAX_VALUE);
+    int keyspace = CommandCodec.keyspace(in);
     Query query =
         switch (kind) {
           case GET -> new Query.Get(keyspace, key(in));
-          case GET_ALL -> new Query.GetAll(keyspace, keys(in));
+          case GET_ALL -> new Query.GetAll(keyspace, in.list("keys", QueryCodec::key));
           case READ_PAGE -> new Query.ReadPage(keyspace, scan(in));
           case COUNT -> new Query.Count(keyspace, CommandCodec.range(in));
           case GET_EXPIRY -> new Query.GetExpiry(keyspace, key(in));
@@ -59,16 +51,6 @@ public final class QueryCodec {
 
   private static Bytes key(BinaryReader in) {
     return in.bytes("key", CommandCodec.MAX_KEY_BYTES);
-  }
-
-  private static List<Bytes> keys(BinaryReader in) {
-    // Each key takes at least one byte, which bounds the list that is allocated.
-    int count = in.number("keys", 0, in.remaining());
-    List<Bytes> keys = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      keys.add(key(in));
-    }
-    return keys;
   }
 
   static void scan(Scan scan, BinaryWriter out) {

@@ -15,8 +15,8 @@ public final class ReadWriteSet {
   private record Key(int keyspace, Bytes key) {}
 
   private record Range(int keyspace, KeyRange range) {
-    boolean has(Key place) {
-      return keyspace == place.keyspace() && range.contains(place.key());
+    boolean has(Key target) {
+      return keyspace == target.keyspace() && range.contains(target.key());
     }
   }
 
@@ -57,17 +57,13 @@ public final class ReadWriteSet {
     writtenRanges.add(new Range(keyspace, range));
   }
 
-  /**
-   * Returns whether a query reads a key that this set writes.
-   *
-   * @param includesReads whether keys that this set only reads count too
-   */
+  /** Returns whether a query reads a key that this set writes or, optionally, reads. */
   public boolean blocks(Query query, boolean includesReads) {
     List<Bytes> keys = query.keys();
     if (keys != null) {
       return keys.stream()
           .map(key -> new Key(query.keyspace(), key))
-          .anyMatch(place -> writes.contains(place) || (includesReads && reads.contains(place)));
+          .anyMatch(target -> writes.contains(target) || (includesReads && reads.contains(target)));
     }
     Range span = new Range(query.keyspace(), query.range());
     return writes.stream().anyMatch(span::has)
@@ -76,10 +72,10 @@ public final class ReadWriteSet {
 
   /** Returns whether this set reads or writes a key. */
   public boolean contains(int keyspace, Bytes key) {
-    Key place = new Key(keyspace, key);
-    return reads.contains(place)
-        || writes.contains(place)
-        || readRanges.stream().anyMatch(span -> span.has(place));
+    Key target = new Key(keyspace, key);
+    return reads.contains(target)
+        || writes.contains(target)
+        || readRanges.stream().anyMatch(span -> span.has(target));
   }
 
   /** Returns whether either set writes a key that the other reads or writes. */
@@ -88,11 +84,11 @@ public final class ReadWriteSet {
   }
 
   private boolean writes(ReadWriteSet other) {
-    for (Key place : writes) {
-      if (other.reads.contains(place)
-          || other.writes.contains(place)
+    for (Key target : writes) {
+      if (other.reads.contains(target)
+          || other.writes.contains(target)
           || (!other.readRanges.isEmpty()
-              && other.readRanges.stream().anyMatch(span -> span.has(place)))) {
+              && other.readRanges.stream().anyMatch(span -> span.has(target)))) {
         return true;
       }
     }

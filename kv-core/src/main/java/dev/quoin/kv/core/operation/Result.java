@@ -14,11 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link Command}. Immutable. */
 public sealed interface Result {
-  /**
-   * Returns the response to the request that produced this result.
-   *
-   * @throws KvException if the command was refused
-   */
+  /** Returns the response to {@code request}. Throws a KvException if the command was refused. */
   default Response toResponse(Request request) {
     return Response.Done.INSTANCE;
   }
@@ -28,11 +24,7 @@ public sealed interface Result {
     return written == null ? Refused.entryTooLarge() : new Updated(written, number);
   }
 
-  /**
-   * A put or batch succeeded.
-   *
-   * @param version the version of every entry that it wrote
-   */
+  /** A put or batch succeeded. Every entry that it wrote has this version. */
   record Written(Version version) implements Result {
     @Override
     public Response toResponse(Request request) {
@@ -53,11 +45,7 @@ public sealed interface Result {
     }
   }
 
-  /**
-   * Entries or sessions were deleted.
-   *
-   * @param more whether more remain because the command reached its limit
-   */
+  /** Entries or sessions were deleted. If the command reached its limit, more may remain. */
   record Deleted(long count, boolean more) implements Result {
     @Override
     public Response toResponse(Request request) {
@@ -67,11 +55,7 @@ public sealed interface Result {
     }
   }
 
-  /**
-   * The command's condition did not hold, so it had no effect.
-   *
-   * @param found the entry's current version, or null if it is absent
-   */
+  /** The condition did not hold, so nothing changed. The version is null for an absent entry. */
   record ConditionFailed(@Nullable Version found) implements Result {
     @Override
     public Response toResponse(Request request) {
@@ -79,11 +63,7 @@ public sealed interface Result {
     }
   }
 
-  /**
-   * The command was rejected.
-   *
-   * @param outcome whether an earlier attempt may have taken effect
-   */
+  /** The command was rejected. The outcome says whether an earlier attempt may have applied. */
   record Refused(ErrorCode code, Outcome outcome, String message) implements Result {
     /**
      * Returns the rejection of a write whose session is unknown. Only the client knows whether
@@ -118,7 +98,6 @@ public sealed interface Result {
       throw toException();
     }
 
-    /** Converts this result to an exception. */
     public KvException toException() {
       return new KvException(code, outcome, message);
     }
@@ -145,7 +124,6 @@ public sealed interface Result {
     /** The value of {@code failedCheck} if no check failed. */
     public static final int ALL_HOLD = -1;
 
-    /** Copies the list. */
     public Transacted {
       results = List.copyOf(results);
     }
@@ -168,21 +146,10 @@ public sealed interface Result {
     }
   }
 
-  /**
-   * A transaction over several groups was committed.
-   *
-   * @param id the id of the attempt that committed
-   * @param time the hybrid time of the commit
-   * @param done the result of the transaction
-   */
+  /** The attempt {@code id} of a transaction over several groups committed at a hybrid time. */
   record Decided(TransactionId id, long time, Transacted done) implements Result {}
 
-  /**
-   * One group's part of a transaction was prepared.
-   *
-   * @param time the hybrid time of the prepare
-   * @param done the result that the part will have if the transaction commits
-   */
+  /** A group's part was prepared at a hybrid time, and has the result {@code done} on commit. */
   record Prepared(long time, Transacted done) implements Result {}
 
   /** The transaction was aborted. It had no effect, and can no longer commit. */

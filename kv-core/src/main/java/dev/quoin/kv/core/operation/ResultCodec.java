@@ -3,13 +3,10 @@ package dev.quoin.kv.core.operation;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.ErrorCode;
-import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Encodes a {@link Result}: a format byte, a type byte, and the fields of its record. */
 public final class ResultCodec {
@@ -38,14 +35,14 @@ public final class ResultCodec {
     if (result instanceof Result.Written written) {
       out.octet(WRITTEN).version(written.version());
     } else if (result instanceof Result.Updated updated) {
-      out.octet(UPDATED).number(updated.number()).number(updated.version() == null ? 0 : 1);
+      out.octet(UPDATED).number(updated.number()).flag(updated.version() != null);
       if (updated.version() != null) {
         out.version(updated.version());
       }
     } else if (result instanceof Result.Deleted deleted) {
-      out.octet(DELETED).number(deleted.count()).number(deleted.more() ? 1 : 0);
+      out.octet(DELETED).number(deleted.count()).flag(deleted.more());
     } else if (result instanceof Result.ConditionFailed failed) {
-      out.octet(CONDITION_FAILED).number(failed.found() == null ? 0 : 1);
+      out.octet(CONDITION_FAILED).flag(failed.found() != null);
       if (failed.found() != null) {
         out.version(failed.found());
       }
@@ -63,7 +60,7 @@ public final class ResultCodec {
   private static void encodePart(Result result, BinaryWriter out) {
     if (result instanceof Result.Found found) {
       Entry entry = found.entry();
-      out.octet(FOUND).number(entry == null ? 0 : 1);
+      out.octet(FOUND).flag(entry != null);
       if (entry != null) {
         out.bytes(entry.key()).bytes(entry.value()).version(entry.version());
       }
@@ -85,15 +82,11 @@ public final class ResultCodec {
   }
 
   private static void transacted(Result.Transacted transacted, BinaryWriter out) {
-    out.number(transacted.failedCheck() + 1).number(transacted.results().size());
-    transacted.results().forEach(part -> out.bytes(encode(part)));
+    out.number(transacted.failedCheck() + 1);
+    out.list(transacted.results(), part -> out.bytes(encode(part)));
   }
 
-  /**
-   * Decodes a result.
-   *
-   * @throws KvException INVALID_ARGUMENT, with the offset, if it is malformed; FORMAT_TOO_NEW
-   */
+  /** Throws INVALID_ARGUMENT, with the offset, for malformed input; or FORMAT_TOO_NEW. */
   public static Result decode(Bytes input) {
     BinaryReader in = new BinaryReader(input, "result");
     in.format(FORMAT);
@@ -130,12 +123,8 @@ public final class ResultCodec {
 
   private static Result.Transacted transacted(BinaryReader in) {
     int failedCheck = in.number("check", 0, Integer.MAX_VALUE) - 1;
-    int count = in.number("results", 0, in.remaining());
-    List<Result> results = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      results.add(decode(in.bytes("result", 2 * MAX_ENTRY_BYTES)));
-    }
-    return new Result.Transacted(failedCheck, results);
+    return new Result.Transacted(
+        failedCheck, in.list("results", each -> decode(each.bytes("result", 2 * MAX_ENTRY_BYTES))));
   }
 
   private static Result deleted(BinaryReader in) {

@@ -31,11 +31,11 @@ final class StagedView implements WriteView {
   /** Applies all changes to the underlying view. */
   void writeThrough() {
     changes.forEach(
-        (place, entry) -> {
+        (target, entry) -> {
           if (entry == null) {
-            delegate.remove(place.keyspace(), place.key());
+            delegate.remove(target.keyspace(), target.key());
           } else {
-            delegate.put(place.keyspace(), place.key(), entry.value(), entry.header());
+            delegate.put(target.keyspace(), target.key(), entry.value(), entry.header());
           }
         });
   }
@@ -52,10 +52,10 @@ final class StagedView implements WriteView {
 
   @Override
   public @Nullable StoredEntry find(int keyspace, Bytes key) {
-    Key place = new Key(keyspace, key);
-    StoredEntry changed = changes.get(place);
+    Key target = new Key(keyspace, key);
+    StoredEntry changed = changes.get(target);
     if (changed == null) {
-      return changes.containsKey(place) ? null : delegate.find(keyspace, key);
+      return changes.containsKey(target) ? null : delegate.find(keyspace, key);
     }
     ValueHeader header = changed.header();
     return header.lease() == 0 && header.isExpiredAt(stamp().timestamp()) ? null : changed;

@@ -12,6 +12,11 @@ public record StoredEntry(ValueHeader header, Bytes value) {
     return new StoredEntry(header, stored.slice(header.bytes(), stored.length()));
   }
 
+  /** Verifies and splits a stored value, as {@link ValueHeader#decode} does. */
+  public static StoredEntry decode(String keyspace, Bytes key, Bytes stored) {
+    return of(ValueHeader.decode(keyspace, key, stored), stored);
+  }
+
   static @Nullable Version version(@Nullable StoredEntry entry) {
     return entry == null ? null : entry.header.version();
   }

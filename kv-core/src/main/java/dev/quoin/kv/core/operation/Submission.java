@@ -21,7 +21,6 @@ public record Submission(long session, long sequence, long acknowledged, Command
     }
   }
 
-  /** Returns a submission without a session. */
   public static Submission of(Command command) {
     return new Submission(NO_SESSION, 0, 0, command);
   }

@@ -5,12 +5,7 @@ import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A transaction within one shard or one embedded store.
- *
- * @param then the steps to execute if all checks hold
- * @param otherwise the steps to execute if a check fails
- */
+/** A transaction in one shard or embedded store. Runs {@code otherwise} if any check fails. */
 public record TransactOperation(
     List<Precondition> checks, List<Operation> then, List<Operation> otherwise)
     implements Operation {

@@ -42,8 +42,7 @@ final class TransactionCodec {
   }
 
   static TransactionId id(BinaryReader in) {
-    long notAfter = in.number();
-    return new TransactionId(notAfter, in.number());
+    return new TransactionId(in.number(), in.number());
   }
 
   /** Writes each step as a length-prefixed byte string. */
@@ -81,11 +80,11 @@ final class TransactionCodec {
       if (check instanceof Precondition.OfEntry entry) {
         out.octet(OF_ENTRY).number(entry.keyspace()).bytes(entry.key());
         CommandCodec.condition(entry.condition(), out);
-        out.number(entry.isNegated() ? 1 : 0);
+        out.flag(entry.isNegated());
       } else if (check instanceof Precondition.OfRange range) {
         out.octet(OF_RANGE).number(range.keyspace());
         CommandCodec.range(out, range.range()).number(range.count()).number(range.digest());
-        out.number(range.isNegated() ? 1 : 0);
+        out.flag(range.isNegated());
       }
     }
   }

@@ -12,11 +12,7 @@ public final class TransactionSteps {
 
   private TransactionSteps() {}
 
-  /**
-   * Executes the steps if all checks hold.
-   *
-   * @param apply whether to apply the changes to the view; false for a dry run
-   */
+  /** Executes the steps if all checks hold. Unless {@code apply} is set, this is a dry run. */
   public static Result runIf(
       List<Precondition> checks, List<Operation> steps, WriteView view, boolean apply) {
     List<Result> measured = new ArrayList<>();

@@ -31,7 +31,6 @@ public interface WriteView {
   /** Returns whether {@code count} more changes fit, given the total size of keys and values. */
   boolean hasRoom(int count, long keysAndValues);
 
-  /** Writes an entry. */
   void put(int keyspace, Bytes key, Bytes value, ValueHeader header);
 
   /**
@@ -73,7 +72,6 @@ public interface WriteView {
     /** Advances to the next key. Returns false at the end. */
     boolean next();
 
-    /** Returns the current key. */
     Bytes key();
 
     /** Returns whether the current entry has expired. */

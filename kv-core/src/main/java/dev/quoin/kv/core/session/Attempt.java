@@ -23,7 +23,6 @@ public final class Attempt {
     return new Attempt(result, failure -> {});
   }
 
-  /** Returns the result, which is valid only once the attempt is confirmed. */
   public Result result() {
     return result;
   }

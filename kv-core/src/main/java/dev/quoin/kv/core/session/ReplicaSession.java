@@ -99,10 +99,8 @@ final class ReplicaSession {
     for (Map.Entry<Long, Result> result : added.entrySet()) {
       out.number(result.getKey()).bytes(ResultCodec.encode(result.getValue()));
     }
-    Bytes content = out.finish();
     Bytes key = key(slot);
-    ByteBuffer fields = ByteBuffer.allocate(content.length()).put(content.asByteBuffer());
-    records.write(key, MetaRecord.seal(key, fields));
+    records.write(key, MetaRecord.seal(key, out.finish()));
     long last = added.isEmpty() ? 0 : added.lastKey();
     if (slot == slots.size()) {
       slots.add(last);

@@ -28,18 +28,10 @@ final class Session {
   private boolean registered;
   private boolean ended;
 
-  /**
-   * The slot of a write.
-   *
-   * @param first whether this is the first attempt, which the caller must execute
-   */
+  /** The slot of a write. The caller must execute the write if this is its first attempt. */
   record Begun(Slot slot, boolean first) {}
 
-  /**
-   * Creates an unregistered session.
-   *
-   * @param client the client that owns the session, or empty if unknown
-   */
+  /** Creates an unregistered session. The owning {@code client} is empty if unknown. */
   Session(long number, String client) {
     this.number = number;
     this.client = client;

@@ -39,7 +39,6 @@ final class SessionRecords {
         ByteBuffer.allocate(Long.BYTES + Short.BYTES).putLong(session).putShort(slot).array());
   }
 
-  /** Returns the session number in a key. */
   static long session(Bytes key) {
     return key.asByteBuffer().getLong();
   }

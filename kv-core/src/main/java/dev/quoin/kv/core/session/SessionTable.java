@@ -127,7 +127,6 @@ public final class SessionTable implements AutoCloseable {
     }
   }
 
-  /** Returns the number of sessions. */
   public int count() {
     return sessions.size();
   }
@@ -284,8 +283,8 @@ public final class SessionTable implements AutoCloseable {
   }
 
   private void scheduleExpiry() {
-    Duration pause = options.idle().dividedBy(4);
-    Duration delay = pause.compareTo(MAX_EXPIRY_INTERVAL) < 0 ? pause : MAX_EXPIRY_INTERVAL;
+    Duration quarter = options.idle().dividedBy(4);
+    Duration delay = quarter.compareTo(MAX_EXPIRY_INTERVAL) < 0 ? quarter : MAX_EXPIRY_INTERVAL;
     expiry = platform.scheduler().schedule(this::expire, delay);
     if (closed) {
       cancelExpiry();
@@ -352,12 +351,7 @@ public final class SessionTable implements AutoCloseable {
     /** A snapshot of a session's sort key, which can change during the sort. */
     private record Candidate(Session session, boolean isOverShare, long lastUsedNanos) {}
 
-    /**
-     * Returns the sessions to evict: first those of clients with more than an even share, and
-     * within each class the least recently used.
-     *
-     * @param limit the maximum number of sessions
-     */
+    /** Prefers sessions of clients with more than an even share, then the least recently used. */
     static List<Session> toEvict(Collection<Session> all, int limit) {
       List<Session> sessions = new ArrayList<>(all);
       Map<String, Integer> counts = new HashMap<>();

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class Slot {
   private final CompletableFuture<Result> end = new CompletableFuture<>();
 
-  /** Creates the slot of a write in flight. */
   Slot() {}
 
   /** Creates the slot of a write whose result was loaded from the engine. */

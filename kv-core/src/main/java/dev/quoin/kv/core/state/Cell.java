@@ -16,28 +16,22 @@ import org.jspecify.annotations.Nullable;
  */
 public record Cell(int keyspace, Bytes key, Bytes stored) {
   /** The expiry of a tombstone, in milliseconds since 1970. */
-  static final long REMOVED = 1;
+  static final long TOMBSTONE_EXPIRY = 1;
 
-  /** Returns the cell for a put. */
   public static Cell put(int keyspace, Bytes key, ValueHeader header, Bytes value) {
     return new Cell(keyspace, key, header.encode(key, value).concat(value));
   }
 
   /** Returns a tombstone with the version of {@code header}. */
   public static Cell removal(int keyspace, Bytes key, ValueHeader header) {
-    return put(keyspace, key, header.expiringAt(REMOVED), Bytes.EMPTY);
+    return put(keyspace, key, header.expiringAt(TOMBSTONE_EXPIRY), Bytes.EMPTY);
   }
 
-  /**
-   * Verifies the cell and returns its header.
-   *
-   * @throws dev.quoin.kv.KvException DAMAGED or FORMAT_TOO_NEW
-   */
+  /** Verifies the cell and returns its header. Throws DAMAGED or FORMAT_TOO_NEW. */
   public ValueHeader header() {
     return ValueHeader.decode("d" + keyspace, key, stored);
   }
 
-  /** Returns the version of the write. */
   public Version version() {
     return header().version();
   }
@@ -79,6 +73,6 @@ public record Cell(int keyspace, Bytes key, Bytes stored) {
   }
 
   static boolean isRemoval(ValueHeader header) {
-    return header.expiresAtMillis() == REMOVED;
+    return header.expiresAtMillis() == TOMBSTONE_EXPIRY;
   }
 }

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,27 +46,16 @@ public final class ContentPages implements AutoCloseable {
    * @param known the salted fingerprints of the cells
    */
   public record Summary(Position from, @Nullable Position to, List<Integer> known) {
-    /** Copies the list. */
     public Summary {
       known = List.copyOf(known);
     }
   }
 
-  /**
-   * A page of cells for another replica.
-   *
-   * @param next where the next page starts, or null if no keys remain
-   */
+  /** A page of cells for another replica, and where the next page starts (null at the end). */
   public record Page(List<Cell> cells, @Nullable Position next) {
-    /** Copies the list. */
     public Page {
       cells = List.copyOf(cells);
     }
-  }
-
-  /** Receives cells in order until it returns false. */
-  private interface Visitor {
-    boolean visit(Cell cell);
   }
 
   private final StorageEngine engine;
@@ -173,13 +163,13 @@ public final class ContentPages implements AutoCloseable {
     return new Page(cells, next[0]);
   }
 
-  /** Visits the cells of one keyspace from a key on. Returns whether the visitor stopped early. */
-  private boolean scan(StorageReader reader, Position from, Visitor visitor) {
+  /** Visits a keyspace's cells from a key on. Returns true once the visitor returns false. */
+  private boolean scan(StorageReader reader, Position from, Predicate<Cell> visitor) {
     Table table = engine.table(StoreLayout.table(from.keyspace()));
     KeyRange range = from.key().isEmpty() ? KeyRange.all() : KeyRange.atLeast(from.key());
     try (Cursor cursor = reader.scan(table, ScanRange.forward(range))) {
       while (cursor.next()) {
-        if (!visitor.visit(new Cell(from.keyspace(), cursor.key(), cursor.value()))) {
+        if (!visitor.test(new Cell(from.keyspace(), cursor.key(), cursor.value()))) {
           return true;
         }
       }
@@ -187,7 +177,7 @@ public final class ContentPages implements AutoCloseable {
     return false;
   }
 
-  private void scanAll(Position from, Visitor visitor) {
+  private void scanAll(Position from, Predicate<Cell> visitor) {
     for (int keyspace : keyspaces()) {
       if (keyspace >= from.keyspace()) {
         Position first = keyspace == from.keyspace() ? from : new Position(keyspace, Bytes.EMPTY);

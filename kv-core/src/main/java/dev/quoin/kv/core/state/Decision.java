@@ -11,7 +11,6 @@ import java.util.List;
 public record Decision(long time, List<Long> others) {
   static final Decision ABORTED = new Decision(0, List.of());
 
-  /** Copies the list. */
   public Decision {
     others = List.copyOf(others);
   }

@@ -15,7 +15,7 @@ public final class EmptyKeyspace {
   /** Returns the response to a request that does not create the keyspace. */
   public static Response respond(Request request) {
     if (request.isWrite()) {
-      return remove(request).toResponse(request);
+      return write(request).toResponse(request);
     }
     checkKeys(request);
     return Query.of(0, request).execute(null, 0, () -> {});
@@ -28,12 +28,12 @@ public final class EmptyKeyspace {
   }
 
   /** Returns the result of a write that does not create the keyspace, such as a delete. */
-  public static Result remove(Request removal) {
-    checkKeys(removal);
-    return switch (RequestType.of(removal)) {
+  public static Result write(Request request) {
+    checkKeys(request);
+    return switch (RequestType.of(request)) {
       case UPDATE -> new Result.Updated(null, 0);
       case DELETE ->
-          ((Request.Delete) removal).options().expectedVersion() == null
+          ((Request.Delete) request).options().expectedVersion() == null
               ? new Result.Deleted(0, false)
               : new Result.ConditionFailed(null);
       default -> new Result.Deleted(0, false);

@@ -22,7 +22,6 @@ final class EntryChanges {
     this.keepsPrevious = keepsPrevious;
   }
 
-  /** Starts the log entry with the given index. */
   void begin(long entry) {
     index = entry;
     offset = 0;
@@ -32,21 +31,13 @@ final class EntryChanges {
     return keepsPrevious;
   }
 
-  void put(
-      int keyspace, Bytes key, Bytes value, ValueHeader header, @Nullable StoredEntry previous) {
-    add(keyspace, key, value, header, previous);
-  }
-
-  void remove(int keyspace, Bytes key, ValueHeader stamp, @Nullable StoredEntry previous) {
-    add(keyspace, key, null, stamp, previous);
-  }
-
   /** Skips the position of a deletion that had no effect. */
   void skip() {
     offset++;
   }
 
-  private void add(
+  /** Records a put, or a deletion if {@code value} is null. */
+  void add(
       int keyspace,
       Bytes key,
       @Nullable Bytes value,

@@ -92,10 +92,7 @@ public final class KeyspaceStateMachine {
     return new KeyspaceStateMachine(engine, durability);
   }
 
-  /**
-   * Durably marks an engine that holds only keyspace entries as a replica that has applied the log
-   * up to {@code index}.
-   */
+  /** Durably marks an engine that holds only entries as a replica at log index {@code index}. */
   public static void initialize(StorageEngine engine, long index, long timestamp) {
     Table meta = engine.table(MetaRecord.TABLE);
     StoreLayout.claim(engine, meta, StoreLayout.REPLICA, StoreLayout.unlogged(engine));
@@ -131,7 +128,6 @@ public final class KeyspaceStateMachine {
     return tables.hasExpiring();
   }
 
-  /** Returns the number of sessions. */
   public int sessions() {
     return sessions.count();
   }
@@ -235,7 +231,7 @@ public final class KeyspaceStateMachine {
     List<Result> results = new ArrayList<>(submissions.size());
     for (int ordinal = 0; ordinal < submissions.size(); ordinal++) {
       overlay.beginCommand(new ValueHeader(entry.index(), ordinal, now, ValueHeader.NEVER));
-      results.add(once(submissions.get(ordinal), now, overlay));
+      results.add(executeOnce(submissions.get(ordinal), now, overlay));
     }
     sessions.save(overlay::session);
     return results;
@@ -279,11 +275,7 @@ public final class KeyspaceStateMachine {
         tables.hasExpiring()
             ? Math.max(hybridTime, appliedTimestamp)
             : KeyspaceReader.NOTHING_EXPIRES,
-        () -> {
-          if (isTimedOut.getAsBoolean()) {
-            throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
-          }
-        });
+        Tables.deadlineCheck(isTimedOut));
   }
 
   /**
@@ -291,12 +283,12 @@ public final class KeyspaceStateMachine {
    * then retry shortly, because the result could be stale.
    */
   public boolean isLocked(Query query) {
-    return transactions.holds(query, tables.hasExpiring());
+    return transactions.isLocked(query, tables.hasExpiring());
   }
 
   /** Returns whether a command's keys conflict with the locks of a prepared transaction. */
-  public boolean isLocked(ReadWriteSet footprint) {
-    return transactions.holds(footprint);
+  public boolean isLocked(ReadWriteSet keys) {
+    return transactions.isLocked(keys);
   }
 
   /** Returns whether a transaction is prepared here and not yet resolved. */
@@ -304,10 +296,7 @@ public final class KeyspaceStateMachine {
     return transactions.isPrepared(id);
   }
 
-  /**
-   * Returns the unresolved transactions that were prepared before a hybrid time, each with the
-   * group that decides it.
-   */
+  /** Returns unresolved transactions prepared before a hybrid time, with their deciding groups. */
   public Map<TransactionId, Long> preparedBefore(long hybridTime) {
     return transactions.preparedBefore(hybridTime);
   }
@@ -337,7 +326,7 @@ public final class KeyspaceStateMachine {
     transactions.written();
   }
 
-  private Result once(Submission submission, long now, Overlay overlay) {
+  private Result executeOnce(Submission submission, long now, Overlay overlay) {
     if (submission.session() == Submission.NO_SESSION) {
       return execute(submission.command(), now, overlay);
     }
@@ -373,7 +362,7 @@ public final class KeyspaceStateMachine {
       return execute(purge.removal(), now, overlay);
     } else if (command instanceof Command.TwoPhase part) {
       return transactions.execute(part, now, overlay);
-    } else if (transactions.holds(command)) {
+    } else if (transactions.isLocked(command)) {
       return new Result.Locked();
     }
     return ((Operation) command).execute(overlay);

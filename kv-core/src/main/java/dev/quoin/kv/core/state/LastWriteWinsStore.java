@@ -2,7 +2,6 @@ package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.HybridLogicalClock;
@@ -11,7 +10,7 @@ import dev.quoin.kv.core.entry.StoreLayout;
 import dev.quoin.kv.core.entry.ValueHeader;
 import dev.quoin.kv.core.export.Export;
 import dev.quoin.kv.core.operation.Query;
-import dev.quoin.kv.core.state.RecentWrites.Last;
+import dev.quoin.kv.core.state.RecentWrites.LastWrite;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.storage.Cursor;
 import dev.quoin.kv.spi.storage.Durability;
@@ -56,7 +55,6 @@ public final class LastWriteWinsStore {
   /** The digest changes of the current batch. */
   private final ContentDigest.Changes changes = new ContentDigest.Changes();
 
-  /** The number of the current batch. */
   private long batchNumber = 1;
 
   private volatile long latest;
@@ -140,8 +138,8 @@ public final class LastWriteWinsStore {
         }
         for (Cell cell : writes.get(i)) {
           long hash = ContentDigest.hash(cell.keyspace(), cell.key());
-          Last known = recent.find(hash, cell.keyspace(), cell.key());
-          Last last = known == null ? read(cell) : known;
+          LastWrite known = recent.find(hash, cell.keyspace(), cell.key());
+          LastWrite last = known == null ? read(cell) : known;
           ValueHeader header = ValueHeader.trusted(cell.stored());
           // Count duplicates too: after a crash, the engine can hold writes later than the last
           // mark.
@@ -156,7 +154,7 @@ public final class LastWriteWinsStore {
             batch.put(table, cell.key(), cell.stored());
             index(batch, cell, header, header.timestamp());
             changes.add(hash, weight - (last == null ? 0 : last.weight()));
-            recent.put(hash, Last.of(cell, header, weight, batchNumber));
+            recent.put(hash, LastWrite.of(cell, header, weight, batchNumber));
             merged++;
           } else if (order > 0) {
             winners[i] = Math.max(winners[i], last.index());
@@ -187,14 +185,14 @@ public final class LastWriteWinsStore {
   }
 
   /** Returns the stored write of a cell's key, or null if it is absent or damaged. */
-  private @Nullable Last read(Cell cell) {
+  private @Nullable LastWrite read(Cell cell) {
     Bytes stored = engine.get(tables.of(cell.keyspace()), cell.key());
     if (stored == null) {
       return null;
     }
     Cell existing = new Cell(cell.keyspace(), cell.key(), stored);
     ValueHeader header = existing.intactHeader();
-    return header == null ? null : Last.of(existing, header, weight(existing), 0);
+    return header == null ? null : LastWrite.of(existing, header, weight(existing), 0);
   }
 
   /** Adds a tombstone or an expiring entry to the expiry index, so that a sweep visits it. */
@@ -249,13 +247,7 @@ public final class LastWriteWinsStore {
    */
   public Response read(Query query, long hybridTime, BooleanSupplier isTimedOut) {
     return query.execute(
-        tables.reader(query.keyspace()),
-        hybridTime,
-        () -> {
-          if (isTimedOut.getAsBoolean()) {
-            throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
-          }
-        });
+        tables.reader(query.keyspace()), hybridTime, Tables.deadlineCheck(isTimedOut));
   }
 
   /**

@@ -13,7 +13,6 @@ import java.util.List;
  *     index
  */
 public record LogEntry(long index, long timestamp, List<Submission> submissions) {
-  /** Copies the list. */
   public LogEntry {
     submissions = List.copyOf(submissions);
   }

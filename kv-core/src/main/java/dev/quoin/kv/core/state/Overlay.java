@@ -69,11 +69,7 @@ final class Overlay implements WriteView {
     static final Change REMOVAL = new Change(null, Bytes.EMPTY);
   }
 
-  /**
-   * Creates an empty overlay.
-   *
-   * @param changeLog collects the changes for watches
-   */
+  /** The overlay reports its changes to {@code changeLog}, for watches. */
   Overlay(StorageEngine engine, Tables tables, EntryChanges changeLog) {
     this.engine = engine;
     this.tables = tables;
@@ -129,19 +125,17 @@ final class Overlay implements WriteView {
     // Avoid recreating the table of a dropped keyspace.
     Table table = tables.has(keyspace) ? tables.of(keyspace) : null;
     Bytes stored = table == null ? null : engine.get(table, key);
-    return table == null || stored == null
-        ? null
-        : StoredEntry.of(ValueHeader.decode(table.name(), key, stored), stored);
+    return table == null || stored == null ? null : StoredEntry.decode(table.name(), key, stored);
   }
 
   /**
    * Deletes expired entries and their index records.
    *
    * @param from see {@link dev.quoin.kv.core.operation.Command.RemoveExpired}
-   * @param held the prepared transactions, whose locked entries are skipped
+   * @param prepared the prepared transactions, whose locked entries are skipped
    * @return the number of entries deleted, and whether more are due
    */
-  Result removeExpired(long from, PreparedTransactions held) {
+  Result removeExpired(long from, PreparedTransactions prepared) {
     List<ExpirySweep.Due> records = new ArrayList<>();
     long bytes = 0;
     boolean more = false;
@@ -151,7 +145,7 @@ final class Overlay implements WriteView {
         Bytes record = due.key();
         StoredEntry pointer = Objects.requireNonNull(stored(ExpiryIndex.KEYSPACE, record));
         ExpiryIndex.Place place = ExpiryIndex.place(record, pointer.value());
-        if (held.holds(place.keyspace(), place.key())) {
+        if (prepared.isLocked(place.keyspace(), place.key())) {
           continue;
         }
         boolean isEndedLease =
@@ -238,7 +232,6 @@ final class Overlay implements WriteView {
     return new Result.Measured(count, digest);
   }
 
-  /** Adds all changes to a batch. */
   void writeTo(WriteBatch batch) {
     for (Map.Entry<Integer, TreeMap<Bytes, Change>> keyspace : changes.entrySet()) {
       Table table = tables.of(keyspace.getKey());
@@ -286,9 +279,9 @@ final class Overlay implements WriteView {
   private void recordChange(int keyspace, Bytes key, Change change) {
     ValueHeader header = change.header();
     if (header != null) {
-      changeLog.put(keyspace, key, change.value(), header, previous(keyspace, key));
+      changeLog.add(keyspace, key, change.value(), header, previous(keyspace, key));
     } else if (exists(keyspace, key)) {
-      changeLog.remove(keyspace, key, stamp, previous(keyspace, key));
+      changeLog.add(keyspace, key, null, stamp, previous(keyspace, key));
     } else {
       changeLog.skip();
     }
@@ -337,19 +330,19 @@ final class Overlay implements WriteView {
   private final class MergedKeys implements Keys {
     private final int keyspace;
     private final Table table;
-    private final Cursor under;
+    private final Cursor engineKeys;
     private final Iterator<Map.Entry<Bytes, Change>> pending;
-    private Map.@Nullable Entry<Bytes, Change> over;
+    private Map.@Nullable Entry<Bytes, Change> nextPending;
     private boolean begun;
-    private boolean hasUnder;
+    private boolean hasEngineKey;
     private Bytes key = Bytes.EMPTY;
     private boolean expired;
     private Version version = new Version(0, 0);
 
-    MergedKeys(int keyspace, Table table, Cursor under, NavigableMap<Bytes, Change> pending) {
+    MergedKeys(int keyspace, Table table, Cursor engineKeys, NavigableMap<Bytes, Change> pending) {
       this.keyspace = keyspace;
       this.table = table;
-      this.under = under;
+      this.engineKeys = engineKeys;
       this.pending = pending.entrySet().iterator();
     }
 
@@ -361,22 +354,25 @@ final class Overlay implements WriteView {
     public boolean next() {
       if (!begun) {
         begun = true;
-        over = advance();
-        hasUnder = under.next();
+        nextPending = advance();
+        hasEngineKey = engineKeys.next();
       }
       ValueHeader header = null;
-      while (header == null && (hasUnder || over != null)) {
-        int order = over == null ? -1 : hasUnder ? under.key().compareTo(over.getKey()) : 1;
-        if (over != null && order >= 0) {
-          key = over.getKey();
-          header = over.getValue().header();
-          over = advance();
+      while (header == null && (hasEngineKey || nextPending != null)) {
+        int order =
+            nextPending == null
+                ? -1
+                : hasEngineKey ? engineKeys.key().compareTo(nextPending.getKey()) : 1;
+        if (nextPending != null && order >= 0) {
+          key = nextPending.getKey();
+          header = nextPending.getValue().header();
+          nextPending = advance();
         } else {
-          key = under.key();
-          header = ValueHeader.decode(table.name(), key, under.value());
+          key = engineKeys.key();
+          header = ValueHeader.decode(table.name(), key, engineKeys.value());
         }
         if (order <= 0) {
-          hasUnder = under.next();
+          hasEngineKey = engineKeys.next();
         }
       }
       expired = header != null && Overlay.this.isExpired(keyspace, header);
@@ -396,7 +392,7 @@ final class Overlay implements WriteView {
 
     @Override
     public void close() {
-      under.close();
+      engineKeys.close();
     }
   }
 }

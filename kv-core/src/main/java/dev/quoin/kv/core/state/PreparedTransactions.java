@@ -34,13 +34,8 @@ final class PreparedTransactions {
   /** The maximum number of obsolete abort records that one command deletes. */
   private static final int MAX_PURGED = 16;
 
-  /**
-   * A prepared transaction.
-   *
-   * @param since the hybrid time at which it was prepared
-   * @param footprint the keys that it locks
-   */
-  record Held(Command.Prepare prepared, long since, ReadWriteSet footprint) {
+  /** A prepared transaction, the hybrid time of its prepare, and the keys that it locks. */
+  record Held(Command.Prepare prepared, long since, ReadWriteSet keys) {
     Held(Command.Prepare prepared, long since) {
       this(prepared, since, ReadWriteSet.of(prepared));
     }
@@ -76,15 +71,15 @@ final class PreparedTransactions {
   // Methods for any thread.
 
   /** Returns whether a read must wait. Call this after the state that the read needs is applied. */
-  boolean holds(Query query, boolean expires) {
+  boolean isLocked(Query query, boolean expires) {
     List<Held> now = held;
     // An entry that a transaction has read must not be seen to expire before the decision.
-    return !now.isEmpty() && now.stream().anyMatch(each -> each.footprint().blocks(query, expires));
+    return !now.isEmpty() && now.stream().anyMatch(each -> each.keys().blocks(query, expires));
   }
 
-  boolean holds(ReadWriteSet footprint) {
+  boolean isLocked(ReadWriteSet keys) {
     for (Held each : held) {
-      if (each.footprint().conflictsWith(footprint)) {
+      if (each.keys().conflictsWith(keys)) {
         return true;
       }
     }
@@ -105,13 +100,13 @@ final class PreparedTransactions {
     if (held.isEmpty()) {
       return Map.of();
     }
-    Map<TransactionId, Long> late = new TreeMap<>();
+    Map<TransactionId, Long> result = new TreeMap<>();
     for (Held each : held) {
       if (each.since() < hybridTime) {
-        late.put(each.prepared().id(), each.prepared().decider());
+        result.put(each.prepared().id(), each.prepared().decider());
       }
     }
-    return late;
+    return result;
   }
 
   /** Returns the commits decided here before a hybrid time, which other groups must still learn. */
@@ -119,34 +114,32 @@ final class PreparedTransactions {
     if (decisions.isEmpty()) {
       return Map.of();
     }
-    Map<TransactionId, Decision> late = new TreeMap<>();
+    Map<TransactionId, Decision> result = new TreeMap<>();
     decisions.forEach(
         (id, decision) -> {
           if (decision.time() != 0 && decision.time() < hybridTime) {
-            late.put(id, decision);
+            result.put(id, decision);
           }
         });
-    return late;
+    return result;
   }
 
   // Methods for the applying thread.
 
   /** Returns whether a command has to wait for a transaction. */
-  boolean holds(Command command) {
-    return !held.isEmpty() && isHeld(ReadWriteSet.of(command), null);
+  boolean isLocked(Command command) {
+    return !held.isEmpty() && conflicts(ReadWriteSet.of(command), null);
   }
 
   /** Returns whether a key is locked, so that its entry must be kept even if it has expired. */
-  boolean holds(int keyspace, Bytes key) {
-    return held.stream().anyMatch(each -> each.footprint().contains(keyspace, key));
+  boolean isLocked(int keyspace, Bytes key) {
+    return held.stream().anyMatch(each -> each.keys().contains(keyspace, key));
   }
 
-  private boolean isHeld(ReadWriteSet footprint, @Nullable TransactionId except) {
+  private boolean conflicts(ReadWriteSet keys, @Nullable TransactionId except) {
     for (Held each : held) {
       TransactionId id = each.prepared().id();
-      if (!id.equals(except)
-          && !resolved.contains(id)
-          && each.footprint().conflictsWith(footprint)) {
+      if (!id.equals(except) && !resolved.contains(id) && each.keys().conflictsWith(keys)) {
         return true;
       }
     }
@@ -161,11 +154,7 @@ final class PreparedTransactions {
     }
   }
 
-  /**
-   * Executes a step of a two-phase commit.
-   *
-   * @param now the hybrid time of the log entry
-   */
+  /** Executes a step of a two-phase commit at {@code now}, the hybrid time of the log entry. */
   Result execute(Command.TwoPhase command, long now, Overlay overlay) {
     purgeObsoleteAborts(now, overlay);
     if (command instanceof Command.Prepare prepare) {
@@ -192,7 +181,7 @@ final class PreparedTransactions {
       return new Result.Aborted();
     }
     Held fresh = new Held(prepare, now);
-    if (isHeld(fresh.footprint(), id)) {
+    if (conflicts(fresh.keys(), id)) {
       return new Result.Locked();
     }
     Result result = TransactionSteps.runIf(prepare.checks(), prepare.steps(), overlay, false);
@@ -214,7 +203,7 @@ final class PreparedTransactions {
     if (now > id.notAfter() || decisions.containsKey(id)) {
       return new Result.Aborted();
     }
-    if (!held.isEmpty() && isHeld(ReadWriteSet.of(decide), null)) {
+    if (!held.isEmpty() && conflicts(ReadWriteSet.of(decide), null)) {
       return new Result.Locked();
     }
     Result result = TransactionSteps.runIf(decide.checks(), decide.steps(), overlay, true);
@@ -252,15 +241,15 @@ final class PreparedTransactions {
 
   /** Deletes the abort records of transactions that can no longer commit anyway. */
   private void purgeObsoleteAborts(long now, Overlay overlay) {
-    int forgotten = 0;
+    int purged = 0;
     for (Map.Entry<TransactionId, Decision> each : decisions.entrySet()) {
-      if (each.getKey().notAfter() >= now || forgotten == MAX_PURGED) {
+      if (each.getKey().notAfter() >= now || purged == MAX_PURGED) {
         return;
       }
       if (each.getValue().time() == 0) {
         decisions.remove(each.getKey());
         overlay.transaction(TransactionRecords.decisionKey(each.getKey()), null);
-        forgotten++;
+        purged++;
       }
     }
   }

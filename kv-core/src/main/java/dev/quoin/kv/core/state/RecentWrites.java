@@ -24,14 +24,15 @@ final class RecentWrites {
    * @param weight its contribution to the digest
    * @param batch the number of the engine batch that contains it
    */
-  record Last(
+  record LastWrite(
       int keyspace, Bytes key, long index, int ordinal, long rank, long weight, long batch) {
     /** Returns the record for a cell whose header has been verified. */
-    static Last of(Cell cell, ValueHeader header, long weight, long batch) {
+    static LastWrite of(Cell cell, ValueHeader header, long weight, long batch) {
       long rank = Cell.rank(header, cell.stored());
       // Copy the key, because a view would keep its whole network message in memory.
       Bytes key = UnsafeBytes.wrap(cell.key().toByteArray());
-      return new Last(cell.keyspace(), key, header.index(), header.ordinal(), rank, weight, batch);
+      return new LastWrite(
+          cell.keyspace(), key, header.index(), header.ordinal(), rank, weight, batch);
     }
 
     boolean isOf(int otherKeyspace, Bytes otherKey) {
@@ -46,21 +47,21 @@ final class RecentWrites {
     }
   }
 
-  private final @Nullable Last[] slots = new Last[SLOTS];
+  private final @Nullable LastWrite[] slots = new LastWrite[SLOTS];
 
   /** The hash of each slot's key, which rules out most other keys without a CPU cache miss. */
   private final long[] hashes = new long[SLOTS];
 
   /** Writes of the current batch that lost their slot and are not yet in the engine. */
-  private final Map<Bytes, List<Last>> displaced = new HashMap<>();
+  private final Map<Bytes, List<LastWrite>> displaced = new HashMap<>();
 
   /** Returns the last write of a key, or null if it is not cached. */
-  @Nullable Last find(long hash, int keyspace, Bytes key) {
-    Last last = slots[slot(hash)];
+  @Nullable LastWrite find(long hash, int keyspace, Bytes key) {
+    LastWrite last = slots[slot(hash)];
     if (hashes[slot(hash)] == hash && last != null && last.isOf(keyspace, key)) {
       return last;
     }
-    for (Last each : displaced.getOrDefault(key, List.of())) {
+    for (LastWrite each : displaced.getOrDefault(key, List.of())) {
       if (each.isOf(keyspace, key)) {
         return each;
       }
@@ -68,10 +69,10 @@ final class RecentWrites {
     return null;
   }
 
-  void put(long hash, Last last) {
-    Last before = slots[slot(hash)];
+  void put(long hash, LastWrite last) {
+    LastWrite before = slots[slot(hash)];
     if (before != null && before.batch == last.batch && !before.isOf(last.keyspace, last.key)) {
-      List<Last> sameKey = displaced.computeIfAbsent(before.key, none -> new ArrayList<>());
+      List<LastWrite> sameKey = displaced.computeIfAbsent(before.key, none -> new ArrayList<>());
       sameKey.removeIf(each -> each.keyspace == before.keyspace);
       sameKey.add(before);
     }

@@ -1,6 +1,8 @@
 package dev.quoin.kv.core.state;
 
 import dev.quoin.kv.Bytes;
+import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.core.entry.ExpiryIndex;
 import dev.quoin.kv.core.entry.MetaRecord;
 import dev.quoin.kv.core.entry.StoreLayout;
@@ -10,6 +12,7 @@ import dev.quoin.kv.core.operation.KeyspaceReader;
 import dev.quoin.kv.spi.storage.StorageEngine;
 import dev.quoin.kv.spi.storage.Table;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +49,6 @@ final class Tables {
     return engine.table(TRANSACTIONS);
   }
 
-  /** Returns whether the table of two-phase commit records exists. */
   boolean hasTransactions() {
     return engine.tableNames().contains(TRANSACTIONS);
   }
@@ -65,7 +67,6 @@ final class Tables {
     return data.containsKey(ExpiryIndex.KEYSPACE);
   }
 
-  /** Returns whether a keyspace has a table. */
   boolean has(int keyspace) {
     return data.containsKey(keyspace) || engine.tableNames().contains(StoreLayout.table(keyspace));
   }
@@ -81,6 +82,14 @@ final class Tables {
     return known != null
         ? known
         : data.computeIfAbsent(keyspace, number -> engine.table(StoreLayout.table(number)));
+  }
+
+  static Runnable deadlineCheck(BooleanSupplier isTimedOut) {
+    return () -> {
+      if (isTimedOut.getAsBoolean()) {
+        throw KvException.notApplied(ErrorCode.DEADLINE_EXCEEDED, "the read timed out");
+      }
+    };
   }
 
   /** Reads a page for a backup, as {@link Export#scan} does. */

@@ -11,8 +11,6 @@ import dev.quoin.kv.core.operation.TransactionId;
 import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The format of a replica's table {@code transaction}. The key "1, transaction id" holds the time
@@ -59,7 +57,7 @@ final class TransactionRecords {
   static Bytes encode(PreparedTransactions.Held held) {
     BinaryWriter out = new BinaryWriter().number(held.since());
     out.bytes(CommandCodec.encode(Submission.of(held.prepared())));
-    return sealed(preparedKey(held.prepared().id()), out);
+    return MetaRecord.seal(preparedKey(held.prepared().id()), out.finish());
   }
 
   static PreparedTransactions.Held held(Bytes key, Bytes record) {
@@ -71,29 +69,17 @@ final class TransactionRecords {
   }
 
   static Bytes encode(TransactionId id, Decision decision) {
-    BinaryWriter out = new BinaryWriter().number(decision.time()).number(decision.others().size());
-    decision.others().forEach(out::number);
-    return sealed(decisionKey(id), out);
+    BinaryWriter out = new BinaryWriter().number(decision.time());
+    out.list(decision.others(), out::number);
+    return MetaRecord.seal(decisionKey(id), out.finish());
   }
 
   static Decision decision(Bytes key, Bytes record) {
     BinaryReader in = open(key, record);
-    long time = in.number();
-    int count = in.number("groups", 0, in.remaining());
-    List<Long> others = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      others.add(in.number());
-    }
-    return new Decision(time, others);
+    return new Decision(in.number(), in.list("groups", BinaryReader::number));
   }
 
   private static BinaryReader open(Bytes key, Bytes record) {
     return new BinaryReader(Bytes.copyOf(MetaRecord.open(key, record)), "transaction");
-  }
-
-  private static Bytes sealed(Bytes key, BinaryWriter out) {
-    Bytes content = out.finish();
-    ByteBuffer fields = ByteBuffer.allocate(content.length()).put(content.asByteBuffer());
-    return MetaRecord.seal(key, fields);
   }
 }

@@ -93,14 +93,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
    * Starts loading the accounts. Requests fail with UNAVAILABLE until they are loaded.
    *
    * @param node handles the authorized requests
+   * @param listener is notified of rejected requests
    * @throws KvException IO_ERROR if the audit log cannot be opened; INVALID_ARGUMENT if the token
    *     keys cannot be read
    */
-  public static AccessControl start(RequestHandler node, SecurityConfig config, Platform platform) {
-    return start(node, config, platform, new DispatchListener() {});
-  }
-
-  /** Like the three-argument overload, but also reports rejected requests to a listener. */
   public static AccessControl start(
       RequestHandler node, SecurityConfig config, Platform platform, DispatchListener listener) {
     Tokens tokens = Tokens.open(config.tokens(), platform);
@@ -163,8 +159,10 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
                 verified.put(fingerprint, found);
                 identified.complete(found);
               } else {
+                listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
                 identified.completeExceptionally(
-                    loginFailure("wrong user name or password for '" + credentials.name() + "'"));
+                    unauthenticated(
+                        "wrong user name or password for '" + credentials.name() + "'"));
               }
             });
     return isQueued
@@ -179,8 +177,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
       Credentials presented, Bytes fingerprint, String client) {
     try {
       if (tokens == null) {
-        throw KvException.notApplied(
-            ErrorCode.UNAUTHENTICATED,
+        throw unauthenticated(
             "this node does not accept tokens; log in with a user name and password, or configure"
                 + " quoin.security.tokens");
       }
@@ -203,16 +200,11 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   @Override
   public Identity identifyCertificate(X509Certificate certificate, String client) {
-    String name = CertificateNames.name(certificate.getSubjectX500Principal().getName());
+    String name = commonName(certificate.getSubjectX500Principal().getName());
     AccountTable known = table;
     audit.login(name, client, known != null && known.user(name) != null);
     return AuthenticatedUser.byCertificate(
         name, certificate.getNotAfter().toInstant().toEpochMilli());
-  }
-
-  private KvException loginFailure(String reason) {
-    listener.refused(RequestKind.PING, ErrorCode.UNAUTHENTICATED, 0);
-    return unauthenticated(reason);
   }
 
   private static KvException unauthenticated(String reason) {
@@ -222,8 +214,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   private static KvException invalidIdentity(Identity who) {
     return who == Identity.NOBODY
         ? unauthenticated(NO_CREDENTIALS)
-        : KvException.notApplied(
-            ErrorCode.UNAUTHENTICATED,
+        : unauthenticated(
             "user '%s' does not exist, or the credentials are no longer valid; authenticate again"
                 .formatted(who.name()));
   }
@@ -259,7 +250,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
 
   @Override
   public @Nullable KvException authorize(Identity who, String client, Request request) {
-    KvException reason = table == null ? notLoadedYet() : missing(who, request);
+    KvException reason = table == null ? notLoadedYet() : denial(who, request);
     if (reason != null) {
       listener.refused(RequestKind.of(request), reason.code(), 0);
       audit.record(request, Response.Failed.of(reason), who, client);
@@ -306,7 +297,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     if (type == RequestType.SCAN || type == RequestType.WATCH) {
       audited =
           new StreamAuthorizer(
-              () -> missing(responder.identity(), request),
+              () -> denial(responder.identity(), request),
               reason -> refuse(arrival, reason),
               audited);
     }
@@ -326,7 +317,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
   }
 
   /** Returns the error to reject a request with, or null if the user may currently make it. */
-  private @Nullable KvException missing(Identity who, Request request) {
+  private @Nullable KvException denial(Identity who, Request request) {
     Rights rights = rights(who, table);
     String missing = rights == null ? null : rights.missing(request);
     return rights == null
@@ -439,23 +430,19 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     audit.close();
   }
 
-  /** Extracts the user name from a client certificate's subject. */
-  private static final class CertificateNames {
-
-    /** Returns the common name in a subject like {@code CN=alice,O=Example}, or "" if absent. */
-    static String name(String subject) {
-      try {
-        // LdapName lists the most specific component last.
-        String name = "";
-        for (Rdn part : new LdapName(subject).getRdns()) {
-          if (part.getType().equalsIgnoreCase("CN")) {
-            name = String.valueOf(part.getValue());
-          }
+  /** Returns the common name in a subject like {@code CN=alice,O=Example}, or "" if absent. */
+  private static String commonName(String subject) {
+    try {
+      // LdapName lists the most specific component last.
+      String name = "";
+      for (Rdn part : new LdapName(subject).getRdns()) {
+        if (part.getType().equalsIgnoreCase("CN")) {
+          name = String.valueOf(part.getValue());
         }
-        return name;
-      } catch (InvalidNameException e) {
-        return "";
       }
+      return name;
+    } catch (InvalidNameException e) {
+      return "";
     }
   }
 

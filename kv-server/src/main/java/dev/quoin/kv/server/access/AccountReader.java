@@ -45,7 +45,7 @@ final class AccountReader implements Responder {
   /** Marks the request as internal, which excludes it from request metrics. */
   @Override
   public String wire() {
-    return Dispatcher.OWN;
+    return Dispatcher.INTERNAL_TRANSPORT;
   }
 
   @Override

@@ -63,7 +63,6 @@ final class AccountTable {
     return new AccountTable(entries);
   }
 
-  /** Returns whether this table was built from the given entries. */
   boolean isBuiltFrom(List<Entry> others) {
     return entries.equals(others);
   }

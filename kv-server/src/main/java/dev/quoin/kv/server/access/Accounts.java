@@ -50,8 +50,8 @@ public final class Accounts {
   public void putUser(String name, String password, Collection<String> roles) {
     Arguments.checkName("user", name);
     checkRoles(roles);
-    String hash = PasswordHash.of(checked(password));
-    keyspace.put(key(AccountCodec.USER, name), encoded(hash, roles));
+    var user = new AccountCodec.User(PasswordHash.of(checked(password)), List.copyOf(roles));
+    keyspace.put(key(AccountCodec.USER, name), AccountCodec.encode(user));
   }
 
   /**
@@ -74,10 +74,6 @@ public final class Accounts {
   public void changePassword(String name, String password) {
     String hash = PasswordHash.of(checked(password));
     change(name, user -> new AccountCodec.User(hash, user.roles()));
-  }
-
-  private static Bytes encoded(String hash, Collection<String> roles) {
-    return AccountCodec.encode(new AccountCodec.User(hash, List.copyOf(roles)));
   }
 
   private void checkRoles(Collection<String> roles) {

@@ -112,7 +112,6 @@ final class AuditLog implements AutoCloseable {
     };
   }
 
-  /** Records the outcome of a request. */
   void record(Request request, Response response, Identity who, String client) {
     if (file == null) {
       return;
@@ -233,7 +232,6 @@ final class AuditLog implements AutoCloseable {
     write(fields, ErrorCode.UNAUTHENTICATED.name());
   }
 
-  /** Records a successful or failed login. */
   void login(String name, String client, boolean succeeded) {
     if (file != null) {
       Map<String, Object> fields = commonFields(name, client);
@@ -273,10 +271,9 @@ final class AuditLog implements AutoCloseable {
   }
 
   private void write(Map<String, Object> fields, String outcome) {
-    RotatedFile target = file;
-    if (target != null) {
+    if (file != null) {
       fields.put("end", outcome);
-      append(target, JsonLine.of(fields));
+      append(file, jsonLine(fields));
     }
   }
 
@@ -286,7 +283,7 @@ final class AuditLog implements AutoCloseable {
       Map<String, Object> fields = commonFields("", "");
       fields.put("what", "lost");
       fields.put("count", unreported);
-      if (target.append(JsonLine.of(fields))) {
+      if (target.append(jsonLine(fields))) {
         unreported = 0;
       }
     }
@@ -296,7 +293,6 @@ final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Returns how many lines could not be written since the node started. */
   synchronized long lost() {
     return lost;
   }
@@ -309,19 +305,16 @@ final class AuditLog implements AutoCloseable {
   }
 
   /** Formats strings, numbers and lists of strings as a JSON object on one line. */
-  private static final class JsonLine {
+  private static String jsonLine(Map<String, Object> fields) {
+    return fields.entrySet().stream()
+        .map(field -> ConfigUtil.quoteString(field.getKey()) + ":" + json(field.getValue()))
+        .collect(Collectors.joining(",", "{", "}\n"));
+  }
 
-    static String of(Map<String, Object> fields) {
-      return fields.entrySet().stream()
-          .map(field -> ConfigUtil.quoteString(field.getKey()) + ":" + value(field.getValue()))
-          .collect(Collectors.joining(",", "{", "}\n"));
+  private static String json(Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(AuditLog::json).collect(Collectors.joining(",", "[", "]"));
     }
-
-    private static String value(Object value) {
-      if (value instanceof List<?> list) {
-        return list.stream().map(JsonLine::value).collect(Collectors.joining(",", "[", "]"));
-      }
-      return value instanceof Number ? value.toString() : ConfigUtil.quoteString(value.toString());
-    }
+    return value instanceof Number ? value.toString() : ConfigUtil.quoteString(value.toString());
   }
 }

@@ -17,12 +17,7 @@ final class AuthenticatedUser implements Identity {
   private final Function<AccountTable, @Nullable Rights> rights;
   private volatile @Nullable CachedRights cached;
 
-  /**
-   * Creates an identity.
-   *
-   * @param expiresAtMillis the wall-clock time at which the credentials expire
-   * @param rights resolves the user's rights; returns null if the credentials are no longer valid
-   */
+  /** {@code rights} returns null for revoked credentials. They expire by the wall clock. */
   AuthenticatedUser(
       String name, long expiresAtMillis, Function<AccountTable, @Nullable Rights> rights) {
     this.name = name;

@@ -9,7 +9,6 @@ import dev.quoin.kv.spi.transport.Responder;
 public class ForwardingResponder implements Responder {
   private final Responder caller;
 
-  /** Creates a responder that forwards to {@code caller}. */
   protected ForwardingResponder(Responder caller) {
     this.caller = caller;
   }

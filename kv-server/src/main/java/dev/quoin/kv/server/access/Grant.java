@@ -32,7 +32,6 @@ public record Grant(Set<Permission> permissions, String keyspace, Bytes prefix) 
     permissions = Collections.unmodifiableSet(EnumSet.copyOf(permissions));
   }
 
-  /** Returns a grant of all permissions on all keyspaces. */
   static Grant all() {
     return new Grant(EnumSet.allOf(Permission.class), ANY, Bytes.EMPTY);
   }

@@ -69,11 +69,7 @@ final class RotatedFile implements AutoCloseable {
 
   /** Reopens the file after a failure, or if a tool such as logrotate has moved or truncated it. */
   private void reopenIfNeeded() throws IOException {
-    if (!store.exists(path)) {
-      file.close();
-      file = open();
-      length = file.size();
-    } else if (isFailing || store.size(path) != length) {
+    if (!store.exists(path) || isFailing || store.size(path) != length) {
       file.close();
       file = open();
       length = file.size();

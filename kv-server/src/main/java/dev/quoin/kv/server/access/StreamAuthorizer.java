@@ -9,20 +9,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Authorizes a scan or a watch again before each response, because rights can change meanwhile. */
 final class StreamAuthorizer extends ForwardingResponder {
-  private final Supplier<@Nullable KvException> missing;
+  private final Supplier<@Nullable KvException> denial;
   private final Consumer<KvException> reject;
   private volatile boolean isRevoked;
 
-  /**
-   * Wraps a responder.
-   *
-   * @param missing returns why the request is no longer allowed, or null
-   * @param reject records the rejection and fails the request
-   */
+  /** {@code denial} returns null while allowed; {@code reject} audits and fails the request. */
   StreamAuthorizer(
-      Supplier<@Nullable KvException> missing, Consumer<KvException> reject, Responder caller) {
+      Supplier<@Nullable KvException> denial, Consumer<KvException> reject, Responder caller) {
     super(caller);
-    this.missing = missing;
+    this.denial = denial;
     this.reject = reject;
   }
 
@@ -31,12 +26,12 @@ final class StreamAuthorizer extends ForwardingResponder {
     if (isRevoked) {
       return;
     }
-    KvException why = missing.get();
-    if (why == null) {
+    KvException error = denial.get();
+    if (error == null) {
       super.answer(response, last);
     } else {
       isRevoked = true;
-      reject.accept(why);
+      reject.accept(error);
     }
   }
 

@@ -58,7 +58,6 @@ final class Tokens {
     return file == null ? null : new Tokens(config, file, platform);
   }
 
-  /** Returns whether a string has the form of a token. */
   static boolean isToken(String text) {
     return text.length() <= MAX_LENGTH && FORM.matcher(text).matches();
   }

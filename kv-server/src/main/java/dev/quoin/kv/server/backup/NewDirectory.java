@@ -58,17 +58,11 @@ public final class NewDirectory implements AutoCloseable {
     return new NewDirectory(files, path);
   }
 
-  /** Returns the directory. */
   public Path path() {
     return path;
   }
 
-  /**
-   * Restores an image into this directory: as one store, or for a cluster as one subdirectory per
-   * node.
-   *
-   * @param nodes the names of the cluster's nodes
-   */
+  /** Restores an image: as one store, or for a cluster as one subdirectory per named node. */
   public void fill(Image image, List<String> nodes, NodeStorage storage) {
     try {
       if (image.layout().isCluster()) {

@@ -32,12 +32,7 @@ public final class NodeBackups implements AutoCloseable {
   private final @Nullable Cluster cluster;
   private final ScheduledBackups scheduled;
 
-  /**
-   * Starts the schedule.
-   *
-   * @param data the node's data directory
-   * @param cluster null for a standalone node
-   */
+  /** Starts the schedule. {@code cluster} is null for a standalone node. */
   public NodeBackups(
       BackupConfig config,
       Path data,

@@ -1,6 +1,7 @@
 /**
  * The server side of backups: serves exports to backup tools, runs scheduled backups, and restores
- * into new directories. Depends on kv-backup, kv-consensus and {@code server.dispatch}.
+ * into new directories. May use kv-backup, kv-consensus, kv-core, {@code server.config} and {@code
+ * server.dispatch}.
  */
 @NullMarked
 package dev.quoin.kv.server.backup;

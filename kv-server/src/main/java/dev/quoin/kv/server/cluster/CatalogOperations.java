@@ -55,7 +55,7 @@ final class CatalogOperations {
     for (CatalogState.Pool pool : state.pools().values()) {
       if (pool.mode() == PoolMode.EVENTUAL) {
         pools.computeIfPresent(
-            pool.name(), (name, its) -> new ShardMap.Pool(name, its.shards(), now));
+            pool.name(), (name, mapped) -> new ShardMap.Pool(name, mapped.shards(), now));
       }
     }
     return new ShardMap(map.clusterId(), map.epoch(), map.nodes(), pools, map.keyspaces());

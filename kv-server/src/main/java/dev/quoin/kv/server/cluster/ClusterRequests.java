@@ -1,5 +1,6 @@
 package dev.quoin.kv.server.cluster;
 
+import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.consensus.cluster.Answer;
 import dev.quoin.kv.consensus.cluster.Cluster;
@@ -7,6 +8,8 @@ import dev.quoin.kv.consensus.cluster.RoutingContext;
 import dev.quoin.kv.consensus.transaction.TransactionCoordinator;
 import dev.quoin.kv.consensus.transaction.TransactionPlan;
 import dev.quoin.kv.core.ResponseBudget;
+import dev.quoin.kv.core.operation.Operation;
+import dev.quoin.kv.core.operation.Query;
 import dev.quoin.kv.core.state.EmptyKeyspace;
 import dev.quoin.kv.server.dispatch.RequestKind;
 import dev.quoin.kv.server.dispatch.RequestService;
@@ -18,10 +21,12 @@ import dev.quoin.kv.spi.message.RequestType;
 import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.ReadToken;
 import dev.quoin.kv.spi.routing.ShardMap;
+import dev.quoin.kv.spi.routing.ShardMap.KeyspaceRoute;
 import dev.quoin.kv.spi.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,7 +38,6 @@ public final class ClusterRequests implements RequestService {
   private final Supplier<Map<String, String>> facts;
   private final Executor executor;
   private final Shards shards;
-  private final SingleKeyOperations keys;
   private final MultiShardOperations multiShard;
   private final CatalogOperations catalog;
   private final SessionRegistration sessions;
@@ -42,12 +46,7 @@ public final class ClusterRequests implements RequestService {
   private final CatalogBarrier barrier;
   private final UnknownKeyspaces unknown;
 
-  /**
-   * The limits for creating keyspaces.
-   *
-   * @param valueLimitBytes the maximum value size of a new keyspace
-   * @param maxCount the number of keyspaces at which writes stop creating new ones
-   */
+  /** The value limit of new keyspaces, and the count at which writes stop creating them. */
   public record NewKeyspaces(int valueLimitBytes, int maxCount) {}
 
   /**
@@ -67,7 +66,6 @@ public final class ClusterRequests implements RequestService {
     this.facts = facts;
     this.executor = executor;
     this.shards = new Shards(cluster);
-    this.keys = new SingleKeyOperations(shards);
     this.multiShard = new MultiShardOperations(shards);
     this.catalog = new CatalogOperations(cluster, keyspaces.valueLimitBytes());
     this.sessions = new SessionRegistration(shards, clock);
@@ -131,8 +129,8 @@ public final class ClusterRequests implements RequestService {
                       : completed(EmptyKeyspace.respond(request)));
     }
     return switch (type) {
-      case GET, GET_EXPIRY -> keys.read(routing, request);
-      case PUT, UPDATE, DELETE, BATCH -> keys.write(routing, request);
+      case GET, GET_EXPIRY -> readKey(routing, request);
+      case PUT, UPDATE, DELETE, BATCH -> writeKeys(routing, request);
       case MANY -> many(routing, (Request.Many) request);
       case TRANSACT -> transact(routing, (Request.Transact) request);
       case WATCH -> watches.watch(routing, (Request.Watch) request);
@@ -150,6 +148,28 @@ public final class ClusterRequests implements RequestService {
       case PING, DESCRIBE, LIST_REPLICAS, SCAN, GET_OVERVIEW, EXPORT ->
           throw new IllegalStateException(type.label() + " must be handled before this point");
     };
+  }
+
+  private CompletableFuture<Answer> readKey(RoutingContext routing, Request read) {
+    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(read.keyspace()));
+    Query query = Query.of(keyspace, read);
+    shards.checkFeatures(read);
+    return shards.readOne(
+        routing,
+        routing.map().shard(keyspace, Objects.requireNonNull(read.key())),
+        query,
+        shards.consistency(keyspace, read.consistency()));
+  }
+
+  /** Executes a write whose keys share one route, and therefore one shard. */
+  private CompletableFuture<Answer> writeKeys(RoutingContext routing, Request write) {
+    KeyspaceRoute keyspace = routing.keyspace(String.valueOf(write.keyspace()));
+    Operation operation = Operation.of(keyspace, write, MultiShardOperations.REMOVED_PER_STEP);
+    shards.checkFeatures(write);
+    // An empty batch also returns a version, which comes from the shard of the empty key.
+    Bytes key = write.key();
+    return shards.writeOne(
+        routing, routing.map().shard(keyspace, key == null ? Bytes.EMPTY : key), write, operation);
   }
 
   private static CompletableFuture<Answer> completed(Response response) {

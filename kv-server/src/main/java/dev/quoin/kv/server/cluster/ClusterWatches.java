@@ -45,8 +45,8 @@ final class ClusterWatches {
     this.clock = clock;
   }
 
-  CompletableFuture<Answer> watch(RoutingContext routing, Request.Watch whole) {
-    Request.Watch request = whole.within(routing.deadlineNanos() - clock.nanos());
+  CompletableFuture<Answer> watch(RoutingContext routing, Request.Watch original) {
+    Request.Watch request = original.within(routing.deadlineNanos() - clock.nanos());
     Arguments.checkKeyspace(request.keyspace());
     KeyspaceRoute keyspace = routing.map().keyspaces().get(request.keyspace());
     if (keyspace != null) {

@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; never blocks.
  */
 final class Shards {
-  /** Highest level first. Raft pools ignore a requested acknowledgement, so it needs no level. */
+  /**
+   * The features to check, highest level first. Eventual pools are left out, because a Raft pool
+   * ignores the acknowledgement level that a request asks for.
+   */
   private static final List<Feature> GATED =
       Stream.of(Feature.values())
           .filter(feature -> feature != Feature.EVENTUAL_POOLS)
@@ -78,7 +81,6 @@ final class Shards {
     }
   }
 
-  /** Returns whether the cluster has at least this feature level. */
   boolean hasLevel(int level) {
     return cluster.catalog().featureLevel() >= level;
   }
@@ -189,14 +191,9 @@ final class Shards {
         });
   }
 
-  /** Reads a shard's changes; see {@link Shard#changes}. */
   CompletableFuture<Response.Changes.Part> changes(
       long group, Query.ReadChanges query, long deadlineNanos) {
     return cluster.shard(group).changes(query, deadlineNanos);
-  }
-
-  boolean isEventual(KeyspaceRoute keyspace) {
-    return isEventual(keyspace.pool());
   }
 
   boolean isEventual(String poolName) {
@@ -206,7 +203,7 @@ final class Shards {
 
   /** Throws UNSUPPORTED for a keyspace in an eventual pool, whose writes have no total order. */
   void checkOrdered(KeyspaceRoute keyspace, String use) {
-    if (isEventual(keyspace)) {
+    if (isEventual(keyspace.pool())) {
       throw KvException.notApplied(
           ErrorCode.UNSUPPORTED,
           "%s require a pool in raft mode, but keyspace %s is in the eventual pool %s"
@@ -216,7 +213,7 @@ final class Shards {
 
   /** Returns the requested or default consistency. Throws UNSUPPORTED if the pool lacks it. */
   Consistency consistency(KeyspaceRoute keyspace, @Nullable Consistency consistency) {
-    if (isEventual(keyspace)) {
+    if (isEventual(keyspace.pool())) {
       if (consistency == Consistency.LINEARIZABLE || consistency == Consistency.SEQUENTIAL) {
         throw KvException.notApplied(
             ErrorCode.UNSUPPORTED,

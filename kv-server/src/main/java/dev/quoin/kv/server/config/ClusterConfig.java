@@ -40,7 +40,7 @@ public record ClusterConfig(
   static final String DEFAULT_ID = "quoin";
 
   private static final int MAX_SHARDS = 4096;
-  private static final Set<String> ANY = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+  private static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
   /** Copies the founders into a sorted map. */
   public ClusterConfig {
@@ -122,7 +122,7 @@ public record ClusterConfig(
     if (host.isEmpty()) {
       host = peer.host();
     }
-    if (ANY.contains(host)) {
+    if (WILDCARD_HOSTS.contains(host)) {
       throw settings.invalid(
           "no host", "the host name or address at which other nodes reach " + node);
     }
@@ -157,6 +157,8 @@ public record ClusterConfig(
   }
 
   private static Endpoint reached(Endpoint endpoint, String host) {
-    return ANY.contains(endpoint.host()) ? new Endpoint(host, endpoint.port()) : endpoint;
+    return WILDCARD_HOSTS.contains(endpoint.host())
+        ? new Endpoint(host, endpoint.port())
+        : endpoint;
   }
 }

@@ -26,7 +26,7 @@ public record EffectiveSetting(String name, String value, String source) {
    */
   public static List<EffectiveSetting> list(@Nullable Path file, Map<String, String> environment) {
     Layers layers = file == null ? Layers.text("", DEFAULT) : Layers.file(file);
-    return layers.under(environment).effective();
+    return layers.withEnvironment(environment).effective();
   }
 
   /** Returns whether neither the file nor the environment overrides the default. */

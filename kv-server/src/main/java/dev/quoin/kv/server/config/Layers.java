@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Merges the defaults, the user's file and the environment, in rising order of precedence. */
+/** Merges the defaults, the user's file and the environment, in increasing order of precedence. */
 final class Layers {
   /** The root block of all settings. */
   static final String ROOT = "quoin";
@@ -73,8 +73,7 @@ final class Layers {
             .skip(Math.max(0, origin.lineNumber() - 2))
             .limit(2)
             .anyMatch(Secrets::occurIn)) {
-      return KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+      return Settings.error(
           "the configuration is malformed: "
               + Settings.place(origin)
               + ": syntax error near a secret; put the secret in double quotes");
@@ -86,8 +85,7 @@ final class Layers {
   private static void checkEncoding(Path file, String text) {
     boolean utf16 = text.startsWith("\u00fe\u00ff") || text.startsWith("\u00ff\u00fe");
     if (utf16 || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0)) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+      throw Settings.error(
           "the configuration file %s uses %s; save it as UTF-8 with LF line endings"
               .formatted(file, utf16 ? "UTF-16" : "CR line endings"));
     }
@@ -121,7 +119,7 @@ final class Layers {
   }
 
   /** Returns the merged settings, with the given environment applied. */
-  Settings under(Map<String, String> environment) {
+  Settings withEnvironment(Map<String, String> environment) {
     Config reference = reference();
     String endpoint = environment.get(DEFAULT_ENDPOINT);
     if (endpoint != null) {
@@ -138,14 +136,13 @@ final class Layers {
           userConfig
               .withFallback(reference.withoutPath(LISTENERS))
               .withFallback(ConfigValueFactory.fromMap(environment, "the environment"))
-              // Settings outside the quoin block may have substitutions that only another program
-              // can resolve.
+              // Substitutions outside the quoin block may be meant for another program.
               .resolve(ConfigResolveOptions.noSystem().setAllowUnresolved(true))
               .withOnlyPath(ROOT)
               .resolve(ConfigResolveOptions.noSystem());
       merged = withListeners(merged, reference);
       return new Settings(
-          ROOT, new Variables(environment).over(merged, blocks, text).getConfig(ROOT));
+          ROOT, new Variables(environment).applyTo(merged, blocks, text).getConfig(ROOT));
     } catch (ConfigException e) {
       throw invalid("the configuration is malformed: " + e.getMessage(), e);
     }
@@ -157,8 +154,7 @@ final class Layers {
       return merged.withFallback(reference.withOnlyPath(LISTENERS));
     }
     if (merged.getIsNull(LISTENERS) || !(merged.getValue(LISTENERS) instanceof ConfigObject own)) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+      throw Settings.error(
           "%s must be a block that contains one block per listener".formatted(LISTENERS));
     }
     Config template = reference.getConfig(DEFAULT_LISTENER);
@@ -180,8 +176,7 @@ final class Layers {
         .forEach(
             (name, value) -> {
               if (!given || EditDistance.of(name, ROOT) == 1) {
-                throw KvException.notApplied(
-                    ErrorCode.INVALID_ARGUMENT,
+                throw Settings.error(
                     "%s: unknown top-level key %s; settings belong in the block quoin { … }"
                         .formatted(Settings.place(value.origin()), name));
               }

@@ -119,7 +119,7 @@ public record NodeConfig(
   }
 
   private static NodeConfig of(Layers layers, Map<String, String> environment) {
-    Settings settings = layers.under(environment);
+    Settings settings = layers.withEnvironment(environment);
     Settings node = settings.block("node");
     String name = node.name("name");
     ClusterConfig cluster = ClusterConfig.read(name, settings.block("cluster"));

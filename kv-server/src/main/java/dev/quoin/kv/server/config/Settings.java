@@ -48,7 +48,6 @@ final class Settings {
     return new TreeSet<>(config.root().keySet());
   }
 
-  /** Returns every setting in and below this block, ordered by name. */
   List<EffectiveSetting> effective() {
     return config.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
@@ -137,7 +136,11 @@ final class Settings {
   }
 
   int number(String name, int min, int max) {
-    String expected = "a number from " + min + " to " + max;
+    return number(name, min, max, "a number");
+  }
+
+  private int number(String name, int min, int max, String kind) {
+    String expected = kind + " from " + min + " to " + max;
     int number = read(name, expected, () -> config.getInt(quoted(name)));
     if (number < min || number > max) {
       throw unexpected(name, expected);
@@ -146,15 +149,7 @@ final class Settings {
   }
 
   int numberOrAuto(String name, int min, int max, int auto) {
-    if (text(name).equals("auto")) {
-      return auto;
-    }
-    String expected = "auto or a number from " + min + " to " + max;
-    int number = read(name, expected, () -> config.getInt(quoted(name)));
-    if (number < min || number > max) {
-      throw unexpected(name, expected);
-    }
-    return number;
+    return text(name).equals("auto") ? auto : number(name, min, max, "auto or a number");
   }
 
   /** Returns a number of bytes. */
@@ -240,8 +235,7 @@ final class Settings {
     for (String name : names()) {
       if (!consumed.contains(name)) {
         ConfigValue value = config.root().get(name);
-        throw KvException.notApplied(
-            ErrorCode.INVALID_ARGUMENT,
+        throw error(
             "%s: unknown setting %s.%s (%s)"
                 .formatted(
                     value == null ? path : place(value.origin()),
@@ -256,8 +250,7 @@ final class Settings {
 
   /** Returns an error about this block as a whole. */
   KvException invalid(String found, String expected) {
-    return KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT,
+    return error(
         "%s%s: %s (expected: %s)"
             .formatted(
                 isDefault() ? "" : place(config.root().origin()) + ": ", path, found, expected));
@@ -288,8 +281,7 @@ final class Settings {
   /** Returns an error about the value of one setting. */
   KvException unexpected(String name, String expected) {
     ConfigValue value = config.root().get(name);
-    return KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT,
+    return error(
         "%s: %s.%s: %s (expected: %s)"
             .formatted(
                 value == null ? place(config.root().origin()) : place(value.origin()),
@@ -297,6 +289,10 @@ final class Settings {
                 name,
                 value == null ? "missing" : Secrets.printable(name, value),
                 expected));
+  }
+
+  static KvException error(String message) {
+    return KvException.notApplied(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   private static String bytes(long bytes) {

@@ -2,7 +2,6 @@ package dev.quoin.kv.server.config;
 
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.runtime.FileStore;
 import java.io.IOException;
@@ -86,7 +85,6 @@ record ValueFile(String variable, String file, String setting) {
   }
 
   private KvException invalid(String problem) {
-    return KvException.notApplied(
-        ErrorCode.INVALID_ARGUMENT, "variable " + variable + ": " + problem);
+    return Settings.error("variable " + variable + ": " + problem);
   }
 }

@@ -3,7 +3,6 @@ package dev.quoin.kv.server.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
-import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.spi.internal.EditDistance;
 import dev.quoin.kv.spi.runtime.Platform;
@@ -51,7 +50,7 @@ final class Variables {
    * @param file the text of the user's configuration; variables that it mentions are never rejected
    * @throws KvException INVALID_ARGUMENT if a variable looks like a setting but matches none
    */
-  Config over(Config settings, Set<String> blocks, String file) {
+  Config applyTo(Config settings, Set<String> blocks, String file) {
     Map<String, String> paths = new TreeMap<>();
     settings.entrySet().forEach(setting -> paths.put(of(setting.getKey()), setting.getKey()));
     Config result = settings;
@@ -88,8 +87,7 @@ final class Variables {
 
   private void rejectIfBothSet(String plain, String fromFile) {
     if (environment.containsKey(plain)) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+      throw Settings.error(
           "variables %s and %s are both set; unset one of them".formatted(plain, fromFile));
     }
   }
@@ -102,8 +100,7 @@ final class Variables {
     }
     String name = variable.substring(prefix.length());
     if (!PLAIN_NAME.matcher(name).matches()) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+      throw Settings.error(
           "variable %s: founder name %s must contain only letters and digits, as in %sN1 for n1; define other names in the configuration file"
               .formatted(variable, name, prefix));
     }
@@ -118,8 +115,7 @@ final class Variables {
     boolean inBlock =
         blocks.stream().anyMatch(block -> variable.startsWith(PREFIX + of(block) + "_"));
     if (suggestion.isPresent() || (inBlock && !KUBERNETES_SERVICE.matcher(variable).matches())) {
-      throw KvException.notApplied(
-          ErrorCode.INVALID_ARGUMENT,
+      throw Settings.error(
           "variable %s: unknown setting (%s)"
               .formatted(
                   variable,

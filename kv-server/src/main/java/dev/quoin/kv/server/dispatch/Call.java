@@ -65,12 +65,10 @@ final class Call implements RequestService.Caller {
     return ended.get();
   }
 
-  /** Returns the time since the request arrived. */
   long waitedNanos(long nowNanos) {
     return nowNanos - arrivedNanos;
   }
 
-  /** Records that execution has started. */
   void begin(long nowNanos) {
     queuedNanos = nowNanos - arrivedNanos;
     begun = true;
@@ -128,13 +126,13 @@ final class Call implements RequestService.Caller {
 
   /** Releases the admission before responding, so that the client's next request fits. */
   private void finish(@Nullable ErrorCode failure) {
-    dispatcher.left(kind, bytes);
+    dispatcher.release(kind, bytes);
     if (kind == RequestKind.WATCH) {
       dispatcher.ended(this);
     }
     long now = dispatcher.nanos();
     long nanos = now - arrivedNanos;
-    if (responder.wire().equals(Dispatcher.OWN)) {
+    if (responder.wire().equals(Dispatcher.INTERNAL_TRANSPORT)) {
       return;
     }
     if (begun || failure == null) {

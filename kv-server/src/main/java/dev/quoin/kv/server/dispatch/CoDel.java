@@ -34,23 +34,18 @@ final class CoDel {
 
   /** Returns whether a request that has been queued for {@code waitedNanos} should still run. */
   boolean shouldRun(long waitedNanos, long nowNanos) {
-    if (!overloaded) {
-      // Every request takes this path, so it writes no shared state.
-      if (waitedNanos <= intervalNanos) {
-        return true;
-      }
+    boolean isOverloaded = overloaded;
+    if (waitedNanos > (isOverloaded ? targetNanos : intervalNanos)) {
       recordRejection(nowNanos);
       return false;
     }
-    if (waitedNanos <= targetNanos) {
+    // Unless the node is overloaded, a request that runs writes no shared state.
+    if (isOverloaded) {
       decided(nowNanos);
-      return true;
     }
-    recordRejection(nowNanos);
-    return false;
+    return true;
   }
 
-  /** Records that a request was rejected. */
   void recordRejection(long nowNanos) {
     rejected.incrementAndGet();
     if (overloaded) {

@@ -35,10 +35,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dispatcher implements RequestHandler {
   /** The transport name of the node's internal requests, which metrics exclude. */
-  public static final String OWN = "own";
+  public static final String INTERNAL_TRANSPORT = "own";
 
   /** The interval between checks for abandoned scan streams. */
   private static final Duration SWEEP = Duration.ofSeconds(1);
+
+  /** The overhead of a request beyond its keys and values. */
+  private static final long OVERHEAD_BYTES = 128;
+
+  /** An upper bound on the size of a scan page, whatever size is requested. */
+  private static final int MAX_PAGE_BYTES = 2 << 20;
 
   private final RequestService service;
   private final Platform platform;
@@ -90,11 +96,7 @@ public final class Dispatcher implements RequestHandler {
     this.watchThreads = options.newWatchModel();
   }
 
-  /**
-   * Creates a dispatcher and starts its threads.
-   *
-   * @param platform supplies the clock that request deadlines refer to
-   */
+  /** Creates a dispatcher and starts its threads. Deadlines refer to the platform's clock. */
   public static Dispatcher start(
       RequestService service,
       Platform platform,
@@ -174,7 +176,7 @@ public final class Dispatcher implements RequestHandler {
       refuse(kind, responder, waitedTooLong, waited);
       return null;
     }
-    long bytes = RequestSize.of(request);
+    long bytes = sizeOf(request);
     if (!admissionFor(kind).tryAcquire(bytes)) {
       delay.recordRejection(now);
       refuse(kind, responder, admission.rejectionMessage(), waited);
@@ -191,6 +193,15 @@ public final class Dispatcher implements RequestHandler {
       return call;
     }
     return null;
+  }
+
+  /** Estimates the memory that an in-flight request uses. */
+  private static long sizeOf(Request request) {
+    long more =
+        RequestType.of(request) == RequestType.SCAN
+            ? Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES)
+            : OVERHEAD_BYTES * RequestType.parts(request).size();
+    return OVERHEAD_BYTES + request.bytes() + more;
   }
 
   private void refuse(RequestKind kind, Responder responder, String why, long waitedNanos) {
@@ -244,10 +255,9 @@ public final class Dispatcher implements RequestHandler {
 
   /** Returns the slowest calls of the last few minutes, slowest first. */
   public List<SlowCall> slowest() {
-    return slow.longest();
+    return slow.slowest();
   }
 
-  /** Returns the name of the execution model. */
   public String model() {
     return threads.name();
   }
@@ -270,9 +280,9 @@ public final class Dispatcher implements RequestHandler {
     endWatches();
     long began = clock.nanos();
     boolean all = threads.close(timeout);
-    all &= longThreads.close(left(timeout, began));
-    all &= watchThreads.close(left(timeout, began));
-    return awaitIdle(left(timeout, began)) && all;
+    all &= longThreads.close(remaining(timeout, began));
+    all &= watchThreads.close(remaining(timeout, began));
+    return awaitIdle(remaining(timeout, began)) && all;
   }
 
   /** Fails all current and future watches, which would otherwise keep a listener from draining. */
@@ -283,9 +293,9 @@ public final class Dispatcher implements RequestHandler {
     }
   }
 
-  private Duration left(Duration timeout, long beganNanos) {
-    Duration left = timeout.minusNanos(clock.nanos() - beganNanos);
-    return left.isNegative() ? Duration.ZERO : left;
+  private Duration remaining(Duration timeout, long beganNanos) {
+    Duration remaining = timeout.minusNanos(clock.nanos() - beganNanos);
+    return remaining.isNegative() ? Duration.ZERO : remaining;
   }
 
   /** Waits for asynchronous requests, which hold no thread. */
@@ -339,7 +349,7 @@ public final class Dispatcher implements RequestHandler {
     return kind == RequestKind.WATCH ? watchAdmission : admission;
   }
 
-  void left(RequestKind kind, long bytes) {
+  void release(RequestKind kind, long bytes) {
     admissionFor(kind).release(bytes);
     if (closed && admission.requests() == 0) {
       idle.complete(null);
@@ -352,22 +362,5 @@ public final class Dispatcher implements RequestHandler {
 
   void ended(ScanStream stream) {
     streams.remove(stream);
-  }
-
-  /** Estimates the memory that an in-flight request uses. */
-  private static final class RequestSize {
-    /** The overhead of a request beyond its keys and values. */
-    private static final long OVERHEAD_BYTES = 128;
-
-    /** An upper bound on the size of a scan page, whatever size is requested. */
-    private static final int MAX_PAGE_BYTES = 2 << 20;
-
-    static long of(Request request) {
-      long more =
-          RequestType.of(request) == RequestType.SCAN
-              ? Math.min(((Request.Scan) request).scan().pageBytes(), MAX_PAGE_BYTES)
-              : OVERHEAD_BYTES * RequestType.parts(request).size();
-      return OVERHEAD_BYTES + request.bytes() + more;
-    }
   }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** A fixed number of threads that share one bounded queue. */
 final class PoolModel implements ExecutionModel {
@@ -54,10 +53,8 @@ final class PoolModel implements ExecutionModel {
   }
 
   private void work() {
-    Runnable task = next();
-    while (!(task instanceof Stop)) {
+    for (Runnable task = next(); !(task instanceof Stop); task = next()) {
       task.run();
-      task = next();
     }
   }
 
@@ -100,10 +97,8 @@ final class PoolModel implements ExecutionModel {
 
   /** Runs the tasks that were accepted while the last thread was exiting. */
   private void runRemaining() {
-    @Nullable Runnable task = queue.poll();
-    while (task != null) {
+    for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
       task.run();
-      task = queue.poll();
     }
   }
 }

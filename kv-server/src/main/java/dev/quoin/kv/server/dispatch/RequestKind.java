@@ -7,10 +7,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The kinds of requests that a {@link DispatchListener} is notified of, one for each {@link
- * RequestType} of the same name.
- */
+/** The kinds of requests that a {@link DispatchListener} sees, one per {@link RequestType}. */
 public enum RequestKind {
   PING,
   DESCRIBE,

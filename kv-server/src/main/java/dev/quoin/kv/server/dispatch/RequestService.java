@@ -49,10 +49,7 @@ public interface RequestService {
     /** Returns whether there is another page. Every scan has at least one. */
     boolean hasNext();
 
-    /**
-     * Reads the next page and reports it like {@link #execute}. {@link #hasNext} is valid once the
-     * page is reported.
-     */
+    /** Reports the next page like {@link #execute}. {@link #hasNext} is valid only afterwards. */
     void next(Caller caller);
   }
 }

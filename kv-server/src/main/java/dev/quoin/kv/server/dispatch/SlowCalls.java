@@ -97,7 +97,6 @@ final class SlowCalls {
     }
   }
 
-  /** Starts a new window if the current one has ended. */
   private void rotateWindow(long nowNanos) {
     long passed = nowNanos - beganNanos;
     if (passed >= WINDOW_NANOS) {
@@ -108,8 +107,7 @@ final class SlowCalls {
     }
   }
 
-  /** Returns the slowest calls, slowest first. */
-  synchronized List<SlowCall> longest() {
+  synchronized List<SlowCall> slowest() {
     rotateWindow(clock.nanos());
     List<SlowCall> all = new ArrayList<>(before);
     all.addAll(current);

@@ -2,8 +2,7 @@
  * Sits between the transports and the service that executes requests: admission control, threading,
  * load shedding, and flow control for scans.
  *
- * <p>Start at {@link dev.quoin.kv.server.dispatch.Dispatcher}. May use only {@code spi.message},
- * {@code spi.transport}, {@code spi.runtime} and {@code dev.quoin.kv}.
+ * <p>Start at {@link dev.quoin.kv.server.dispatch.Dispatcher}. May use only kv-spi and kv-api.
  */
 @NullMarked
 package dev.quoin.kv.server.dispatch;

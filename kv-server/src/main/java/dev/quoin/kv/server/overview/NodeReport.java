@@ -6,20 +6,11 @@ import dev.quoin.kv.spi.codec.BinaryReader;
 import dev.quoin.kv.spi.codec.BinaryWriter;
 import dev.quoin.kv.spi.message.Overview.SlowCall;
 import dev.quoin.kv.spi.message.ReplicaStatus;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
-/**
- * The status that a node sends to the node that assembles an overview. Immutable.
- *
- * @param facts its {@code Describe} response
- * @param replicas the status of its replicas
- * @param steps its recent traffic
- * @param slowest its slowest recent calls
- */
+/** The Describe response, replicas and recent traffic that a node contributes to an overview. */
 record NodeReport(
     Map<String, String> facts,
     List<ReplicaStatus> replicas,
@@ -32,12 +23,9 @@ record NodeReport(
   Bytes encode() {
     BinaryWriter out = new BinaryWriter().octet(FORMAT).number(facts.size());
     facts.forEach((name, fact) -> out.text(name).text(fact));
-    out.number(replicas.size());
-    replicas.forEach(replica -> write(out, replica));
-    out.number(steps.size());
-    steps.forEach(step -> write(out, step));
-    out.number(slowest.size());
-    slowest.forEach(call -> write(out, call));
+    out.list(replicas, replica -> write(out, replica));
+    out.list(steps, step -> write(out, step));
+    out.list(slowest, call -> write(out, call));
     return out.finish();
   }
 
@@ -51,19 +39,11 @@ record NodeReport(
     NodeReport report =
         new NodeReport(
             facts,
-            list(in, () -> replica(in)),
-            list(in, () -> step(in)),
-            list(in, () -> slowCall(in)));
+            in.list("replicas", NodeReport::replica),
+            in.list("steps", NodeReport::step),
+            in.list("slow calls", NodeReport::slowCall));
     in.end();
     return report;
-  }
-
-  private static <T> List<T> list(BinaryReader in, Supplier<T> item) {
-    List<T> items = new ArrayList<>();
-    for (int left = in.number("items", 0, in.remaining()); left > 0; left--) {
-      items.add(item.get());
-    }
-    return items;
   }
 
   @SuppressWarnings("EnumOrdinal") // The order of the roles is stable.
@@ -79,7 +59,7 @@ record NodeReport(
         .number(replica.appliedIndex())
         .number(replica.snapshotIndex())
         .number(replica.dataBytes())
-        .number(replica.catchingUp() ? 1 : 0);
+        .flag(replica.catchingUp());
   }
 
   private static ReplicaStatus replica(BinaryReader in) {
@@ -105,8 +85,7 @@ record NodeReport(
     RequestTotals requests = step.requests();
     out.number(step.number()).number(step.nanos());
     out.number(requests.reads()).number(requests.writes()).number(requests.failures());
-    out.number(requests.buckets().size());
-    requests.buckets().forEach(out::number);
+    out.list(requests.buckets(), out::number);
   }
 
   private static Step step(BinaryReader in) {
@@ -115,7 +94,7 @@ record NodeReport(
     long reads = in.number();
     long writes = in.number();
     long failures = in.number();
-    List<Long> buckets = list(in, in::number);
+    List<Long> buckets = in.list("buckets", BinaryReader::number);
     return new Step(number, nanos, new RequestTotals(reads, writes, failures, buckets));
   }
 

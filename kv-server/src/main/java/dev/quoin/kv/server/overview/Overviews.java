@@ -41,12 +41,9 @@ public final class Overviews implements RequestService, AutoCloseable {
   /**
    * The sources of the local node's report.
    *
-   * @param name the node's name
    * @param facts its {@code Describe} response
    * @param endpoints its client endpoints, by transport name
-   * @param counts its request counters
-   * @param slowest its slowest recent calls
-   * @param cluster its cluster, or null for a standalone node
+   * @param cluster null for a standalone node
    */
   public record Self(
       String name,
@@ -70,11 +67,7 @@ public final class Overviews implements RequestService, AutoCloseable {
     this.sum = new TrafficSum(self.counts().boundNanos());
   }
 
-  /**
-   * Starts sampling the request counters and serving reports to other nodes.
-   *
-   * @param requests executes all other requests
-   */
+  /** Starts sampling the request counters and serving reports to other nodes. */
   public static Overviews start(RequestService requests, Self self, Platform platform) {
     Overviews overviews = new Overviews(requests, self, platform);
     overviews.traffic.sample();
@@ -203,7 +196,6 @@ public final class Overviews implements RequestService, AutoCloseable {
     };
   }
 
-  /** Stops sampling. */
   @Override
   public void close() {
     traffic.close();

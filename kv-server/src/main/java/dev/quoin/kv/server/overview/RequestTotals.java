@@ -6,13 +6,10 @@ import java.util.List;
 /**
  * Counts of the data requests that a node has received. Immutable.
  *
- * @param reads the number of reads
- * @param writes the number of writes
  * @param failures the number of failed or rejected requests
  * @param buckets a latency histogram: one count per bound, and one for slower requests
  */
 public record RequestTotals(long reads, long writes, long failures, List<Long> buckets) {
-  /** Copies the buckets. */
   public RequestTotals {
     buckets = List.copyOf(buckets);
   }

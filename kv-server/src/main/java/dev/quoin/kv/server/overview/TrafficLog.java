@@ -24,24 +24,22 @@ final class TrafficLog implements AutoCloseable {
    *
    * @param number the step's end, in steps since the epoch
    * @param nanos the time that {@code requests} covers, which exceeds a step if the sample was late
-   * @param requests the requests counted in that time
    */
   record Step(long number, long nanos, RequestTotals requests) {}
 
-  /** A reading of the counters. */
   private record Sample(long number, long atNanos, RequestTotals totals) {}
 
   private final Platform platform;
-  private final Supplier<@Nullable RequestTotals> metrics;
+  private final Supplier<@Nullable RequestTotals> counters;
   private final Deque<Step> steps = new ArrayDeque<>();
   private @Nullable Sample last;
   private @Nullable Cancellable next;
   private boolean closed;
 
-  /** Creates an empty log. {@code metrics} returns null while counting is disabled. */
-  TrafficLog(Platform platform, Supplier<@Nullable RequestTotals> metrics) {
+  /** Creates an empty log. {@code counters} returns null while counting is disabled. */
+  TrafficLog(Platform platform, Supplier<@Nullable RequestTotals> counters) {
     this.platform = platform;
-    this.metrics = metrics;
+    this.counters = counters;
   }
 
   /** Samples the counters now, and then at the end of every step. */
@@ -50,7 +48,7 @@ final class TrafficLog implements AutoCloseable {
       return;
     }
     long wallMillis = platform.clock().wallMillis();
-    RequestTotals totals = metrics.get();
+    RequestTotals totals = counters.get();
     if (totals != null) {
       add(new Sample(wallMillis / STEP_MILLIS, platform.clock().nanos(), totals));
     }

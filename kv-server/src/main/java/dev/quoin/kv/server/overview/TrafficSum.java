@@ -3,6 +3,7 @@ package dev.quoin.kv.server.overview;
 import dev.quoin.kv.server.overview.TrafficLog.Step;
 import dev.quoin.kv.spi.message.Overview.Traffic;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +67,7 @@ record TrafficSum(List<Long> boundNanos) {
 
   /** Like Prometheus's histogram_quantile: linear within a bucket, capped at the last bound. */
   private long quantile(long[] buckets, double share) {
-    long all = 0;
-    for (long count : buckets) {
-      all += count;
-    }
+    long all = Arrays.stream(buckets).sum();
     double rank = share * all;
     long below = 0;
     for (int i = 0; i < boundNanos.size(); i++) {

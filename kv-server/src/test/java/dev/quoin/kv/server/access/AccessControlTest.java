@@ -7,6 +7,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Version;
 import dev.quoin.kv.server.config.SecurityConfig;
+import dev.quoin.kv.server.dispatch.DispatchListener;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -47,7 +48,8 @@ class AccessControlTest {
   @Test
   void theFirstAdministratorIsMadeThoughThatFailsAtFirst() throws Exception {
     Node node = new Node();
-    try (AccessControl control = AccessControl.start(node, CONFIG, Platform.system())) {
+    try (AccessControl control =
+        AccessControl.start(node, CONFIG, Platform.system(), DispatchListener.NONE)) {
       Awaits.until("he is let in", () -> isKnown(control, "secret"));
       assertThat(isKnown(control, "guess")).isFalse();
       assertThat(node.puts).hasValue(2);

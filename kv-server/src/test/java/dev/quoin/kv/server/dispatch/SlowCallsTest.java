@@ -36,7 +36,7 @@ final class SlowCallsTest {
       // Neither rising nor falling.
       ended(get(utf8("a")), null, i * 7 % (all + 1));
     }
-    assertThat(slow.longest())
+    assertThat(slow.slowest())
         .extracting(SlowCall::nanos)
         .hasSize(SlowCalls.KEPT)
         .startsWith((long) all, all - 1L)
@@ -48,11 +48,11 @@ final class SlowCallsTest {
     ended(get(utf8("old")), null, 1_000);
     clock.pass(MINUTE.multipliedBy(6));
     ended(get(utf8("new")), null, 10);
-    assertThat(slow.longest()).extracting(SlowCall::key).containsExactly(utf8("old"), utf8("new"));
+    assertThat(slow.slowest()).extracting(SlowCall::key).containsExactly(utf8("old"), utf8("new"));
     clock.pass(MINUTE.multipliedBy(6));
-    assertThat(slow.longest()).extracting(SlowCall::key).containsExactly(utf8("new"));
+    assertThat(slow.slowest()).extracting(SlowCall::key).containsExactly(utf8("new"));
     clock.pass(MINUTE.multipliedBy(11));
-    assertThat(slow.longest()).isEmpty();
+    assertThat(slow.slowest()).isEmpty();
   }
 
   @Test
@@ -65,7 +65,7 @@ final class SlowCallsTest {
     ended(new Request.Many(List.of(get(utf8("a")), get(utf8("b")))), null, 1);
     ended(new Request.Describe(), null, 5);
     long now = clock.wallMillis();
-    assertThat(slow.longest())
+    assertThat(slow.slowest())
         .containsExactly(
             new SlowCall(now, 3, "", "", "put", "k", Bytes.copyOf(new byte[256]), "no_space"),
             new SlowCall(now, 2, "", "", "count", "c", null, "ok"),
