@@ -237,7 +237,7 @@ public final class FaultyFiles extends ForwardingFiles {
     }
 
     private IOException noSpace() {
-      return new DiskFullException("no room is left for " + path());
+      return new DiskFullException("no space left for " + path());
     }
   }
 }

@@ -12,12 +12,9 @@ import dev.quoin.kv.Version;
 import dev.quoin.kv.tck.Awaits;
 import dev.quoin.kv.tck.replication.ReplicatedStore.Fault;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -145,36 +142,5 @@ abstract class ReplicationSuite {
   /** Returns all nodes, or none if the fault is unsupported or the store has fewer than three. */
   final List<String> victims(Fault fault) {
     return store.faults().contains(fault) && store.nodes().size() > 2 ? store.nodes() : List.of();
-  }
-
-  /** Injects faults into nodes and remembers them for {@link #undo}. Not thread-safe. */
-  private static final class Faults {
-    private final ReplicatedStore store;
-    private final Deque<Map.Entry<Fault, String>> done = new ArrayDeque<>();
-
-    Faults(ReplicatedStore store) {
-      this.store = store;
-    }
-
-    void inject(Fault fault, String node) {
-      switch (fault) {
-        case KILL -> store.kill(node);
-        case CUT -> store.cut(node);
-        case PAUSE -> store.pause(node);
-      }
-      done.push(Map.entry(fault, node));
-    }
-
-    /** Reverts all faults, the most recent first. */
-    void undo() {
-      while (!done.isEmpty()) {
-        Map.Entry<Fault, String> last = done.pop();
-        switch (last.getKey()) {
-          case KILL -> store.restart(last.getValue());
-          case CUT -> store.heal(last.getValue());
-          case PAUSE -> store.resume(last.getValue());
-        }
-      }
-    }
   }
 }

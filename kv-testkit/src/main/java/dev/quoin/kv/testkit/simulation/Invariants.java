@@ -51,7 +51,7 @@ final class Invariants {
       trace.say("%s leads group %s in term %s".formatted(leader, group, term));
     } else if (!before.equals(leader)) {
       broken(
-          "group %s has two leaders in term %s: %s, and %s as %s says"
+          "group %s has two leaders in term %s: %s and %s, according to %s"
               .formatted(group, term, before, leader, witness),
           null);
     }
@@ -67,7 +67,7 @@ final class Invariants {
       checkLeader(node, replica, isPaused);
       // Not compared with the last log index: the engine may be synced further than the local log.
       if (replica.appliedIndex() > replica.commitIndex()) {
-        broken("%s has applied what is not committed: %s".formatted(node, replica), null);
+        broken("%s has applied uncommitted entries: %s".formatted(node, replica), null);
       }
       Committed last = committed.get(replica.group());
       if (last == null || replica.commitIndex() > last.index) {
@@ -87,7 +87,7 @@ final class Invariants {
       staleChecks.remove(place);
     } else if (staleChecks.merge(place, 1, Integer::sum) == MAX_STALE_CHECKS) {
       broken(
-          "%s leads on, though there is a leader of term %s: %s".formatted(node, last, replica),
+          "%s still leads although there is a leader of term %s: %s".formatted(node, last, replica),
           null);
     }
   }

@@ -97,12 +97,12 @@ final class RandomFaults {
         after(durationMillis, () -> endSlowSyncs(node));
       }
       case 8 -> {
-        world.trace().say(node.name + " cannot sync any more");
+        world.trace().say(node.name + " fails every sync");
         node.failSyncs();
         after(durationMillis, () -> replace(node));
       }
       case 9 -> {
-        world.trace().say(node.name + " has a disk that is soon full");
+        world.trace().say(node.name + " has a nearly full disk");
         node.fillDisk(random.nextLong(200_000));
         after(durationMillis, () -> makeRoom(node));
       }
@@ -176,7 +176,7 @@ final class RandomFaults {
     world
         .trace()
         .say(
-            "from %s to %s %s %% are lost, the rest takes up to %s ms"
+            "link from %s to %s: %s %% loss, delay up to %s ms"
                 .formatted(node.name, other, loss, delay / 1_000_000));
     world.links().set(node.name, other, loss, delay);
     after(durationMillis, cluster::mend);
@@ -218,7 +218,7 @@ final class RandomFaults {
   /** Ends a full disk, by freeing space or by a restart. The node must recover in both cases. */
   private void makeRoom(SimulatedNode node) {
     if (node.isRunning() && random.nextBoolean()) {
-      world.trace().say(node.name + " has room again");
+      world.trace().say(node.name + " has free disk space again");
       node.fillDisk(Long.MAX_VALUE);
     } else {
       replace(node);

@@ -94,7 +94,7 @@ final class SimulatedNode {
       if (!corrupted) {
         throw e;
       }
-      world.trace().say(name + " does not start: " + e.getMessage());
+      world.trace().say(name + " fails to start: " + e.getMessage());
       replaceDisk();
       startOnDisk();
     }
@@ -265,7 +265,7 @@ final class SimulatedNode {
   /** Flips a random bit on the node's disk. */
   void rot() {
     corrupted = true;
-    world.trace().say("a bit of " + name + " turns over in " + disk.rot(random.nextLong()));
+    world.trace().say("a bit of " + name + " flips in " + disk.rot(random.nextLong()));
   }
 
   /** Replaces a corrupted disk with an empty one, as an operator would. */

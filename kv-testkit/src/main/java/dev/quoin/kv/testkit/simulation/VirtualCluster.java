@@ -251,7 +251,7 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Stops a node by a power loss, which may lose unsynced writes. */
   public void losePower(String node) {
-    world.trace().say(node + " loses its power");
+    world.trace().say(node + " loses power");
     node(node).losePower();
   }
 
@@ -274,7 +274,7 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Resumes a paused node. */
   public void resume(String node) {
-    world.trace().say(node + " goes on");
+    world.trace().say(node + " resumes");
     node(node).resume();
   }
 
@@ -296,7 +296,9 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Silently drops a node's responses to all clients, and optionally their requests too. */
   void cutClients(String node, boolean requestsToo) {
-    world.trace().say((requestsToo ? "clients do not reach " : "clients do not hear ") + node);
+    world
+        .trace()
+        .say((requestsToo ? "requests are blocked to " : "responses are blocked from ") + node);
     world.links().set(node, Links.CLIENTS, 100, 0);
     if (requestsToo) {
       world.links().set(Links.CLIENTS, node, 100, 0);
@@ -335,7 +337,7 @@ public final class VirtualCluster implements AutoCloseable {
 
   /** Heals all network faults. */
   public void mend() {
-    world.trace().say("all ways are well");
+    world.trace().say("all links are healed");
     world.links().mend();
   }
 

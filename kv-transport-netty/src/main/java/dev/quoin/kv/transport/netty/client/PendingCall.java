@@ -68,7 +68,7 @@ final class PendingCall extends Mailbox.Task implements Call {
   @Override
   public void request(int answers) {
     if (answers <= 0) {
-      throw new IllegalArgumentException("answers: " + answers + " (expected: > 0)");
+      throw new IllegalArgumentException("responses: " + answers + " (expected: > 0)");
     }
     connection.post(new Credit(this, answers));
   }
