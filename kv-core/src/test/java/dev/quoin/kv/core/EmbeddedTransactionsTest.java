@@ -270,7 +270,7 @@ class EmbeddedTransactionsTest {
                       tx.increment("a", utf8("word"), 1);
                       return null;
                     }))
-        .hasMessageContaining("no integer");
+        .hasMessageContaining("not a 64-bit decimal integer");
     assertThat(kv.keyspace("a").get(utf8("k"))).isEmpty();
   }
 
