@@ -27,9 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 record AuthenticationStep(HttpExchange exchange, HttpRequest head, Login login, Step.Call then)
     implements Step.Call {
-  static Login login(HttpRequest head, ConnectionContext connection) {
+  static Step of(HttpExchange exchange, HttpRequest head, Step.Call then) {
     String header = head.headers().get(HttpHeaderNames.AUTHORIZATION);
-    return new Login(connection, Credentials.ofHeader(header), (response, out) -> {});
+    Login login =
+        new Login(exchange.connection(), Credentials.ofHeader(header), (response, out) -> {});
+    return new AuthenticationStep(exchange, head, login, then);
   }
 
   @Override

@@ -9,11 +9,8 @@ import dev.quoin.kv.netty.json.JsonFields;
 import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The endpoint that applies several writes atomically. */
@@ -35,8 +32,7 @@ final class BatchCall {
   }
 
   private static Batch read(byte[] body) {
-    // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
-    if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(body), StandardCharsets.UTF_8)) {
+    if (!JsonText.isUtf8(body)) {
       throw HttpException.badRequest(
           "invalid request body: not valid UTF-8; send binary data as {\"base64\":…}");
     }
@@ -72,8 +68,8 @@ final class BatchCall {
     return batch.build();
   }
 
-  private static void expect(boolean holds) throws InvalidRequestException {
-    if (!holds) {
+  private static void expect(boolean condition) throws InvalidRequestException {
+    if (!condition) {
       throw new InvalidRequestException("a batch must have the form " + FORM);
     }
   }

@@ -19,7 +19,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -105,11 +104,7 @@ record ChangeStream(Platform platform, Request.Watch request, boolean isRetry)
     for (Change change : changes) {
       String token = change.token();
       text("id: " + token + "\ndata: ", out);
-      try (JsonGenerator json = JsonText.generator(new ByteBufOutputStream(out))) {
-        write(json, change, token);
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot write JSON to a buffer", e);
-      }
+      JsonText.generate(new ByteBufOutputStream(out), json -> write(json, change, token));
       text("\n\n", out);
     }
     if (changes.isEmpty()) {

@@ -59,7 +59,7 @@ final class ClusterCall {
       throws IOException {
     json.writeStartObject();
     json.writeStringField("node", node.name());
-    json.writeStringField("state", lower(node.state()));
+    json.writeStringField("state", node.state().name().toLowerCase(Locale.ROOT));
     json.writeBooleanField("answers", node.failure().isEmpty());
     if (!node.failure().isEmpty()) {
       json.writeStringField("failure", node.failure());
@@ -113,9 +113,5 @@ final class ClusterCall {
     }
     json.writeStringField("outcome", slow.outcome());
     json.writeEndObject();
-  }
-
-  private static String lower(Enum<?> name) {
-    return name.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -66,7 +66,7 @@ final class ConsolePages {
   private ConsolePages() {}
 
   private static HttpReply file(String name) {
-    Bytes body = read(name);
+    Bytes body = resource("console/" + name);
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     return HttpReply.of(HttpResponseStatus.OK, Objects.requireNonNull(type, name), body)
         .with("ETag", '"' + digest(body) + '"')
@@ -75,8 +75,9 @@ final class ConsolePages {
         .with("Referrer-Policy", "no-referrer");
   }
 
-  private static Bytes read(String name) {
-    try (InputStream in = ConsolePages.class.getResourceAsStream("console/" + name)) {
+  /** Reads a resource of this package. */
+  static Bytes resource(String name) {
+    try (InputStream in = ConsolePages.class.getResourceAsStream(name)) {
       return UnsafeBytes.wrap(Objects.requireNonNull(in, name).readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);
@@ -111,14 +112,14 @@ final class ConsolePages {
   }
 
   static HttpReply page(HttpCall call) {
-    return answer(call, PAGE);
+    return reply(call, PAGE);
   }
 
   static HttpReply file(HttpCall call) {
-    return answer(call, call.target().path().get(1).toUtf8());
+    return reply(call, call.target().path().get(1).toUtf8());
   }
 
-  private static HttpReply answer(HttpCall call, String name) {
+  private static HttpReply reply(HttpCall call, String name) {
     HttpReply file = FILES.get(name);
     if (file == null) {
       throw absent();

@@ -1,6 +1,7 @@
 package dev.quoin.kv.http;
 
 import dev.quoin.kv.Version;
+import dev.quoin.kv.netty.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -13,7 +14,6 @@ final class EntityTags {
   private static final String TAG = "(?:W/)?\"[^\"]*\"";
   private static final Pattern ONE = Pattern.compile(TAG);
   private static final Pattern LIST = Pattern.compile(TAG + "(?:\\s*,\\s*" + TAG + ")*+");
-  private static final Pattern VERSION = Pattern.compile("\"([0-9]{1,20})\\.([0-9]{1,10})\"");
 
   private EntityTags() {}
 
@@ -41,16 +41,10 @@ final class EntityTags {
     }
     List<Version> versions = new ArrayList<>();
     for (Matcher tag = ONE.matcher(tags); tag.find(); ) {
-      Matcher version = VERSION.matcher(tag.group());
-      try {
-        if (version.matches()) {
-          versions.add(
-              new Version(
-                  Long.parseUnsignedLong(version.group(1)),
-                  Integer.parseUnsignedInt(version.group(2))));
-        }
-      } catch (NumberFormatException e) {
-        // The number is out of range, so the tag matches no version.
+      // A weak tag keeps its W/ prefix and so does not parse.
+      Version version = JsonText.version(tag.group().replace("\"", ""));
+      if (version != null) {
+        versions.add(version);
       }
     }
     return versions;

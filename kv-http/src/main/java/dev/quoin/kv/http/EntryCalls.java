@@ -46,34 +46,34 @@ final class EntryCalls {
     if (known != null && EntityTags.matches(known, entry.version())) {
       return tagged(HttpReply.of(HttpResponseStatus.NOT_MODIFIED), entry.version());
     }
-    HttpReply answer =
+    HttpReply reply =
         tagged(HttpReply.of(HttpResponseStatus.OK, VALUE_TYPE, entry.value()), entry.version());
     if (found.expiresAtMillis() != Response.Found.UNTOLD) {
-      return withExpiry(answer, found.expiresAtMillis());
+      return withExpiry(reply, found.expiresAtMillis());
     }
     return new NextAction.Call(
         new Request.GetExpiry(call.keyspace(), call.key(), call.readOptions()),
-        response -> withExpiry(answer, response));
+        response -> withExpiry(reply, response));
   }
 
-  private static HttpReply withExpiry(HttpReply answer, long millis) {
-    return millis == 0 ? answer : answer.with(EXPIRES, Instant.ofEpochMilli(millis).toString());
+  private static HttpReply withExpiry(HttpReply reply, long millis) {
+    return millis == 0 ? reply : reply.with(EXPIRES, Instant.ofEpochMilli(millis).toString());
   }
 
   /** Adds the expiry header. A cluster that does not support expiry yet has no expiring entries. */
-  private static HttpReply withExpiry(HttpReply answer, Response response) {
+  private static HttpReply withExpiry(HttpReply reply, Response response) {
     if (response instanceof Response.Failed failed && failed.code() == ErrorCode.UNSUPPORTED) {
-      return answer;
+      return reply;
     }
     if (!(response instanceof Response.Lifetime lifetime)) {
       return Problem.of(response);
     }
-    return withExpiry(answer, lifetime.expiresAtMillis());
+    return withExpiry(reply, lifetime.expiresAtMillis());
   }
 
-  private static HttpReply tagged(HttpReply answer, Version version) {
+  private static HttpReply tagged(HttpReply reply, Version version) {
     // Browsers may cache the value but must revalidate it on every use.
-    return answer.with("ETag", EntityTags.of(version)).with("Cache-Control", "no-cache");
+    return reply.with("ETag", EntityTags.of(version)).with("Cache-Control", "no-cache");
   }
 
   static NextAction put(HttpCall call) {
@@ -84,7 +84,7 @@ final class EntryCalls {
     if (ifMatch != null && mustBeAbsent) {
       throw HttpException.badRequest("If-Match and If-None-Match cannot be used together");
     }
-    Acknowledgement by = call.acknowledgement();
+    Acknowledgement ack = call.acknowledgement();
     Expiry expiry = expiry(call);
     Bytes value = call.body();
     Function<PutOptions, Request> put =
@@ -93,7 +93,7 @@ final class EntryCalls {
                 call.keyspace(),
                 call.key(),
                 value,
-                (by == null ? options : options.acknowledged(by)).expires(expiry));
+                (ack == null ? options : options.acknowledged(ack)).expires(expiry));
     Function<Response, NextAction> then = response -> written(call, response, mustBeAbsent);
     return ifMatch == null
         ? new NextAction.Call(
@@ -150,11 +150,11 @@ final class EntryCalls {
           "DELETE does not support If-None-Match; use If-Match or no condition");
     }
     IfMatch ifMatch = IfMatch.of(call);
-    Acknowledgement by = call.acknowledgement();
+    Acknowledgement ack = call.acknowledgement();
     Function<DeleteOptions, Request> delete =
         options ->
             new Request.Delete(
-                call.keyspace(), call.key(), by == null ? options : options.acknowledged(by));
+                call.keyspace(), call.key(), ack == null ? options : options.acknowledged(ack));
     Function<Response, NextAction> then = response -> deleted(call, response);
     return ifMatch == null
         ? new NextAction.Call(delete.apply(DeleteOptions.ALWAYS), then)

@@ -27,7 +27,7 @@ final class EntryPage {
     return NextAction.send(
         new Request.Scan(call.keyspace(), scan.limit(limit + 1L), 1),
         Response.Page.class,
-        page -> answer(call, scan, limit, page));
+        page -> reply(call, scan, limit, page));
   }
 
   /** Returns the key range given by the {@code prefix}, {@code from} and {@code to} parameters. */
@@ -43,7 +43,7 @@ final class EntryPage {
         to != null && (end == null || to.compareTo(end) < 0) ? to : end);
   }
 
-  private static HttpReply answer(HttpCall call, Scan scan, int limit, Response.Page page) {
+  private static HttpReply reply(HttpCall call, Scan scan, int limit, Response.Page page) {
     List<Entry> read = page.entries();
     List<Entry> shown = read.subList(0, Math.min(limit, read.size()));
     boolean hasMore = !shown.isEmpty() && (page.more() || read.size() > limit);

@@ -19,13 +19,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A completely received HTTP request.
- *
- * @param head the request line and headers
- * @param target the parsed path and query
- * @param body the body, which may be empty
- */
+/** A completely received HTTP request: its request line and headers, parsed target and body. */
 record HttpCall(HttpRequest head, RequestTarget target, Bytes body) {
   static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
@@ -60,12 +54,10 @@ record HttpCall(HttpRequest head, RequestTarget target, Bytes body) {
     return body.toByteArray();
   }
 
-  /** Returns the name of the keyspace in the path. */
   String keyspace() {
     return text("keyspace", target.path().get(KEYSPACE_PART));
   }
 
-  /** Returns the key in the path. */
   Bytes key() {
     return target.path().get(KEY_PART);
   }

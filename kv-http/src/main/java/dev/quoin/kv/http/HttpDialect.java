@@ -199,7 +199,7 @@ final class HttpDialect implements Dialect {
       decode(null, in, parts);
     }
 
-    /** Rejects a request with both headers, which could be used for request smuggling. */
+    /** Rejects Content-Length with Transfer-Encoding, which would allow request smuggling. */
     @Override
     protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
       throw new IllegalArgumentException(

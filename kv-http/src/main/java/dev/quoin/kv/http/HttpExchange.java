@@ -23,11 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the HTTP requests of one connection into steps and writes their responses.
  *
- * @param routes the endpoints
- * @param originGuard rejects cross-site requests
  * @param timeout the timeout for requests without a {@code timeout} parameter
- * @param platform supplies the clock and scheduler
- * @param connection the connection
  */
 record HttpExchange(
     Routes routes,
@@ -49,34 +45,34 @@ record HttpExchange(
       }
       HttpCall call = new HttpCall(head, RequestTarget.parse(head.uri()), body);
       NextAction next = routes.begin(call);
-      if (next instanceof HttpReply answer) {
-        return last(head, answer);
+      if (next instanceof HttpReply reply) {
+        return replyStep(head, reply);
       }
       RequestContext context = call.context(connection.clock().nanos(), timeout);
       Step.Call nodeCall = new NodeCall(this, head, context, (NextAction.Call) next);
       return connection.handler().asksForIdentity()
-          ? new AuthenticationStep(this, head, AuthenticationStep.login(head, connection), nodeCall)
+          ? AuthenticationStep.of(this, head, nodeCall)
           : nodeCall;
     } catch (KvException e) {
-      return last(head, Problem.of(e));
+      return replyStep(head, Problem.of(e));
     }
   }
 
   /** Returns a step that reports unparsable input and closes the connection. */
   Step finalReply(KvException why) {
-    HttpReply answer = Problem.of(why).with("Connection", "close");
-    return (Step.FinalReply) out -> answer.writeTo(out, true, platform.clock().wallMillis());
+    HttpReply reply = Problem.of(why).with("Connection", "close");
+    return (Step.FinalReply) out -> reply.writeTo(out, true, platform.clock().wallMillis());
   }
 
-  private Step last(HttpRequest head, HttpReply answer) {
+  private Step replyStep(HttpRequest head, HttpReply reply) {
     return isLast(head)
-        ? (Step.FinalReply) out -> write(head, answer, out)
-        : (Step.Reply) out -> write(head, answer, out);
+        ? (Step.FinalReply) out -> write(head, reply, out)
+        : (Step.Reply) out -> write(head, reply, out);
   }
 
   /** Writes a response now instead of returning a step, which would not run during shutdown. */
-  @Nullable Step end(HttpRequest head, HttpReply answer, ByteBuf out) {
-    write(head, answer, out);
+  @Nullable Step end(HttpRequest head, HttpReply reply, ByteBuf out) {
+    write(head, reply, out);
     return isLast(head) ? (Step.FinalReply) nothing -> {} : null;
   }
 
@@ -91,14 +87,14 @@ record HttpExchange(
     return connection.isDraining() || !HttpUtil.isKeepAlive(head);
   }
 
-  private void write(HttpRequest head, HttpReply answer, ByteBuf out) {
-    HttpReply reply = answer;
+  private void write(HttpRequest head, HttpReply reply, ByteBuf out) {
+    HttpReply sent = reply;
     if (isLast(head)) {
-      reply = answer.with("Connection", "close");
+      sent = reply.with("Connection", "close");
     } else if (!head.protocolVersion().isKeepAliveDefault()) {
-      reply = answer.with("Connection", "keep-alive");
+      sent = reply.with("Connection", "keep-alive");
     }
-    reply.writeTo(out, !HttpMethod.HEAD.equals(head.method()), platform.clock().wallMillis());
+    sent.writeTo(out, !HttpMethod.HEAD.equals(head.method()), platform.clock().wallMillis());
   }
 
   /** A request to the node that uses the deadline of its HTTP call. */

@@ -52,12 +52,12 @@ final class HttpProtocol implements WireProtocol {
   /** Encodes a connection-level error. A timeout here means a slow request, so it maps to 408. */
   @Override
   public ByteBuf refusal(ByteBufAllocator allocator, KvException why) {
-    HttpReply answer =
+    HttpReply reply =
         why.code() == ErrorCode.DEADLINE_EXCEEDED
             ? Problem.of(HttpResponseStatus.REQUEST_TIMEOUT, why)
             : Problem.of(why);
     ByteBuf out = allocator.buffer();
-    answer.with("Connection", "close").writeTo(out, true, clock.wallMillis());
+    reply.with("Connection", "close").writeTo(out, true, clock.wallMillis());
     return out;
   }
 }

@@ -1,14 +1,11 @@
 package dev.quoin.kv.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.netty.json.JsonText;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -20,10 +17,8 @@ import java.util.Map;
 /**
  * An immutable HTTP response.
  *
- * @param status the status
  * @param headers additional headers; their values are written unchecked and must not come from the
  *     client
- * @param body the body, which may be empty
  */
 record HttpReply(HttpResponseStatus status, Map<String, String> headers, Bytes body)
     implements NextAction {
@@ -32,11 +27,6 @@ record HttpReply(HttpResponseStatus status, Map<String, String> headers, Bytes b
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
-
-  /** Writes the fields of a JSON object. */
-  interface Content {
-    void writeTo(JsonGenerator json) throws IOException;
-  }
 
   static HttpReply of(HttpResponseStatus status) {
     return new HttpReply(status, Map.of(), Bytes.EMPTY);
@@ -47,20 +37,19 @@ record HttpReply(HttpResponseStatus status, Map<String, String> headers, Bytes b
   }
 
   /** Returns a response whose body is a JSON object with the given fields. */
-  static HttpReply json(HttpResponseStatus status, String type, Content fields) {
+  static HttpReply json(HttpResponseStatus status, String type, JsonText.Content fields) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (JsonGenerator json = JsonText.generator(out)) {
-      json.writeStartObject();
-      fields.writeTo(json);
-      json.writeEndObject();
-      json.writeRaw('\n');
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to a buffer", e);
-    }
+    JsonText.generate(
+        out,
+        json -> {
+          json.writeStartObject();
+          fields.writeTo(json);
+          json.writeEndObject();
+          json.writeRaw('\n');
+        });
     return of(status, type, UnsafeBytes.wrap(out.toByteArray()));
   }
 
-  /** Returns a copy with an additional header. */
   HttpReply with(String name, String value) {
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.put(name, value);
@@ -92,8 +81,7 @@ record HttpReply(HttpResponseStatus status, Map<String, String> headers, Bytes b
     if (hasLength) {
       head.append("\r\nContent-Length: ").append(body.length());
     }
-    // Stop other origins from embedding the response, and browsers from sniffing it as HTML or
-    // script.
+    // Stop other origins from embedding the response, and browsers from sniffing its type.
     head.append("\r\nCross-Origin-Resource-Policy: same-origin");
     head.append("\r\nX-Content-Type-Options: nosniff\r\n\r\n");
     out.writeCharSequence(head, StandardCharsets.US_ASCII);

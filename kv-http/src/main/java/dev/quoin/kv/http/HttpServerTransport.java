@@ -12,7 +12,6 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 import dev.quoin.kv.spi.transport.ServerTransport;
 import java.util.List;
 
-/** The server transport for HTTP. */
 record HttpServerTransport(HttpOptions options) implements ServerTransport {
   /** The probe for a listener without a node: always ready, with no metrics. */
   static final NodeProbe NO_NODE =
@@ -45,7 +44,7 @@ record HttpServerTransport(HttpOptions options) implements ServerTransport {
 
   @Override
   public Listener listen(ListenOptions listen, RequestHandler handler, NodeProbe node) {
-    ListenerContext service =
+    ListenerContext shared =
         new ListenerContext(
             handler,
             listen,
@@ -53,6 +52,6 @@ record HttpServerTransport(HttpOptions options) implements ServerTransport {
             Kv.DEFAULT_KEYSPACE,
             MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes()));
     return new NettyServer(List.of(new HttpProtocol(options, node)))
-        .listen(EventLoops.open("quoin-http-server", options.threads(), true), service);
+        .listen(EventLoops.open("quoin-http-server", options.threads(), true), shared);
   }
 }

@@ -10,6 +10,8 @@ import java.util.Objects;
 
 /** The endpoints that list, create and drop keyspaces, and create pools. */
 final class KeyspaceCalls {
+  private static final int MAX_SHARDS = 4096;
+
   private KeyspaceCalls() {}
 
   static NextAction list(HttpCall call) {
@@ -29,12 +31,10 @@ final class KeyspaceCalls {
                 }));
   }
 
-  private static final int MAX_SHARDS = 4096;
-
   static NextAction create(HttpCall call) {
     String pool = Objects.requireNonNullElse(call.text("pool"), "");
     RouteRule rule = RouteRule.parse(Objects.requireNonNullElse(call.text("route"), "whole"));
-    return make(new Request.CreateKeyspace(call.keyspace(), pool, rule));
+    return sendCreate(new Request.CreateKeyspace(call.keyspace(), pool, rule));
   }
 
   /** Creates a pool. Its name is at the same position in the path as a keyspace name. */
@@ -42,10 +42,10 @@ final class KeyspaceCalls {
     PoolMode mode = PoolMode.of(Objects.requireNonNullElse(call.text("mode"), "raft"));
     String engine = Objects.requireNonNullElse(call.text("engine"), "");
     int shards = call.number("shards", 0, MAX_SHARDS);
-    return make(new Request.CreatePool(call.keyspace(), mode, shards, engine));
+    return sendCreate(new Request.CreatePool(call.keyspace(), mode, shards, engine));
   }
 
-  private static NextAction make(Request request) {
+  private static NextAction sendCreate(Request request) {
     return new NextAction.Call(
         request,
         response -> {

@@ -6,20 +6,10 @@ import java.util.function.Function;
 
 /** The next action for an HTTP call: send a response, query the node, or stream changes. */
 sealed interface NextAction permits HttpReply, NextAction.Call, NextAction.Watch {
-  /**
-   * Sends a request to the node.
-   *
-   * @param request the request
-   * @param then handles the response, which may be a failure
-   */
+  /** Sends a request to the node; {@code then} handles the response, which may be a failure. */
   record Call(Request request, Function<Response, NextAction> then) implements NextAction {}
 
-  /**
-   * Streams changes until the client disconnects.
-   *
-   * @param request the initial watch request
-   * @param first the response to that request
-   */
+  /** Streams changes until the client disconnects, starting with the response to the request. */
   record Watch(Request.Watch request, Response.Changes first) implements NextAction {}
 
   /**

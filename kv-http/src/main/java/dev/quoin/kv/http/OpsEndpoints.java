@@ -3,32 +3,14 @@ package dev.quoin.kv.http;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.spi.transport.NodeProbe;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Objects;
 
-/**
- * The operational endpoints: liveness, readiness, metrics and the OpenAPI document.
- *
- * @param node reports the node's readiness and metrics
- */
+/** The operational endpoints: liveness, readiness, metrics and the OpenAPI document. */
 record OpsEndpoints(NodeProbe node) {
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
-  private static final Bytes DESCRIPTION = read("openapi.json");
-
-  private static Bytes read(String name) {
-    try (InputStream in =
-        Objects.requireNonNull(OpsEndpoints.class.getResourceAsStream(name), name)) {
-      return UnsafeBytes.wrap(in.readAllBytes());
-    } catch (IOException e) {
-      throw new UncheckedIOException(name, e);
-    }
-  }
+  private static final Bytes DESCRIPTION = ConsolePages.resource("openapi.json");
 
   static HttpReply alive() {
     return HttpReply.of(HttpResponseStatus.OK, TEXT, Bytes.utf8("alive\n"));

@@ -10,11 +10,7 @@ final class PercentEncoding {
 
   private PercentEncoding() {}
 
-  /**
-   * Decodes a path segment or query value.
-   *
-   * @param isQuery whether a plus sign stands for a space, as it does in query strings
-   */
+  /** Decodes a path segment or a query value. Only in a query does + stand for a space. */
   static Bytes decode(String text, boolean isQuery) {
     byte[] bytes = new byte[text.length()];
     int length = 0;

@@ -24,17 +24,17 @@ final class Problem {
 
   static HttpReply of(KvException failure) {
     if (failure instanceof HttpException refusal) {
-      HttpReply answer = of(refusal.status(), refusal);
+      HttpReply reply = of(refusal.status(), refusal);
       for (var header : refusal.headers().entrySet()) {
-        answer = answer.with(header.getKey(), header.getValue());
+        reply = reply.with(header.getKey(), header.getValue());
       }
-      return answer;
+      return reply;
     }
     return of(status(failure.code()), failure);
   }
 
   static HttpReply of(HttpResponseStatus status, KvException failure) {
-    HttpReply answer =
+    HttpReply reply =
         HttpReply.json(
             status,
             TYPE,
@@ -46,13 +46,13 @@ final class Problem {
               json.writeStringField("outcome", failure.outcome().name());
             });
     if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
-      return answer.with(
+      return reply.with(
           "WWW-Authenticate", "Basic realm=\"quoin\", charset=\"UTF-8\", Bearer realm=\"quoin\"");
     }
     boolean isRetryable =
         status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
             && failure.outcome() == Outcome.NOT_APPLIED;
-    return isRetryable ? answer.with("Retry-After", "1") : answer;
+    return isRetryable ? reply.with("Retry-After", "1") : reply;
   }
 
   private static HttpResponseStatus status(ErrorCode code) {

@@ -7,12 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The decoded target of an HTTP request.
- *
- * @param path the path segments
- * @param parameters the query parameters by name
- */
+/** The decoded target of an HTTP request: its path segments and query parameters. */
 record RequestTarget(List<Bytes> path, Map<String, Bytes> parameters) {
   private static final String SCHEME = "http://";
 

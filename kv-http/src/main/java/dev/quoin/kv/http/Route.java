@@ -7,12 +7,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * An HTTP endpoint.
+ * An HTTP endpoint. GET routes also serve HEAD.
  *
- * @param method the method; GET routes also serve HEAD
  * @param path the path template, with variables in braces
  * @param parameters the accepted query parameters
- * @param handler starts handling a call
  */
 record Route(
     HttpMethod method,
@@ -21,12 +19,12 @@ record Route(
     Function<HttpCall, NextAction> handler) {
 
   boolean matches(List<Bytes> parts) {
-    String[] own = path.substring(1).split("/", -1);
-    if (own.length != parts.size()) {
+    String[] template = path.substring(1).split("/", -1);
+    if (template.length != parts.size()) {
       return false;
     }
-    for (int i = 0; i < own.length; i++) {
-      if (!own[i].startsWith("{") && !parts.get(i).equals(Bytes.utf8(own[i]))) {
+    for (int i = 0; i < template.length; i++) {
+      if (!template[i].startsWith("{") && !parts.get(i).equals(Bytes.utf8(template[i]))) {
         return false;
       }
     }

@@ -20,7 +20,7 @@ final class Routes {
   private final List<Route> all;
 
   Routes(NodeProbe node) {
-    OpsEndpoints pages = new OpsEndpoints(node);
+    OpsEndpoints ops = new OpsEndpoints(node);
     all =
         List.of(
             route(HttpMethod.GET, ENTRY, EntryCalls::get, "consistency", "timeout"),
@@ -64,8 +64,8 @@ final class Routes {
             route(HttpMethod.GET, ConsolePages.PATH, ConsolePages::page),
             route(HttpMethod.GET, ConsolePages.PATH + "/{file}", ConsolePages::file),
             route(HttpMethod.GET, "/livez", call -> OpsEndpoints.alive()),
-            route(HttpMethod.GET, "/readyz", call -> pages.ready()),
-            route(HttpMethod.GET, "/metrics", call -> pages.metrics()),
+            route(HttpMethod.GET, "/readyz", call -> ops.ready()),
+            route(HttpMethod.GET, "/metrics", call -> ops.metrics()),
             route(HttpMethod.GET, "/openapi.json", call -> OpsEndpoints.description()));
   }
 

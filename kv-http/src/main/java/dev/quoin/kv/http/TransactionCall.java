@@ -18,11 +18,11 @@ final class TransactionCall {
     JsonTransaction transaction = read(call.json());
     TransactionRequest request = transaction.request();
     return request.comparisons().isEmpty() && request.operations().isEmpty()
-        ? answer(transaction, new TransactionResult(true, List.of()))
+        ? reply(transaction, new TransactionResult(true, List.of()))
         : NextAction.send(
             Transactions.message(request),
             Response.Transacted.class,
-            done -> answer(transaction, Transactions.result(done)));
+            done -> reply(transaction, Transactions.result(done)));
   }
 
   private static JsonTransaction read(byte[] body) {
@@ -33,7 +33,7 @@ final class TransactionCall {
     }
   }
 
-  private static HttpReply answer(JsonTransaction transaction, TransactionResult result) {
+  private static HttpReply reply(JsonTransaction transaction, TransactionResult result) {
     return HttpReply.json(
         HttpResponseStatus.OK, HttpReply.JSON, json -> transaction.write(json, result));
   }

@@ -14,7 +14,6 @@ import dev.quoin.kv.resp.command.RespSession;
 import dev.quoin.kv.resp.command.ScanCursors;
 import dev.quoin.kv.resp.pubsub.Subscriptions;
 import dev.quoin.kv.resp.rewrite.Rewrites;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -39,7 +38,6 @@ public final class RespProtocol implements WireProtocol {
   private final Duration timeout;
   private final AtomicLong connections = new AtomicLong();
 
-  /** Creates the protocol with the given command timeout. */
   public RespProtocol(Platform platform, Duration timeout) {
     this.platform = platform;
     this.cursors = new ScanCursors(platform.clock());
@@ -70,12 +68,9 @@ public final class RespProtocol implements WireProtocol {
       boolean known = RespCommands.names().stream().anyMatch(name -> name.startsWith(word));
       return known && letters > 0 ? Match.MORE : Match.NO;
     }
-    byte behind = firstBytes.getByte(start + letters);
-    if (!RespCommands.names().contains(word)
-        || (behind != ' ' && behind != '\r' && behind != '\n')) {
-      return Match.NO;
-    }
-    return Match.YES;
+    byte following = firstBytes.getByte(start + letters);
+    boolean endsWord = following == ' ' || following == '\r' || following == '\n';
+    return endsWord && RespCommands.names().contains(word) ? Match.YES : Match.NO;
   }
 
   private static boolean isLetter(ByteBuf bytes, int index) {
@@ -95,7 +90,7 @@ public final class RespProtocol implements WireProtocol {
   @Override
   public ByteBuf refusal(ByteBufAllocator allocator, KvException why) {
     ByteBuf out = allocator.buffer();
-    RespWriter.error(out, RespErrors.of(Response.Failed.of(why)));
+    RespWriter.error(out, RespErrors.of(why));
     return out;
   }
 }

@@ -76,11 +76,7 @@ public final class JsonFields {
         keyspace = json.getText();
       }
       case LIMIT -> {
-        boolean isCount =
-            json.currentToken() == JsonToken.VALUE_NUMBER_INT
-                && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER
-                && json.getLongValue() >= 0;
-        expect(isCount, name, "an integer >= 0");
+        expect(isLong(json) && json.getLongValue() >= 0, name, "an integer >= 0");
         limit = json.getLongValue();
       }
       case TTL -> {
@@ -102,14 +98,16 @@ public final class JsonFields {
         absent = true;
       }
       case BY, DELTA -> {
-        boolean isNumber =
-            json.currentToken() == JsonToken.VALUE_NUMBER_INT
-                && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        expect(isNumber, name, "a 64-bit integer");
+        expect(isLong(json), name, "a 64-bit integer");
         by = json.getLongValue();
       }
       default -> bytes.put(name, bytes(json, name));
     }
+  }
+
+  static boolean isLong(JsonParser json) throws IOException {
+    return json.currentToken() == JsonToken.VALUE_NUMBER_INT
+        && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
   }
 
   private static Bytes bytes(JsonParser json, String name)
@@ -127,9 +125,9 @@ public final class JsonFields {
     return decoded;
   }
 
-  private static void expect(boolean holds, String name, String what)
+  private static void expect(boolean condition, String name, String what)
       throws InvalidRequestException {
-    if (!holds) {
+    if (!condition) {
       throw new InvalidRequestException("field \"" + name + "\" must be " + what);
     }
   }

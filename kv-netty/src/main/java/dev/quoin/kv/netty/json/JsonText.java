@@ -10,13 +10,18 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.UnsafeBytes;
 import dev.quoin.kv.Version;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +53,23 @@ public final class JsonText {
           .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM)
           .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
 
+  private static final Pattern VERSION = Pattern.compile("([0-9]{1,20})\\.([0-9]{1,10})");
+
   private JsonText() {}
+
+  /** Writes JSON through a generator. */
+  @FunctionalInterface
+  public interface Content {
+    void writeTo(JsonGenerator json) throws IOException;
+  }
+
+  /**
+   * Returns whether the input is strictly valid UTF-8. Check this before parsing: Jackson accepts
+   * overlong UTF-8, which would let different byte sequences name the same key.
+   */
+  public static boolean isUtf8(byte[] input) {
+    return ByteBufUtil.isText(Unpooled.wrappedBuffer(input), StandardCharsets.UTF_8);
+  }
 
   public static JsonParser parser(byte[] line) throws IOException {
     return FACTORY.createParser(line);
@@ -56,6 +77,15 @@ public final class JsonText {
 
   public static JsonGenerator generator(OutputStream out) throws IOException {
     return FACTORY.createGenerator(out);
+  }
+
+  /** Writes JSON to an in-memory stream. */
+  public static void generate(OutputStream out, Content content) {
+    try (JsonGenerator json = generator(out)) {
+      content.writeTo(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write JSON to a buffer", e);
+    }
   }
 
   public static void write(JsonGenerator json, Bytes bytes) throws IOException {
@@ -80,6 +110,20 @@ public final class JsonText {
       json.writeStringField("version", entry.version().toString());
     }
     json.writeEndObject();
+  }
+
+  /** Parses a version such as {@code 17.0}; returns null if it is malformed or out of range. */
+  public static @Nullable Version version(String text) {
+    Matcher parts = VERSION.matcher(text);
+    if (!parts.matches()) {
+      return null;
+    }
+    try {
+      return new Version(
+          Long.parseUnsignedLong(parts.group(1)), Integer.parseUnsignedInt(parts.group(2)));
+    } catch (NumberFormatException e) {
+      return null;
+    }
   }
 
   private static @Nullable String text(Bytes bytes) {

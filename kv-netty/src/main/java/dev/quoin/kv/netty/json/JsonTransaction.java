@@ -7,10 +7,7 @@ import dev.quoin.kv.Entry;
 import dev.quoin.kv.TransactionRequest;
 import dev.quoin.kv.TransactionRequest.Operation;
 import dev.quoin.kv.TransactionResult;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +29,7 @@ public final class JsonTransaction {
    * @throws InvalidRequestException if the input is not a valid transaction
    */
   public static JsonTransaction read(byte[] utf8, String keyspace) throws InvalidRequestException {
-    // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
-    if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(utf8), StandardCharsets.UTF_8)) {
+    if (!JsonText.isUtf8(utf8)) {
       throw new InvalidRequestException(
           "the input is not valid UTF-8; send binary data as {\"base64\":…}");
     }
@@ -46,7 +42,6 @@ public final class JsonTransaction {
     }
   }
 
-  /** Returns the request to execute. */
   public TransactionRequest request() {
     return request;
   }

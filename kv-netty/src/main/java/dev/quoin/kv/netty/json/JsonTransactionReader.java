@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Parses {@code {"if":[…],"then":[…],"else":[…]}}, in which every field is optional.
@@ -26,7 +24,6 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
 
   private static final String KEY = "key";
   private static final String VALUE = "value";
-  private static final Pattern VERSION = Pattern.compile("([0-9]{1,20})\\.([0-9]{1,10})");
 
   TransactionRequest read() throws IOException, InvalidRequestException {
     expect(json.nextToken() == JsonToken.START_OBJECT, "a transaction must be a JSON object");
@@ -64,14 +61,9 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
   }
 
   private static Version version(String text) throws InvalidRequestException {
-    Matcher parts = VERSION.matcher(text);
-    try {
-      if (parts.matches()) {
-        return new Version(
-            Long.parseUnsignedLong(parts.group(1)), Integer.parseUnsignedInt(parts.group(2)));
-      }
-    } catch (NumberFormatException e) {
-      // The number is out of range; report it below.
+    Version version = JsonText.version(text);
+    if (version != null) {
+      return version;
     }
     throw new InvalidRequestException(
         "invalid version \"" + text + "\"; use the version returned by a read, such as \"17.0\"");
@@ -117,9 +109,9 @@ record JsonTransactionReader(JsonParser json, String keyspace) {
     return JsonFields.read(json, kind, allowed);
   }
 
-  private static void expect(boolean holds, String found) throws InvalidRequestException {
-    if (!holds) {
-      throw new InvalidRequestException(found + "; the format is " + FORM);
+  private static void expect(boolean condition, String problem) throws InvalidRequestException {
+    if (!condition) {
+      throw new InvalidRequestException(problem + "; the format is " + FORM);
     }
   }
 }

@@ -23,8 +23,7 @@ public final class JsonTtl {
     Duration time = null;
     if (json.currentToken() == JsonToken.VALUE_STRING) {
       time = parse(json.getText());
-    } else if (json.currentToken() == JsonToken.VALUE_NUMBER_INT
-        && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
+    } else if (JsonFields.isLong(json)) {
       time = Duration.ofSeconds(json.getLongValue());
     }
     return time == null || time.isNegative() || time.isZero() ? null : time;

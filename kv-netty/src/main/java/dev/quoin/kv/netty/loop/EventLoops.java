@@ -44,12 +44,10 @@ public final class EventLoops implements AutoCloseable {
         epoll);
   }
 
-  /** Returns the underlying Netty group. */
   public EventLoopGroup group() {
     return group;
   }
 
-  /** Returns the individual event loops. */
   public List<EventLoop> all() {
     List<EventLoop> loops = new ArrayList<>();
     for (EventExecutor executor : group) {

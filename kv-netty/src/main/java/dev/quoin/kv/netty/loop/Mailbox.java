@@ -20,9 +20,6 @@ public final class Mailbox implements Runnable {
   public abstract static class Task {
     private @Nullable Task older;
 
-    /** Creates a task that has not been posted. */
-    protected Task() {}
-
     /** Runs the task on the event loop. Must not throw. */
     protected abstract void deliver();
   }
@@ -37,11 +34,7 @@ public final class Mailbox implements Runnable {
   private final Executor loop;
   private final Runnable afterBatch;
 
-  /**
-   * Creates an empty mailbox.
-   *
-   * @param afterBatch runs on the event loop after each batch of tasks
-   */
+  /** Creates a mailbox that runs {@code afterBatch} on the loop after each batch of tasks. */
   public Mailbox(Executor loop, Runnable afterBatch) {
     this.loop = loop;
     this.afterBatch = afterBatch;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * client has too many unread responses. Pausing stops socket reads, but a buffer that was already
  * read may hold thousands of small requests with large responses. A protocol must therefore check
  * {@link #isPaused} between requests. If paused, it flushes, keeps the rest of the buffer, and
- * continues when it receives a {@link ResumeEvent}.
+ * continues when it receives {@link ConnectionEvent#RESUME}.
  *
  * <p>Incomplete requests, pipelined requests and unsent responses are charged to the listener's
  * {@link MemoryBudget}.
@@ -42,7 +42,7 @@ public final class ConnectionContext {
   private static final int REQUEST_OVERHEAD = 256;
 
   private final Channel channel;
-  private final ListenerContext service;
+  private final ListenerContext shared;
   private final ArrivalEstimator arrivals;
   private final InboundBudget inbound;
   private final MemoryReservation unread;
@@ -61,24 +61,22 @@ public final class ConnectionContext {
   private Runnable onDrained = () -> {};
 
   /** Creates a context that does not share its arrival estimator with other connections. */
-  public ConnectionContext(Channel channel, ListenerContext service) {
-    this(channel, service, new ArrivalEstimator(channel.eventLoop(), service.clock()));
+  public ConnectionContext(Channel channel, ListenerContext shared) {
+    this(channel, shared, new ArrivalEstimator(channel.eventLoop(), shared.clock()));
   }
 
-  /** Creates the context of a newly accepted connection. */
-  ConnectionContext(Channel channel, ListenerContext service, ArrivalEstimator arrivals) {
+  ConnectionContext(Channel channel, ListenerContext shared, ArrivalEstimator arrivals) {
     this.channel = channel;
-    this.service = service;
+    this.shared = shared;
     this.arrivals = arrivals;
-    this.inbound = new InboundBudget(service);
-    this.unread = new MemoryReservation(service.memory());
-    this.queued = new MemoryReservation(service.memory());
-    this.subscribed = new MemoryReservation(service.memory());
+    this.inbound = new InboundBudget(shared);
+    this.unread = new MemoryReservation(shared.memory());
+    this.queued = new MemoryReservation(shared.memory());
+    this.subscribed = new MemoryReservation(shared.memory());
   }
 
-  /** Returns the handler that executes requests. */
   public RequestHandler handler() {
-    return service.handler();
+    return shared.handler();
   }
 
   /**
@@ -155,9 +153,8 @@ public final class ConnectionContext {
     wire = protocol.name();
   }
 
-  /** Returns the options of the listener. */
   public ListenOptions options() {
-    return service.options();
+    return shared.options();
   }
 
   /** Returns the subject of the client's verified certificate, or null if it presented none. */
@@ -168,7 +165,7 @@ public final class ConnectionContext {
 
   /** Returns the clock used for deadlines. */
   public Clock clock() {
-    return service.clock();
+    return shared.clock();
   }
 
   /** Returns the earliest {@link #clock} time at which the data being read may have arrived. */
@@ -178,7 +175,7 @@ public final class ConnectionContext {
 
   /** Returns the keyspace for requests that do not specify one. */
   public String defaultKeyspace() {
-    return service.defaultKeyspace();
+    return shared.defaultKeyspace();
   }
 
   /** Records that the client has completed the protocol's handshake. */
@@ -237,8 +234,8 @@ public final class ConnectionContext {
   }
 
   /** Returns the response if it fits in the memory budget, or else a failure to send instead. */
-  public Response admit(Response answer) {
-    return ResponseBudget.admit(service.memory(), answer, this::overloaded);
+  public Response admit(Response response) {
+    return ResponseBudget.admit(shared.memory(), response, this::overloaded);
   }
 
   /** Returns the error for a request that does not fit in the memory budget. */
@@ -246,7 +243,7 @@ public final class ConnectionContext {
     return KvException.notApplied(
         ErrorCode.OVERLOADED,
         "incomplete requests and unread responses have used up the listener's "
-            + service.memory().limitBytes()
+            + shared.memory().limitBytes()
             + " bytes of buffer memory; retry later");
   }
 
@@ -286,7 +283,6 @@ public final class ConnectionContext {
     }
   }
 
-  /** Returns the number of in-flight requests. */
   public int inFlight() {
     return requests;
   }
@@ -296,7 +292,7 @@ public final class ConnectionContext {
     return draining;
   }
 
-  /** Returns whether the protocol must wait for a {@link ResumeEvent} before the next request. */
+  /** Returns whether the next request must wait for {@link ConnectionEvent#RESUME}. */
   public boolean isPaused() {
     return paused;
   }
@@ -312,7 +308,7 @@ public final class ConnectionContext {
 
   /** Returns whether memory is low, in which case slow clients are disconnected sooner. */
   boolean isMemoryLow() {
-    return service.memory().isLow();
+    return shared.memory().isLow();
   }
 
   /** Charges the bytes that are waiting to be sent to the memory budget. */
@@ -347,7 +343,7 @@ public final class ConnectionContext {
   private void resume() {
     if (!paused && channel.isActive()) {
       inbound.resume();
-      channel.pipeline().fireUserEventTriggered(ResumeEvent.INSTANCE);
+      channel.pipeline().fireUserEventTriggered(ConnectionEvent.RESUME);
       if (!paused && !readingStopped) {
         channel.config().setAutoRead(true);
       }
@@ -367,7 +363,7 @@ public final class ConnectionContext {
       readingStopped = true;
       channel.config().setAutoRead(false);
     }
-    channel.pipeline().fireUserEventTriggered(DrainEvent.INSTANCE);
+    channel.pipeline().fireUserEventTriggered(ConnectionEvent.DRAIN);
     if (requests == 0) {
       drained();
     }
@@ -418,14 +414,14 @@ public final class ConnectionContext {
     private static final long LOW_MEMORY_TIMEOUT_NANOS = 1_000_000_000;
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    private final ListenerContext service;
+    private final ListenerContext shared;
     private final MemoryReservation reservation;
     private boolean incomplete;
     private long beganNanos;
 
-    InboundBudget(ListenerContext service) {
-      this.service = service;
-      this.reservation = new MemoryReservation(service.memory());
+    InboundBudget(ListenerContext shared) {
+      this.shared = shared;
+      this.reservation = new MemoryReservation(shared.memory());
     }
 
     /** Records that no bytes are buffered. */
@@ -438,7 +434,7 @@ public final class ConnectionContext {
     boolean reservePartial(int bytes) {
       if (!incomplete) {
         incomplete = true;
-        beganNanos = service.clock().nanos();
+        beganNanos = shared.clock().nanos();
       }
       return reservation.resize(bytes);
     }
@@ -447,20 +443,20 @@ public final class ConnectionContext {
     boolean trackPipelined(int bytes) {
       incomplete = false;
       reservation.record(bytes);
-      return bytes <= MemoryBudget.SMALL_BYTES || service.memory().hasRoom(0);
+      return bytes <= MemoryBudget.SMALL_BYTES || shared.memory().hasRoom(0);
     }
 
     /** Restarts the receive timeout after a pause, during which the request could not arrive. */
     void resume() {
-      beganNanos = service.clock().nanos();
+      beganNanos = shared.clock().nanos();
     }
 
     boolean isOverdue(long now) {
       if (!incomplete) {
         return false;
       }
-      boolean isLow = service.memory().isLow();
-      long timeout = service.options().handshakeTimeout().toNanos();
+      boolean isLow = shared.memory().isLow();
+      long timeout = shared.options().handshakeTimeout().toNanos();
       long rate = isLow ? LOW_MEMORY_MIN_BYTES_PER_SECOND : MIN_BYTES_PER_SECOND;
       long base = isLow ? Math.min(timeout, LOW_MEMORY_TIMEOUT_NANOS) : timeout;
       return now - beganNanos >= base + reservation.bytes() * NANOS_PER_SECOND / rate;

@@ -2,7 +2,6 @@ package dev.quoin.kv.netty.server;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -40,12 +39,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   private long stalledProgress;
   private long stalledSince;
 
-  /**
-   * Creates the guard of a newly accepted connection.
-   *
-   * @param counted true if the connection is within the connection limit, false if it will be
-   *     rejected
-   */
+  /** Creates a guard. A connection over the limit is not {@code counted}, and is rejected. */
   ConnectionGuard(
       Channel channel, ConnectionContext context, ListenerLoop connections, boolean counted) {
     this.channel = channel;
@@ -63,7 +57,6 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     return counted;
   }
 
-  /** Records the detected protocol. */
   void onProtocolDetected(WireProtocol detected) {
     protocol = detected;
   }
@@ -79,7 +72,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
 
   private void rejectUndetected() {
     if (protocol == null) {
-      refuse(ByteBufUtil.writeUtf8(channel.alloc(), TOO_MANY));
+      context.close(ByteBufUtil.writeUtf8(channel.alloc(), TOO_MANY));
     }
   }
 
@@ -160,32 +153,22 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
   /** Sends an error in the client's protocol, if known, and closes the connection. */
   void refuse(KvException why) {
     if (protocol != null) {
-      refuse(protocol.refusal(channel.alloc(), why));
+      context.close(protocol.refusal(channel.alloc(), why));
     } else {
-      refuse(ByteBufUtil.writeUtf8(channel.alloc(), "ERR " + why.getMessage() + "\n"));
+      context.close(ByteBufUtil.writeUtf8(channel.alloc(), "ERR " + why.getMessage() + "\n"));
     }
   }
 
   /** Closes the connection without waiting for in-flight requests. */
   void abandon() {
-    channel.pipeline().fireUserEventTriggered(ForceCloseEvent.INSTANCE);
+    channel.pipeline().fireUserEventTriggered(ConnectionEvent.FORCE_CLOSE);
     channel.close();
   }
 
-  /** Sends a final message and closes the connection. */
-  void refuse(ByteBuf finalMessage) {
-    context.close(finalMessage);
-  }
-
-  /**
-   * Starts draining the connection.
-   *
-   * @param whenDone runs once no request is in flight
-   */
+  /** Starts draining the connection, and runs {@code whenDone} once no request is in flight. */
   void drain(Runnable whenDone) {
     whenDrained = whenDone;
-    WireProtocol spoken = protocol;
-    if (spoken == null) {
+    if (protocol == null) {
       channel.close();
       return;
     }
@@ -193,7 +176,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> channel.close());
       return;
     }
-    boolean announced = spoken.announcesDrain();
+    boolean announced = protocol.announcesDrain();
     context.drain(
         announced,
         () -> {

@@ -94,7 +94,7 @@ enum ForeignProtocol {
   abstract void write(ByteBuf out, String why);
 
   /** Returns a new buffer with an error in this protocol's format. */
-  ByteBuf answer(ByteBufAllocator allocator, String why) {
+  ByteBuf error(ByteBufAllocator allocator, String why) {
     ByteBuf out = allocator.buffer(256);
     write(out, why);
     return out;

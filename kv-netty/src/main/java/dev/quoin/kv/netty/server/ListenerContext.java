@@ -7,11 +7,8 @@ import dev.quoin.kv.spi.transport.RequestHandler;
 /**
  * The state that all connections of a listener share.
  *
- * @param handler executes requests
- * @param options the listener's options and limits
  * @param clock the clock used for deadlines
  * @param defaultKeyspace the keyspace for requests that do not specify one
- * @param memory the shared memory budget
  */
 public record ListenerContext(
     RequestHandler handler,

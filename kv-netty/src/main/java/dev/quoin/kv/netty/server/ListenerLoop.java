@@ -24,22 +24,18 @@ final class ListenerLoop {
   private static final int MAX_REFUSED = 16;
 
   private final EventLoop loop;
-  private final ListenerContext service;
+  private final ListenerContext shared;
   private final ArrivalEstimator arrivals;
   private final AtomicInteger open;
   private final Set<ConnectionGuard> guards = new HashSet<>();
   private int refused;
   private @Nullable Future<?> sweep;
 
-  /**
-   * Creates an empty set of connections.
-   *
-   * @param open the listener's connection count, shared by all its loops
-   */
-  ListenerLoop(EventLoop loop, ListenerContext service, AtomicInteger open) {
+  /** Creates an empty set; {@code open} counts the listener's connections on all its loops. */
+  ListenerLoop(EventLoop loop, ListenerContext shared, AtomicInteger open) {
     this.loop = loop;
-    this.service = service;
-    this.arrivals = new ArrivalEstimator(loop, service.clock());
+    this.shared = shared;
+    this.arrivals = new ArrivalEstimator(loop, shared.clock());
     this.open = open;
   }
 
@@ -56,17 +52,17 @@ final class ListenerLoop {
    * connection limit, since a low limit suggests that file descriptors are scarce.
    */
   boolean hasTooManyRejections() {
-    return refused >= Math.min(MAX_REFUSED, 4 + service.options().maxConnections() / 16);
+    return refused >= Math.min(MAX_REFUSED, 4 + shared.options().maxConnections() / 16);
   }
 
   /** Returns whether the listener has reached its connection limit. */
   boolean isFull() {
-    return open.get() >= service.options().maxConnections();
+    return open.get() >= shared.options().maxConnections();
   }
 
   /** Counts a new connection; returns false if it would exceed the limit. */
   boolean tryCount() {
-    if (open.incrementAndGet() <= service.options().maxConnections()) {
+    if (open.incrementAndGet() <= shared.options().maxConnections()) {
       return true;
     }
     open.decrementAndGet();
@@ -77,8 +73,8 @@ final class ListenerLoop {
     guards.add(guard);
     refused += guard.isCounted() ? 0 : 1;
     if (sweep == null) {
-      long pause = checkIntervalNanos(service.options());
-      sweep = loop.scheduleWithFixedDelay(this::check, pause, pause, TimeUnit.NANOSECONDS);
+      long delay = checkIntervalNanos(shared.options());
+      sweep = loop.scheduleWithFixedDelay(this::check, delay, delay, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -106,7 +102,7 @@ final class ListenerLoop {
   }
 
   private void check() {
-    long now = service.clock().nanos();
+    long now = shared.clock().nanos();
     for (ConnectionGuard guard : new ArrayList<>(guards)) {
       guard.check(now);
     }

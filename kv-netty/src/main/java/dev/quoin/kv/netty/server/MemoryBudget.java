@@ -22,7 +22,6 @@ public final class MemoryBudget {
   private final long limitBytes;
   private final AtomicLong held = new AtomicLong();
 
-  /** Creates an unused budget. */
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
   }

@@ -17,24 +17,24 @@ final class MemoryReservation {
   }
 
   /** Resizes the reservation; returns false, with no change, if the budget is exhausted. */
-  boolean resize(long now) {
-    long more = now - bytes;
-    if (more > 0 && now > MemoryBudget.SMALL_BYTES) {
+  boolean resize(long newBytes) {
+    long more = newBytes - bytes;
+    if (more > 0 && newBytes > MemoryBudget.SMALL_BYTES) {
       if (!memory.tryReserve(more)) {
         return false;
       }
     } else if (more != 0) {
       memory.add(more);
     }
-    bytes = now;
+    bytes = newBytes;
     return true;
   }
 
   /** Sets the size regardless of the limit, for memory that is already allocated. */
-  void record(long now) {
-    if (now != bytes) {
-      memory.add(now - bytes);
-      bytes = now;
+  void record(long newBytes) {
+    if (newBytes != bytes) {
+      memory.add(newBytes - bytes);
+      bytes = newBytes;
     }
   }
 }

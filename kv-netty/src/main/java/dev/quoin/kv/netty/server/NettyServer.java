@@ -15,8 +15,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,11 +31,7 @@ public final class NettyServer {
 
   private final List<WireProtocol> protocols;
 
-  /**
-   * Creates a server.
-   *
-   * @param protocols the protocols to serve; a connection uses the first one that matches
-   */
+  /** Creates a server. Each connection uses the first of the protocols that matches. */
   public NettyServer(List<WireProtocol> protocols) {
     this.protocols = List.copyOf(protocols);
   }
@@ -48,9 +43,9 @@ public final class NettyServer {
    * @throws KvException IN_USE, INVALID_ARGUMENT or IO_ERROR, as described in {@link
    *     dev.quoin.kv.spi.transport.ServerTransport#listen}; the loops are then closed
    */
-  public Listener listen(EventLoops loops, ListenerContext service) {
+  public Listener listen(EventLoops loops, ListenerContext shared) {
     try {
-      return bind(loops, service);
+      return bind(loops, shared);
     } catch (RuntimeException e) {
       loops.close();
       throw e;
@@ -59,8 +54,8 @@ public final class NettyServer {
 
   // Netty 4.1, which Spring Boot 3 uses, has only the deprecated name RCVBUF_ALLOCATOR.
   @SuppressWarnings("deprecation")
-  private Listener bind(EventLoops loops, ListenerContext service) {
-    ListenOptions options = service.options();
+  private Listener bind(EventLoops loops, ListenerContext shared) {
+    ListenOptions options = shared.options();
     Endpoint wanted = options.endpoint();
     InetSocketAddress address = new InetSocketAddress(wanted.host(), wanted.port());
     if (address.isUnresolved()) {
@@ -69,12 +64,9 @@ public final class NettyServer {
           "cannot listen at " + wanted + ": unknown host; use an address of this machine");
     }
     AtomicInteger open = new AtomicInteger();
-    Map<EventLoop, ListenerLoop> listenerLoops = new HashMap<>();
-    List<ListenerLoop> all = new ArrayList<>();
+    Map<EventLoop, ListenerLoop> listenerLoops = new LinkedHashMap<>();
     for (EventLoop loop : loops.all()) {
-      ListenerLoop listenerLoop = new ListenerLoop(loop, service, open);
-      listenerLoops.put(loop, listenerLoop);
-      all.add(listenerLoop);
+      listenerLoops.put(loop, new ListenerLoop(loop, shared, open));
     }
     ChannelFuture bound =
         new ServerBootstrap()
@@ -96,7 +88,7 @@ public final class NettyServer {
                   protected void initChannel(Channel channel) {
                     ListenerLoop listenerLoop =
                         Objects.requireNonNull(listenerLoops.get(channel.eventLoop()));
-                    accept(channel, listenerLoop, service);
+                    accept(channel, listenerLoop, shared);
                   }
                 })
             .bind(address)
@@ -104,16 +96,17 @@ public final class NettyServer {
     if (!bound.isSuccess()) {
       throw cannotListen(wanted, Objects.requireNonNull(bound.cause()));
     }
-    return new NettyListener(wanted, bound.channel(), loops, all, open, service.clock());
+    List<ListenerLoop> all = List.copyOf(listenerLoops.values());
+    return new NettyListener(wanted, bound.channel(), loops, all, open, shared.clock());
   }
 
-  void accept(Channel channel, ListenerLoop listenerLoop, ListenerContext service) {
+  void accept(Channel channel, ListenerLoop listenerLoop, ListenerContext shared) {
     boolean counted = listenerLoop.tryCount();
     if (!counted && listenerLoop.hasTooManyRejections()) {
       var unused = channel.close();
       return;
     }
-    ConnectionContext context = new ConnectionContext(channel, service, listenerLoop.arrivals());
+    ConnectionContext context = new ConnectionContext(channel, shared, listenerLoop.arrivals());
     ConnectionGuard guard = new ConnectionGuard(channel, context, listenerLoop, counted);
     channel.pipeline().addLast(guard, new ProtocolDetector(protocols, context, guard));
   }

@@ -57,11 +57,9 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
 
   /** Skips leading whitespace: text protocols ignore it and binary ones never start with it. */
   private static void skipBlanks(ByteBuf bytes) {
-    int blanks = 0;
-    while (blanks < bytes.readableBytes() && isBlank(bytes.getByte(bytes.readerIndex() + blanks))) {
-      blanks++;
+    while (bytes.isReadable() && isBlank(bytes.getByte(bytes.readerIndex()))) {
+      bytes.skipBytes(1);
     }
-    bytes.skipBytes(blanks);
   }
 
   private static boolean isBlank(byte b) {
@@ -104,7 +102,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
 
   private boolean isServedOrUnknown(ForeignProtocol foreign) {
     return foreign == ForeignProtocol.UNKNOWN
-        || protocols.stream().anyMatch(spoken -> spoken.name().equalsIgnoreCase(foreign.name()));
+        || protocols.stream().anyMatch(served -> served.name().equalsIgnoreCase(foreign.name()));
   }
 
   private void installProtocol(ChannelHandlerContext ctx, WireProtocol protocol, ByteBuf bytes) {
@@ -134,13 +132,13 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   }
 
   private void rejectForeign(ChannelHandlerContext ctx, ForeignProtocol foreign) {
-    String spoken =
+    String served =
         pendingTls != null
             ? "TLS"
             : protocols.stream().map(WireProtocol::name).collect(Collectors.joining(", "));
     String what = foreign == ForeignProtocol.UNKNOWN ? "an unknown protocol" : foreign.name();
-    guard.refuse(
-        foreign.answer(ctx.alloc(), "this port expects " + spoken + " but received " + what));
+    context.close(
+        foreign.error(ctx.alloc(), "this port expects " + served + " but received " + what));
   }
 
   @Override

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class ResponseBudget {
   private ResponseBudget() {}
 
-  static Response admit(MemoryBudget memory, Response answer, Supplier<KvException> overloaded) {
-    long bytes = bytes(answer);
+  static Response admit(MemoryBudget memory, Response response, Supplier<KvException> overloaded) {
+    long bytes = bytes(response);
     if (bytes <= MemoryBudget.SMALL_BYTES || memory.hasRoom(bytes)) {
-      return answer;
+      return response;
     }
     Response.Failed refused = Response.Failed.of(overloaded.get());
-    if (answer instanceof Response.Transacted transacted && hasWrites(transacted)) {
+    if (response instanceof Response.Transacted transacted && hasWrites(transacted)) {
       return new Response.Failed(refused.code(), Outcome.IN_DOUBT, refused.message());
     }
-    if (!(answer instanceof Response.Many many)) {
+    if (!(response instanceof Response.Many many)) {
       return refused;
     }
     List<Response> parts = new ArrayList<>(many.responses().size());
@@ -41,26 +41,26 @@ final class ResponseBudget {
     return new Response.Many(parts);
   }
 
-  private static boolean hasWrites(Response.Transacted answer) {
-    return !answer.responses().stream().allMatch(part -> part instanceof Response.Found);
+  private static boolean hasWrites(Response.Transacted response) {
+    return !response.responses().stream().allMatch(part -> part instanceof Response.Found);
   }
 
-  private static long bytes(Response answer) {
-    if (answer instanceof Response.Found found) {
+  private static long bytes(Response response) {
+    if (response instanceof Response.Found found) {
       Entry entry = found.entry();
       return entry == null ? 0 : bytes(entry);
-    } else if (answer instanceof Response.Many many) {
+    } else if (response instanceof Response.Many many) {
       return bytesOfAll(many.responses());
-    } else if (answer instanceof Response.Transacted transacted) {
+    } else if (response instanceof Response.Transacted transacted) {
       return bytesOfAll(transacted.responses());
-    } else if (answer instanceof Response.Entries entries) {
+    } else if (response instanceof Response.Entries entries) {
       return bytes(entries.entries());
-    } else if (answer instanceof Response.Page page) {
+    } else if (response instanceof Response.Page page) {
       return bytes(page.entries());
-    } else if (answer instanceof Response.Changes changes) {
+    } else if (response instanceof Response.Changes changes) {
       return bytes(changes);
     }
-    return answer instanceof Response.Seen seen ? bytes(seen.response()) : 0;
+    return response instanceof Response.Seen seen ? bytes(seen.response()) : 0;
   }
 
   private static long bytesOfAll(List<Response> parts) {

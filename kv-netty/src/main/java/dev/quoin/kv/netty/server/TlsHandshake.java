@@ -32,11 +32,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
     return first.getByte(first.readerIndex()) == HANDSHAKE_RECORD;
   }
 
-  /**
-   * Inserts the TLS handlers before the given handler and starts the handshake.
-   *
-   * @param first the bytes received so far
-   */
+  /** Inserts the TLS handlers before the given one and feeds them the bytes received so far. */
   static void begin(ChannelHandlerContext before, Tls tls, Duration timeout, ByteBuf first) {
     ChannelPipeline pipeline = before.pipeline();
     TlsHandshake handshake = new TlsHandshake();
@@ -51,11 +47,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
                 pipeline.remove(handshake);
               }
             });
-    handshake.replay(pipeline, first);
-  }
-
-  private void replay(ChannelPipeline pipeline, ByteBuf first) {
-    pipeline.context(this).fireChannelRead(first);
+    pipeline.context(handshake).fireChannelRead(first);
   }
 
   @Override

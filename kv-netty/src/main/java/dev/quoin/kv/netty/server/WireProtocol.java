@@ -24,7 +24,7 @@ public interface WireProtocol {
    * Appends the protocol's handlers to a connection's pipeline. The handlers then receive the bytes
    * that were used for detection. An exception that they throw or propagate closes the connection.
    *
-   * <p>The handlers may receive a {@link DrainEvent}, and a {@link
+   * <p>The handlers may receive {@link ConnectionEvent#DRAIN}, and a {@link
    * io.netty.channel.socket.ChannelInputShutdownEvent} when the client half-closes. After a
    * half-close the connection stays open until a handler closes it.
    */
@@ -37,9 +37,9 @@ public interface WireProtocol {
   ByteBuf refusal(ByteBufAllocator allocator, KvException why);
 
   /**
-   * Returns whether the handlers respond to a {@link DrainEvent} by asking the client to stop
-   * sending and disconnect. If not, the server stops reading and closes the connection once its
-   * in-flight requests have completed.
+   * Returns whether the handlers respond to {@link ConnectionEvent#DRAIN} by asking the client to
+   * stop sending and disconnect. If not, the server stops reading and closes the connection once
+   * its in-flight requests have completed.
    */
   default boolean announcesDrain() {
     return false;

@@ -42,7 +42,7 @@ final class CommandBatch implements Step.Call {
 
   /** Adds a step; returns false if it must wait until this batch has completed. */
   boolean add(Step step) {
-    if (parts.size() == limit || !(step instanceof Step.Call callStep) || callStep.isExclusive()) {
+    if (isFull() || !(step instanceof Step.Call callStep) || callStep.isExclusive()) {
       return false;
     }
     Bytes key = keyOf(callStep.request());

@@ -1,5 +1,6 @@
 package dev.quoin.kv.netty.text;
 
+import dev.quoin.kv.netty.server.ConnectionEvent;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public interface Dialect {
 
   /**
    * Returns whether a push message is pending. Push messages are written between replies or, on an
-   * idle connection, after a {@link PushEvent}.
+   * idle connection, after {@link ConnectionEvent#PUSH}.
    */
   default boolean hasPush() {
     return false;

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * A step that authenticates the client. Later commands are not parsed until it completes, and run
  * under the new identity.
  *
- * @param context the connection
- * @param credentials the credentials that the client sent
  * @param reply writes the reply for {@link Response.Done} or a failure
  */
 public record Login(

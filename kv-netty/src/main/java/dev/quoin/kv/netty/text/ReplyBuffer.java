@@ -35,7 +35,6 @@ final class ReplyBuffer {
     return ctx.channel().isWritable();
   }
 
-  /** Flushes the buffered replies. */
   void send(ChannelHandlerContext ctx) {
     if (unsent != null) {
       ctx.writeAndFlush(take(), ctx.voidPromise());
@@ -49,7 +48,6 @@ final class ReplyBuffer {
     return taken == null ? Unpooled.EMPTY_BUFFER : taken;
   }
 
-  /** Discards the buffered replies. */
   void release() {
     take().release();
   }

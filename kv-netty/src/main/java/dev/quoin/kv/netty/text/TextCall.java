@@ -115,9 +115,8 @@ final class TextCall implements Responder, Runnable {
    * automatically resend the command, even though it may have been applied.
    */
   void abandon(ByteBuf out) {
-    Step.Call callStep = step();
-    boolean isRead = callStep.isDirect() && !callStep.request().isWrite();
-    callStep.onResponse(
+    boolean isRead = step.isDirect() && !step.request().isWrite();
+    step.onResponse(
         new Response.Failed(
             ErrorCode.UNAVAILABLE,
             isRead ? Outcome.NOT_APPLIED : Outcome.IN_DOUBT,

@@ -1,8 +1,7 @@
 package dev.quoin.kv.netty.text;
 
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.DrainEvent;
-import dev.quoin.kv.netty.server.ForceCloseEvent;
+import dev.quoin.kv.netty.server.ConnectionEvent;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.transport.Arrival;
 import io.netty.buffer.ByteBuf;
@@ -71,7 +70,6 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
    * Creates the handler of a connection.
    *
    * @param dialect the parser, which must not be shared with other connections
-   * @param context the connection's request handler and limits
    * @param timeout the timeout of each command
    */
   public TextConnection(Dialect dialect, ConnectionContext context, Duration timeout) {
@@ -119,14 +117,14 @@ public final class TextConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof ChannelInputShutdownEvent || event == PushEvent.INSTANCE) {
+    if (event instanceof ChannelInputShutdownEvent || event == ConnectionEvent.PUSH) {
       inputEnded |= event instanceof ChannelInputShutdownEvent;
       endStream();
       pump(ctx);
       flush(ctx);
-    } else if (event == DrainEvent.INSTANCE) {
+    } else if (event == ConnectionEvent.DRAIN) {
       endStream();
-    } else if (event == ForceCloseEvent.INSTANCE) {
+    } else if (event == ConnectionEvent.FORCE_CLOSE) {
       abandon(ctx);
     }
     ctx.fireUserEventTriggered(event);

@@ -4,16 +4,13 @@ package dev.quoin.kv.resp.codec;
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final String error;
-
   /** Creates an exception without a stack trace, since the cause is the client's input. */
   public CommandException(String error) {
     super(error, null, false, false);
-    this.error = error;
   }
 
   /** Returns the text of the RESP error reply. */
   public String error() {
-    return error;
+    return String.valueOf(getMessage());
   }
 }

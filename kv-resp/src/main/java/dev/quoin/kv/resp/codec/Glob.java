@@ -44,7 +44,7 @@ public final class Glob {
         starText = textAt;
         continue;
       }
-      int next = at < pattern.length ? one(at, text.byteAt(textAt)) : -1;
+      int next = at < pattern.length ? matchOne(at, text.byteAt(textAt)) : -1;
       if (next >= 0) {
         at = next;
         textAt++;
@@ -65,10 +65,10 @@ public final class Glob {
    * Matches {@code b} against the pattern element at {@code at}; returns the index of the next
    * element, or -1 on a mismatch.
    */
-  private int one(int at, byte b) {
+  private int matchOne(int at, byte b) {
     return switch (pattern[at]) {
       case '?' -> at + 1;
-      case '[' -> classOf(at + 1, b);
+      case '[' -> matchClass(at + 1, b);
       case '\\' -> {
         int literal = at + 1 < pattern.length ? at + 1 : at;
         yield pattern[literal] == b ? literal + 1 : -1;
@@ -77,10 +77,10 @@ public final class Glob {
     };
   }
 
-  private int classOf(int from, byte b) {
+  private int matchClass(int from, byte b) {
     int at = from;
-    boolean not = at < pattern.length && pattern[at] == '^';
-    if (not) {
+    boolean negated = at < pattern.length && pattern[at] == '^';
+    if (negated) {
       at++;
     }
     boolean found = false;
@@ -98,6 +98,6 @@ public final class Glob {
       found |= value >= Math.min(low, high) && value <= Math.max(low, high);
       at++;
     }
-    return found == not ? -1 : Math.min(at + 1, pattern.length);
+    return found == negated ? -1 : Math.min(at + 1, pattern.length);
   }
 }

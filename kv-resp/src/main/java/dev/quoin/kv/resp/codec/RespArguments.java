@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
  * on request. Argument 0 is the command name. Valid until the next command is decoded.
  */
 public final class RespArguments {
-  private static final int FEW = 8;
-  private static final int MANY = 1_024;
+  private static final int INITIAL_CAPACITY = 8;
+  private static final int MAX_RETAINED_CAPACITY = 1_024;
 
   /** The maximum length of a command name. */
   private static final int MAX_NAME_LENGTH = 16;
 
   private ByteBuf source = Unpooled.EMPTY_BUFFER;
   private int base;
-  private int[] offsets = new int[FEW];
-  private int[] lengths = new int[FEW];
+  private int[] offsets = new int[INITIAL_CAPACITY];
+  private int[] lengths = new int[INITIAL_CAPACITY];
   private int count;
 
   void clear() {
     count = 0;
     source = Unpooled.EMPTY_BUFFER;
-    if (offsets.length > MANY) {
-      offsets = new int[FEW];
-      lengths = new int[FEW];
+    if (offsets.length > MAX_RETAINED_CAPACITY) {
+      offsets = new int[INITIAL_CAPACITY];
+      lengths = new int[INITIAL_CAPACITY];
     }
   }
 
@@ -110,6 +110,15 @@ public final class RespArguments {
   /** Returns an argument as an integer, or null if it is not one. */
   public @Nullable Long number(int index) {
     return lengths[index] > RespNumbers.MAX_LENGTH ? null : RespNumbers.parse(text(index));
+  }
+
+  /** Returns an argument as an integer, or throws {@link CommandException} if it is not one. */
+  public long integer(int index) {
+    Long number = number(index);
+    if (number == null) {
+      throw new CommandException(RespErrors.NOT_AN_INTEGER);
+    }
+    return number;
   }
 
   /** Returns the command name hashed as by {@link #pack}, or 0 if the name is too long. */

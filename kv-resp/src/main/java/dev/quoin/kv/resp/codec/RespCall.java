@@ -12,11 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A step that sends a request to the node. A failure or a response of the wrong type ends the
  * command with an error reply.
  *
- * @param request the request to send
- * @param expected the expected response type
  * @param isExclusive whether the step must not be batched with other commands
  * @param then handles a response of the expected type
- * @param <R> the expected response type
  */
 public record RespCall<R extends Response>(
     Request request, Class<R> expected, boolean isExclusive, Then<R> then) implements Step.Call {
@@ -30,11 +27,7 @@ public record RespCall<R extends Response>(
     return new RespCall<>(request, expected, true, then);
   }
 
-  /**
-   * Returns a step that executes a transaction.
-   *
-   * @param fallback supplies the step to run instead if transactions are not supported
-   */
+  /** Returns a step that executes a transaction, or {@code fallback} if that is unsupported. */
   public static Step transact(
       Request.Transact request, Supplier<Step> fallback, Then<Response.Transacted> then) {
     RespCall<Response.Transacted> plain = exclusive(request, Response.Transacted.class, then);
@@ -47,7 +40,6 @@ public record RespCall<R extends Response>(
                 : plain.onResponse(response, out));
   }
 
-  /** Handles a response. */
   @FunctionalInterface
   public interface Then<R extends Response> {
     /** Writes the reply and returns null, or returns the next step. */
@@ -59,11 +51,7 @@ public record RespCall<R extends Response>(
     if (expected.isInstance(response)) {
       return then.onResponse(expected.cast(response), out);
     }
-    RespWriter.error(
-        out,
-        response instanceof Response.Failed failed
-            ? RespErrors.of(failed)
-            : RespErrors.unexpected(response));
+    RespWriter.error(out, RespErrors.of(response));
     return null;
   }
 }

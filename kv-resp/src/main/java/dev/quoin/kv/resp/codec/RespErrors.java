@@ -1,6 +1,7 @@
 package dev.quoin.kv.resp.codec;
 
 import dev.quoin.kv.ErrorCode;
+import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.server.ConnectionContext;
 import dev.quoin.kv.netty.text.Step;
@@ -31,10 +32,23 @@ public final class RespErrors {
 
   /** Returns a step that rejects a command because the memory budget is exhausted. */
   public static Step.Reply overloaded(ConnectionContext connection) {
-    return reply(of(Response.Failed.of(connection.overloaded())));
+    return reply(of(connection.overloaded()));
   }
 
-  public static String of(Response.Failed failed) {
+  /** Returns a step that rejects a command, named in lower case, for its number of arguments. */
+  public static Step.Reply wrongArity(String command) {
+    return reply("ERR wrong number of arguments for '" + command + "' command");
+  }
+
+  public static String of(KvException failure) {
+    return of(Response.Failed.of(failure));
+  }
+
+  /** Returns the error text for a failure, or for a response that does not match its request. */
+  public static String of(Response response) {
+    if (!(response instanceof Response.Failed failed)) {
+      return "ERR unexpected response type: " + response.getClass().getSimpleName();
+    }
     if (failed.code() == ErrorCode.UNAUTHENTICATED) {
       return NO_AUTH;
     }
@@ -61,10 +75,5 @@ public final class RespErrors {
       case FORBIDDEN -> "NOPERM";
       default -> "ERR";
     };
-  }
-
-  /** Returns the error text for a response whose type does not match the request. */
-  public static String unexpected(Response response) {
-    return "ERR unexpected response type: " + response.getClass().getSimpleName();
   }
 }

@@ -95,6 +95,17 @@ public final class RespWriter {
     }
   }
 
+  /** Writes one entry of a map. */
+  public static void entry(ByteBuf out, String key, String value) {
+    bulk(out, key);
+    bulk(out, value);
+  }
+
+  public static void entry(ByteBuf out, String key, long value) {
+    bulk(out, key);
+    integer(out, value);
+  }
+
   /** Writes human-readable text: a verbatim string in RESP3, a bulk string in RESP2. */
   public static void verbatim(ByteBuf out, RespVersion session, String text) {
     if (!session.isResp3()) {

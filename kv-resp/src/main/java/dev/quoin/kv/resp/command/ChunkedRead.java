@@ -18,11 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Reads many keys in chunks, to bound the memory that their values use. The chunk size is halved
  * whenever a response is too large.
  *
- * @param keyspace the name of the keyspace
- * @param keys all keys to read
  * @param from the index of the first unread key
  * @param chunkSize the number of keys per request
- * @param reader receives the entries
  */
 record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, Reader reader)
     implements Step.Call {
@@ -37,11 +34,7 @@ record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, R
     /** Completes the reply. */
     void end(ByteBuf out);
 
-    /**
-     * Completes the reply with an error.
-     *
-     * @param from the number of keys that were read successfully
-     */
+    /** Completes the reply with an error, after {@code from} keys were read successfully. */
     void fail(int from, String error, ByteBuf out);
   }
 
@@ -71,13 +64,12 @@ record ChunkedRead(String keyspace, List<Bytes> keys, int from, int chunkSize, R
         return new ChunkedRead(keyspace, keys, to, chunkSize, reader);
       }
       reader.end(out);
-    } else if (response instanceof Response.Failed failed) {
-      if (failed.code() == ErrorCode.TOO_LARGE && next.size() > 1) {
-        return new ChunkedRead(keyspace, keys, from, next.size() / 2, reader);
-      }
-      reader.fail(from, RespErrors.of(failed), out);
+    } else if (response instanceof Response.Failed failed
+        && failed.code() == ErrorCode.TOO_LARGE
+        && next.size() > 1) {
+      return new ChunkedRead(keyspace, keys, from, next.size() / 2, reader);
     } else {
-      reader.fail(from, RespErrors.unexpected(response), out);
+      reader.fail(from, RespErrors.of(response), out);
     }
     return null;
   }

@@ -59,8 +59,7 @@ final class ClusterCommands {
     if (expected == 0) {
       return ServerCommands.unknownSubcommand(arguments);
     } else if (arguments.count() != expected) {
-      return RespErrors.reply(
-          "ERR wrong number of arguments for 'cluster|" + subcommand + "' command");
+      return RespErrors.wrongArity("cluster|" + subcommand);
     }
     return switch (subcommand) {
       case "slots" -> replyFromMap((map, out) -> slots(new SlotMap(map), out));
@@ -181,27 +180,20 @@ final class ClusterCommands {
 
   private static void shardNode(Member member, String role, RespSession session, ByteBuf out) {
     RespWriter.map(out, session, 7);
-    RespWriter.bulk(out, "id");
-    RespWriter.bulk(out, member.id());
-    RespWriter.bulk(out, "port");
-    RespWriter.integer(out, member.port());
-    RespWriter.bulk(out, "ip");
-    RespWriter.bulk(out, member.host());
-    RespWriter.bulk(out, "endpoint");
-    RespWriter.bulk(out, member.host());
-    RespWriter.bulk(out, "role");
-    RespWriter.bulk(out, role);
-    RespWriter.bulk(out, "replication-offset");
-    RespWriter.integer(out, 0);
-    RespWriter.bulk(out, "health");
-    RespWriter.bulk(out, "online");
+    RespWriter.entry(out, "id", member.id());
+    RespWriter.entry(out, "port", member.port());
+    RespWriter.entry(out, "ip", member.host());
+    RespWriter.entry(out, "endpoint", member.host());
+    RespWriter.entry(out, "role", role);
+    RespWriter.entry(out, "replication-offset", 0);
+    RespWriter.entry(out, "health", "online");
   }
 
   private static void nodes(ShardMap map, String me, RespSession session, ByteBuf out) {
     SlotMap members = new SlotMap(map);
     StringBuilder text = new StringBuilder();
     for (Member member : members.all()) {
-      Member followed = members.followedBy(member);
+      Member followed = members.primaryOf(member);
       text.append(member.id()).append(' ').append(member.host()).append(':').append(member.port());
       text.append('@').append(member.port() + BUS_OFFSET).append(' ');
       text.append(member.name().equals(me) ? "myself," : "");
@@ -236,10 +228,8 @@ final class ClusterCommands {
   }
 
   private static Step countKeys(RespArguments arguments, RespSession session) {
-    Long slot = arguments.number(2);
-    if (slot == null) {
-      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-    } else if (slot < 0 || slot >= SlotMap.SLOTS) {
+    long slot = arguments.integer(2);
+    if (slot < 0 || slot >= SlotMap.SLOTS) {
       return RespErrors.reply("ERR Invalid slot");
     }
     String keyspace = session.keyspace();

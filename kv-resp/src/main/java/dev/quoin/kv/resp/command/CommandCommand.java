@@ -68,10 +68,8 @@ final class CommandCommand {
       for (RespCommand command : commands) {
         RespWriter.bulk(out, command.name().toLowerCase(Locale.ROOT));
         RespWriter.map(out, session, 2);
-        RespWriter.bulk(out, "summary");
-        RespWriter.bulk(out, command.summary());
-        RespWriter.bulk(out, "group");
-        RespWriter.bulk(out, command.group());
+        RespWriter.entry(out, "summary", command.summary());
+        RespWriter.entry(out, "group", command.group());
       }
     };
   }

@@ -51,10 +51,6 @@ final class ConnectionCommands {
     return new RespCommand(name, arity, "fast", Keys.NONE, "connection", summary, body);
   }
 
-  private static Step.Reply bulk(Bytes bytes) {
-    return out -> RespWriter.bulk(out, bytes);
-  }
-
   private static Step ping(RespArguments arguments, RespSession session) {
     if (session.isSubscriberMode() && arguments.count() <= 2) {
       Bytes text = arguments.count() == 2 ? arguments.bytes(1) : Bytes.EMPTY;
@@ -67,16 +63,16 @@ final class ConnectionCommands {
     }
     return switch (arguments.count()) {
       case 1 -> (Step.Reply) out -> RespWriter.status(out, "PONG");
-      case 2 -> bulk(arguments.bytes(1));
-      default -> RespErrors.reply("ERR wrong number of arguments for 'ping' command");
+      case 2 -> echo(arguments, session);
+      default -> RespErrors.wrongArity("ping");
     };
   }
 
   private static Step echo(RespArguments arguments, RespSession session) {
-    return bulk(arguments.bytes(1));
+    Bytes message = arguments.bytes(1);
+    return (Step.Reply) out -> RespWriter.bulk(out, message);
   }
 
-  /** Returns whether a command is allowed before authentication. */
   static boolean isAllowedBeforeAuth(RespCommand command) {
     return ALLOWED_BEFORE_AUTH.contains(command.name());
   }
@@ -192,18 +188,12 @@ final class ConnectionCommands {
 
   private static void greet(RespSession session, ByteBuf out) {
     RespWriter.map(out, session, 7);
-    RespWriter.bulk(out, "server");
-    RespWriter.bulk(out, "quoin");
-    RespWriter.bulk(out, "version");
-    RespWriter.bulk(out, RespSession.REDIS_VERSION);
-    RespWriter.bulk(out, "proto");
-    RespWriter.integer(out, session.isResp3() ? 3 : 2);
-    RespWriter.bulk(out, "id");
-    RespWriter.integer(out, session.id);
-    RespWriter.bulk(out, "mode");
-    RespWriter.bulk(out, "standalone");
-    RespWriter.bulk(out, "role");
-    RespWriter.bulk(out, "master");
+    RespWriter.entry(out, "server", "quoin");
+    RespWriter.entry(out, "version", RespSession.REDIS_VERSION);
+    RespWriter.entry(out, "proto", session.isResp3() ? 3 : 2);
+    RespWriter.entry(out, "id", session.id);
+    RespWriter.entry(out, "mode", "standalone");
+    RespWriter.entry(out, "role", "master");
     RespWriter.bulk(out, "modules");
     RespWriter.array(out, 0);
   }
@@ -231,10 +221,7 @@ final class ConnectionCommands {
       return ServerCommands.unknownSubcommand(arguments);
     }
     if (arguments.count() != expected) {
-      return RespErrors.reply(
-          "ERR wrong number of arguments for 'client|"
-              + subcommand.toLowerCase(Locale.ROOT)
-              + "' command");
+      return RespErrors.wrongArity("client|" + subcommand.toLowerCase(Locale.ROOT));
     }
     return switch (subcommand) {
       case "SETNAME" -> setName(arguments, session);
@@ -275,11 +262,7 @@ final class ConnectionCommands {
   }
 
   private static void writeName(RespSession session, ByteBuf out) {
-    if (session.name().isEmpty()) {
-      RespWriter.nullBulk(out, session);
-    } else {
-      RespWriter.bulk(out, session.name());
-    }
+    RespWriter.bulkOrNull(out, session, session.name().isEmpty() ? null : session.name());
   }
 
   /** Returns an error reply if the argument is not a valid client name, and otherwise null. */

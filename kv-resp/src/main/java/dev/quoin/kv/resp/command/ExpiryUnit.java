@@ -3,9 +3,9 @@ package dev.quoin.kv.resp.command;
 import dev.quoin.kv.Expiry;
 import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
-import dev.quoin.kv.resp.codec.RespErrors;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The ways in which a command can specify an expiry, named after the options of SET. */
@@ -35,7 +35,7 @@ enum ExpiryUnit {
 
   /** Parses the expiry argument of SET and similar commands, which must be positive. */
   Expiry forSet(RespArguments arguments, int index, RespSession session) {
-    long given = number(arguments, index);
+    long given = arguments.integer(index);
     if (given <= 0 || given > Long.MAX_VALUE / millis) {
       throw invalid(arguments);
     }
@@ -44,7 +44,7 @@ enum ExpiryUnit {
 
   /** Parses the expiry of EXPIRE and similar commands. A time in the past deletes the key. */
   Expiry forExpire(RespArguments arguments, int index, RespSession session) {
-    long given = number(arguments, index);
+    long given = arguments.integer(index);
     if (Math.abs(given / 2) > Long.MAX_VALUE / 2 / millis) {
       throw invalid(arguments);
     }
@@ -64,18 +64,8 @@ enum ExpiryUnit {
         : Expiry.at(Instant.ofEpochMilli(Math.max(0, now + time)));
   }
 
-  private static long number(RespArguments arguments, int index) {
-    Long given = arguments.number(index);
-    if (given == null) {
-      throw new CommandException(RespErrors.NOT_AN_INTEGER);
-    }
-    return given;
-  }
-
   private static CommandException invalid(RespArguments arguments) {
     return new CommandException(
-        "ERR invalid expire time in '"
-            + arguments.text(0).toLowerCase(java.util.Locale.ROOT)
-            + "' command");
+        "ERR invalid expire time in '" + arguments.text(0).toLowerCase(Locale.ROOT) + "' command");
   }
 }

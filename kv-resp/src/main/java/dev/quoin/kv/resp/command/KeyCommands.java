@@ -21,7 +21,6 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Generic key commands, such as DEL, EXISTS, TYPE, KEYS, SCAN, DBSIZE, FLUSHDB and FLUSHALL. */
 final class KeyCommands {
@@ -122,7 +121,7 @@ final class KeyCommands {
   /** Returns {@code first} if the client may make all the requests, and otherwise an error. */
   private static Step ifAllowed(List<Request> requests, RespSession session, Step first) {
     KvException why = session.connection.authorize(requests);
-    return why == null ? first : RespErrors.reply(RespErrors.of(Response.Failed.of(why)));
+    return why == null ? first : RespErrors.reply(RespErrors.of(why));
   }
 
   private static Step.Call del(List<Request> deletes, int from, long before) {
@@ -132,16 +131,17 @@ final class KeyCommands {
         Response.Many.class,
         (many, out) -> {
           long removed = before;
-          Response wrong = null;
+          Response failure = null;
           for (Response response : many.responses()) {
             if (response instanceof Response.Counted counted) {
               removed += counted.count();
-            } else if (wrong == null || isInDoubt(response)) {
-              wrong = response;
+            } else if (failure == null || isInDoubt(response)) {
+              failure = response;
             }
           }
-          if (wrong != null) {
-            return refuse(wrong, removed, out);
+          if (failure != null) {
+            RespWriter.error(out, deleteError(failure, removed));
+            return null;
           }
           if (to < deletes.size()) {
             return del(deletes, to, removed);
@@ -155,18 +155,12 @@ final class KeyCommands {
     return response instanceof Response.Failed failed && failed.outcome() != Outcome.NOT_APPLIED;
   }
 
-  /** Reports a failed delete. If other keys were already deleted, marks the failure as partial. */
-  private static @Nullable Step refuse(Response response, long removed, ByteBuf out) {
-    if (!(response instanceof Response.Failed failed)) {
-      RespWriter.error(out, RespErrors.unexpected(response));
-    } else if (removed == 0 || isInDoubt(failed)) {
-      RespWriter.error(out, RespErrors.of(failed));
-    } else {
-      RespWriter.error(
-          out,
-          RespErrors.of(RespErrors.partial("failed after deleting " + removed + " keys", failed)));
+  /** Returns the error for a failed delete, marked as partial if other keys were deleted. */
+  private static String deleteError(Response response, long removed) {
+    if (!(response instanceof Response.Failed failed) || removed == 0 || isInDoubt(failed)) {
+      return RespErrors.of(response);
     }
-    return null;
+    return RespErrors.of(RespErrors.partial("failed after deleting " + removed + " keys", failed));
   }
 
   private static Step type(RespArguments arguments, RespSession session) {
@@ -221,7 +215,6 @@ final class KeyCommands {
     return ChunkedRead.of(session, arguments.bytes(1, arguments.count()), new Count());
   }
 
-  /** Builds the reply to EXISTS. */
   private static final class Count implements ChunkedRead.Reader {
     private long present;
 

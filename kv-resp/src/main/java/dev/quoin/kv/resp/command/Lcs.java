@@ -40,11 +40,7 @@ record Lcs(boolean lengthOnly, boolean withIndexes, long minMatchLength, boolean
       } else if (arguments.is(i, "WITHMATCHLEN")) {
         withLengths = true;
       } else if (arguments.is(i, "MINMATCHLEN") && i + 1 < arguments.count()) {
-        Long given = arguments.number(++i);
-        if (given == null) {
-          return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-        }
-        minLength = Math.max(0, given);
+        minLength = Math.max(0, arguments.integer(++i));
       } else {
         return RespErrors.reply(RespErrors.SYNTAX);
       }
@@ -98,8 +94,7 @@ record Lcs(boolean lengthOnly, boolean withIndexes, long minMatchLength, boolean
     RespWriter.bulk(out, "matches");
     RespWriter.array(out, matches.size());
     matches.forEach(match -> write(match, out));
-    RespWriter.bulk(out, "len");
-    RespWriter.integer(out, length);
+    RespWriter.entry(out, "len", length);
   }
 
   private void write(Match match, ByteBuf out) {

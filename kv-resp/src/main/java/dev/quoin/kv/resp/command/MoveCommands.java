@@ -73,15 +73,12 @@ final class MoveCommands {
       return lifetime.exists()
           ? read(move, entry, expiry, then)
           : then.found(null, Expiry.NEVER, out);
-    } else if (response instanceof Response.Failed failed) {
-      if (failed.code() == ErrorCode.UNSUPPORTED) {
-        // A cluster that does not support expiry yet has no expiring entries.
-        return then.found(entry, Expiry.NEVER, out);
-      }
-      RespWriter.error(out, RespErrors.of(failed));
-    } else {
-      RespWriter.error(out, RespErrors.unexpected(response));
+    } else if (response instanceof Response.Failed failed
+        && failed.code() == ErrorCode.UNSUPPORTED) {
+      // A cluster that does not support expiry yet has no expiring entries.
+      return then.found(entry, Expiry.NEVER, out);
     }
+    RespWriter.error(out, RespErrors.of(response));
     return null;
   }
 
@@ -111,7 +108,7 @@ final class MoveCommands {
         move,
         (entry, expiry, out) -> {
           if (entry != null) {
-            return SetCommands.writeIfAbsent(
+            return SetCommands.conditionalPut(
                 move.target(), move.to(), entry.value(), condition.expires(expiry));
           }
           RespWriter.integer(out, 0);
@@ -180,7 +177,7 @@ final class MoveCommands {
         Response.class,
         (written, rest) -> {
           if (written instanceof Response.Written) {
-            return remove(move, entry, reply);
+            return remove(move, DeleteOptions.ifVersion(entry.version()), reply);
           } else if (written instanceof Response.Failed failed) {
             RespWriter.error(rest, RespErrors.of(failed));
           } else {
@@ -188,10 +185,6 @@ final class MoveCommands {
           }
           return null;
         });
-  }
-
-  private static Step remove(Move move, Entry moved, Step.Reply reply) {
-    return remove(move, DeleteOptions.ifVersion(moved.version()), reply);
   }
 
   private static Step remove(Move move, DeleteOptions options, Step.Reply reply) {

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code MSETNX key value…}, executed as one transaction. A cluster whose upgrade is not finished
@@ -35,7 +34,7 @@ final class MsetNx {
 
   static Step start(RespArguments arguments, RespSession session) {
     if (arguments.count() % 2 == 0) {
-      return RespErrors.reply("ERR wrong number of arguments for 'msetnx' command");
+      return RespErrors.wrongArity("msetnx");
     }
     Map<Bytes, Bytes> pairs = new TreeMap<>();
     for (int i = 1; i < arguments.count(); i += 2) {
@@ -95,12 +94,11 @@ final class MsetNx {
         new Request.Delete(
             keyspace, pairs.get(last).getKey(), DeleteOptions.ifVersion(written.remove(last))),
         Response.class,
-        (response, out) -> {
-          @Nullable Response left =
-              response instanceof Response.Failed failed
-                  ? RespErrors.partial("could not roll back a key that was already written", failed)
-                  : null;
-          return rollBack(left == null ? why : left);
-        });
+        (response, out) ->
+            rollBack(
+                response instanceof Response.Failed failed
+                    ? RespErrors.partial(
+                        "could not roll back a key that was already written", failed)
+                    : why));
   }
 }

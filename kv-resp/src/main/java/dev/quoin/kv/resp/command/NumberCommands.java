@@ -25,12 +25,12 @@ final class NumberCommands {
               "INCR",
               2,
               "Increments an integer by one.",
-              (words, session) -> add(words, session, 1)),
+              (arguments, session) -> add(arguments, session, 1)),
           of(
               "DECR",
               2,
               "Decrements an integer by one.",
-              (words, session) -> add(words, session, -1)),
+              (arguments, session) -> add(arguments, session, -1)),
           of("INCRBY", 3, "Increments an integer by a given amount.", NumberCommands::incrBy),
           of("DECRBY", 3, "Decrements an integer by a given amount.", NumberCommands::decrBy),
           of(
@@ -54,17 +54,11 @@ final class NumberCommands {
   }
 
   private static Step incrBy(RespArguments arguments, RespSession session) {
-    Long amount = arguments.number(2);
-    return amount == null
-        ? RespErrors.reply(RespErrors.NOT_AN_INTEGER)
-        : add(arguments, session, amount);
+    return add(arguments, session, arguments.integer(2));
   }
 
   private static Step decrBy(RespArguments arguments, RespSession session) {
-    Long amount = arguments.number(2);
-    if (amount == null) {
-      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-    }
+    long amount = arguments.integer(2);
     return amount == Long.MIN_VALUE
         ? RespErrors.reply("ERR decrement would overflow")
         : add(arguments, session, -amount);

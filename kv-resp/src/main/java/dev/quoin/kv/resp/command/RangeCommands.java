@@ -2,6 +2,7 @@ package dev.quoin.kv.resp.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.netty.text.Step;
+import dev.quoin.kv.resp.codec.CommandException;
 import dev.quoin.kv.resp.codec.RespArguments;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
@@ -65,11 +66,8 @@ final class RangeCommands {
   }
 
   private static Step getRange(RespArguments arguments, RespSession session) {
-    Long from = arguments.number(2);
-    Long to = arguments.number(3);
-    if (from == null || to == null) {
-      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-    }
+    long from = arguments.integer(2);
+    long to = arguments.integer(3);
     return StringCommands.read(
         session.keyspace(),
         arguments.bytes(1),
@@ -95,11 +93,9 @@ final class RangeCommands {
   }
 
   private static Step setRange(RespArguments arguments, RespSession session) {
-    Long offset = arguments.number(2);
+    long offset = arguments.integer(2);
     Bytes part = arguments.bytes(3);
-    if (offset == null) {
-      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-    } else if (offset < 0) {
+    if (offset < 0) {
       return RespErrors.reply("ERR offset is out of range");
     } else if (!part.isEmpty() && offset > MAX_BYTES - part.length()) {
       return RespErrors.reply(TOO_LONG);
@@ -113,7 +109,7 @@ final class RangeCommands {
           if (part.isEmpty()) {
             return Decision.leave(out -> RespWriter.integer(out, length));
           }
-          int at = offset.intValue();
+          int at = (int) offset;
           byte[] whole = grown(found, at + part.length());
           part.copyTo(whole, at);
           return Decision.write(Bytes.copyOf(whole), out -> RespWriter.integer(out, whole.length));
@@ -176,27 +172,26 @@ final class RangeCommands {
     }
   }
 
-  /** Parses the arguments from {@code first} onward; returns {@link Limits} or an error string. */
-  private static Object limits(RespArguments arguments, int first) {
+  /** Parses the range arguments that start at index {@code first}. */
+  private static Limits limits(RespArguments arguments, int first) {
     int given = arguments.count() - first;
-    Long from = given < 1 ? Long.valueOf(0) : arguments.number(first);
-    Long to = given < 2 ? Long.valueOf(-1) : arguments.number(first + 1);
-    boolean inBits = given == 3 && arguments.is(first + 2, "BIT");
     if (given > 3) {
-      return RespErrors.SYNTAX;
-    } else if (from == null || to == null) {
-      return RespErrors.NOT_AN_INTEGER;
+      throw new CommandException(RespErrors.SYNTAX);
     }
-    return given == 3 && !inBits && !arguments.is(first + 2, "BYTE")
-        ? RespErrors.SYNTAX
-        : new Limits(from, to, inBits);
+    long from = given < 1 ? 0 : arguments.integer(first);
+    long to = given < 2 ? -1 : arguments.integer(first + 1);
+    boolean inBits = given == 3 && arguments.is(first + 2, "BIT");
+    if (given == 3 && !inBits && !arguments.is(first + 2, "BYTE")) {
+      throw new CommandException(RespErrors.SYNTAX);
+    }
+    return new Limits(from, to, inBits);
   }
 
   private static Step bitCount(RespArguments arguments, RespSession session) {
-    Object parsed = arguments.count() == 3 ? RespErrors.SYNTAX : limits(arguments, 2);
-    if (!(parsed instanceof Limits limits)) {
-      return RespErrors.reply((String) parsed);
+    if (arguments.count() == 3) {
+      return RespErrors.reply(RespErrors.SYNTAX);
     }
+    Limits limits = limits(arguments, 2);
     return StringCommands.read(
         session.keyspace(),
         arguments.bytes(1),
@@ -221,23 +216,18 @@ final class RangeCommands {
   }
 
   private static Step bitPos(RespArguments arguments, RespSession session) {
-    Long bit = arguments.number(2);
-    Object parsed = limits(arguments, 3);
-    if (bit == null) {
-      return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-    } else if ((bit & ~1) != 0) {
+    long bit = arguments.integer(2);
+    if ((bit & ~1) != 0) {
       return RespErrors.reply("ERR The bit argument must be 1 or 0.");
-    } else if (!(parsed instanceof Limits limits)) {
-      return RespErrors.reply((String) parsed);
-    } else {
-      boolean open = arguments.count() < 5;
-      return StringCommands.read(
-          session.keyspace(),
-          arguments.bytes(1),
-          (entry, out) ->
-              RespWriter.integer(
-                  out, entry == null ? -bit : first(entry.value(), bit == 1, limits, open)));
     }
+    Limits limits = limits(arguments, 3);
+    boolean open = arguments.count() < 5;
+    return StringCommands.read(
+        session.keyspace(),
+        arguments.bytes(1),
+        (entry, out) ->
+            RespWriter.integer(
+                out, entry == null ? -bit : first(entry.value(), bit == 1, limits, open)));
   }
 
   /**

@@ -12,11 +12,9 @@ import dev.quoin.kv.resp.codec.RespArguments;
  * @param keys the positions of the key arguments
  * @param group the group under which redis-cli's {@code help} lists the command
  * @param summary a one-line description
- * @param body the implementation
  */
 record RespCommand(
     String name, int arity, String kind, Keys keys, String group, String summary, Body body) {
-  /** The implementation of a command. */
   @FunctionalInterface
   interface Body {
     /** Returns the first step. The arguments match the arity and are valid only in this call. */

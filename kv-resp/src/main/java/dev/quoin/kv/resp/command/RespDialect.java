@@ -76,10 +76,7 @@ public final class RespDialect implements Dialect {
     }
     if (!command.takes(arguments.count())) {
       session.transaction().refuse();
-      return RespErrors.reply(
-          "ERR wrong number of arguments for '"
-              + command.name().toLowerCase(Locale.ROOT)
-              + "' command");
+      return RespErrors.wrongArity(command.name().toLowerCase(Locale.ROOT));
     }
     Step refusal = session.isSubscriberMode() ? SubscriptionCommands.refusal(command) : null;
     if (refusal != null) {

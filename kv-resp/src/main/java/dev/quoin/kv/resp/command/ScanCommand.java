@@ -48,11 +48,7 @@ final class ScanCommand {
       if (whole && arguments.is(i, "MATCH")) {
         pattern = new Glob(arguments.bytes(i + 1));
       } else if (whole && arguments.is(i, "COUNT")) {
-        Long given = arguments.number(i + 1);
-        if (given == null) {
-          return RespErrors.reply(RespErrors.NOT_AN_INTEGER);
-        }
-        count = given;
+        count = arguments.integer(i + 1);
       } else {
         count = 0;
       }

@@ -55,7 +55,7 @@ final class ServerCommands {
       return unknownSubcommand(arguments);
     }
     if (arguments.count() < 3) {
-      return RespErrors.reply("ERR wrong number of arguments for 'config|get' command");
+      return RespErrors.wrongArity("config|get");
     }
     Map<String, String> matching = new TreeMap<>();
     for (int i = 2; i < arguments.count(); i++) {
@@ -70,11 +70,7 @@ final class ServerCommands {
     return (Step.Reply)
         out -> {
           RespWriter.map(out, session, matching.size());
-          matching.forEach(
-              (name, value) -> {
-                RespWriter.bulk(out, name);
-                RespWriter.bulk(out, value);
-              });
+          matching.forEach((name, value) -> RespWriter.entry(out, name, value));
         };
   }
 }

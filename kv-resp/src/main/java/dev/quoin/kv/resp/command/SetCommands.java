@@ -136,10 +136,8 @@ final class SetCommands {
       RespWriter.ok(out);
     } else if (response instanceof Response.ConditionFailed) {
       RespWriter.nullBulk(out, session);
-    } else if (response instanceof Response.Failed failed) {
-      RespWriter.error(out, RespErrors.of(failed));
     } else {
-      RespWriter.error(out, RespErrors.unexpected(response));
+      RespWriter.error(out, RespErrors.of(response));
     }
     return null;
   }
@@ -185,12 +183,12 @@ final class SetCommands {
   }
 
   private static Step setNx(RespArguments arguments, RespSession session) {
-    return writeIfAbsent(
+    return conditionalPut(
         session.keyspace(), arguments.bytes(1), arguments.bytes(2), PutOptions.ifAbsent());
   }
 
   /** Returns a step that puts a value and replies 1 if it was written, or 0 if not. */
-  static Step writeIfAbsent(String keyspace, Bytes key, Bytes value, PutOptions options) {
+  static Step conditionalPut(String keyspace, Bytes key, Bytes value, PutOptions options) {
     return new RespCall<>(
         new Request.Put(keyspace, key, value, options),
         Response.class,

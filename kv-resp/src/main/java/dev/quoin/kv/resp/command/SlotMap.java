@@ -28,9 +28,7 @@ final class SlotMap {
   /**
    * A node as Redis clients see it.
    *
-   * @param name the name of the node
    * @param id the Redis node ID: 40 hexadecimal digits
-   * @param host the host that clients connect to
    * @param port the client port
    * @param slots the node's slots, or null if it is shown as a replica
    */
@@ -112,7 +110,7 @@ final class SlotMap {
   }
 
   /** Returns the node that {@code member} is shown as a replica of, or null if it has slots. */
-  @Nullable Member followedBy(Member member) {
+  @Nullable Member primaryOf(Member member) {
     return followed.get(member);
   }
 

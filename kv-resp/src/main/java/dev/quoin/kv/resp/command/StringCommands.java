@@ -128,7 +128,7 @@ final class StringCommands {
 
   private static Step mset(RespArguments arguments, RespSession session) {
     if (arguments.count() % 2 == 0) {
-      return RespErrors.reply("ERR wrong number of arguments for 'mset' command");
+      return RespErrors.wrongArity("mset");
     }
     Batch.Builder batch = Batch.builder();
     for (int i = 1; i < arguments.count(); i += 2) {

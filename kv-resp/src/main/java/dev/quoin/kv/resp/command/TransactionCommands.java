@@ -99,13 +99,13 @@ final class TransactionCommands {
       return RespErrors.reply("ERR EXEC without MULTI");
     }
     boolean isRefused = transaction.isRefused();
-    boolean isLost = transaction.isLost();
+    boolean isWatchFailed = transaction.isWatchFailed();
     List<QueuedCommand> queued = transaction.queued();
     List<Check> watched = transaction.watched();
     transaction.end();
     if (isRefused) {
       return RespErrors.reply("EXECABORT Transaction discarded because of previous errors.");
-    } else if (isLost) {
+    } else if (isWatchFailed) {
       return (Step.Reply) out -> RespWriter.nullArray(out, session);
     }
     List<Request> parts = queued.stream().flatMap(command -> command.parts().stream()).toList();
@@ -148,12 +148,9 @@ final class TransactionCommands {
    * EXECABORT, as in Redis, so that clients do not resend EXEC without its commands.
    */
   private static String failure(Response response) {
-    if (!(response instanceof Response.Failed failed)) {
-      return RespErrors.unexpected(response);
-    }
-    return failed.outcome() == Outcome.NOT_APPLIED
+    return response instanceof Response.Failed failed && failed.outcome() == Outcome.NOT_APPLIED
         ? "EXECABORT Transaction discarded because of: " + RespErrors.of(failed)
-        : RespErrors.of(failed);
+        : RespErrors.of(response);
   }
 
   private static Step watch(RespArguments arguments, RespSession session) {
@@ -189,13 +186,13 @@ final class TransactionCommands {
       if (hasRoom) {
         RespWriter.ok(out);
       } else {
-        fail(0, RespErrors.of(Response.Failed.of(session.connection.overloaded())), out);
+        fail(0, RespErrors.of(session.connection.overloaded()), out);
       }
     }
 
     @Override
     public void fail(int from, String error, ByteBuf out) {
-      session.transaction().lose();
+      session.transaction().markWatchFailed();
       RespWriter.error(out, error);
     }
   }

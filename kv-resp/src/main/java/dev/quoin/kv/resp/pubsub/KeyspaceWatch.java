@@ -93,7 +93,7 @@ final class KeyspaceWatch implements Responder {
   private void take(List<Notification> notifications) {
     if (!ended) {
       pending.addAll(notifications);
-      owner.hasPush(this);
+      owner.markReady(this);
     }
   }
 

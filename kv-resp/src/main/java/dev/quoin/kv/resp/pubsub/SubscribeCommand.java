@@ -154,10 +154,7 @@ public final class SubscribeCommand {
 
   private Step fail(Response response) {
     subscriptions.updateReservation();
-    return RespErrors.reply(
-        response instanceof Response.Failed failed
-            ? RespErrors.of(failed)
-            : RespErrors.unexpected(response));
+    return RespErrors.reply(RespErrors.of(response));
   }
 
   private void confirm(ByteBuf out) {

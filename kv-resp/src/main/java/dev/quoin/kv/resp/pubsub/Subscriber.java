@@ -19,6 +19,5 @@ public interface Subscriber extends RespVersion {
   /** Returns the name of a keyspace within a channel name; the inverse of {@link #keyspaceOf}. */
   String databaseName(String keyspace);
 
-  /** Returns the subscriptions of the connection. */
   Subscriptions subscriptions();
 }

@@ -3,18 +3,17 @@ package dev.quoin.kv.resp.pubsub;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.ForceCloseEvent;
-import dev.quoin.kv.netty.text.PushEvent;
+import dev.quoin.kv.netty.server.ConnectionEvent;
 import dev.quoin.kv.resp.codec.RespErrors;
 import dev.quoin.kv.resp.codec.RespWriter;
 import dev.quoin.kv.spi.message.Request;
-import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.runtime.Platform;
 import dev.quoin.kv.spi.watch.WatchStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,12 +72,12 @@ public final class Subscriptions {
 
   /** Sets the memory reservation to the size of the current subscriptions. */
   void updateReservation() {
-    heldBytes = bytes(List.copyOf(channels.values())) + bytes(List.copyOf(patterns.values()));
+    heldBytes = bytes(channels.values()) + bytes(patterns.values());
     connection.reserveSubscriptions(heldBytes);
   }
 
-  private static long bytes(List<Subscription> some) {
-    return some.stream().mapToLong(each -> each.name().length() + OVERHEAD_BYTES).sum();
+  private static long bytes(Collection<Subscription> subscriptions) {
+    return subscriptions.stream().mapToLong(each -> each.name().length() + OVERHEAD_BYTES).sum();
   }
 
   /** Attaches subscriptions to a watch, and registers the watch if it is new. */
@@ -157,7 +156,7 @@ public final class Subscriptions {
           .execute(
               () -> {
                 task.run();
-                channel.pipeline().fireUserEventTriggered(PushEvent.INSTANCE);
+                channel.pipeline().fireUserEventTriggered(ConnectionEvent.PUSH);
               });
     } catch (RejectedExecutionException e) {
       // The event loop has shut down, so the connection is already closed.
@@ -169,7 +168,7 @@ public final class Subscriptions {
   }
 
   /** Records that a watch has pending notifications. */
-  void hasPush(KeyspaceWatch watch) {
+  void markReady(KeyspaceWatch watch) {
     if (!readyWatches.contains(watch)) {
       readyWatches.add(watch);
     }
@@ -198,9 +197,9 @@ public final class Subscriptions {
     if (watch.isCancelled()) {
       return;
     }
-    channel.pipeline().fireUserEventTriggered(ForceCloseEvent.INSTANCE);
+    channel.pipeline().fireUserEventTriggered(ConnectionEvent.FORCE_CLOSE);
     ByteBuf finalMessage = channel.alloc().buffer();
-    RespWriter.error(finalMessage, RespErrors.of(Response.Failed.of(failure)));
+    RespWriter.error(finalMessage, RespErrors.of(failure));
     connection.close(finalMessage);
   }
 }

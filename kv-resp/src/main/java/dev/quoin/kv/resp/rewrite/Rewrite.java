@@ -118,10 +118,8 @@ public final class Rewrite implements Step.Call {
     Step.Reply decided = reply;
     if (response instanceof Response.Done && decided != null) {
       decided.writeTo(out);
-    } else if (response instanceof Response.Failed failed) {
-      RespWriter.error(out, RespErrors.of(failed));
     } else {
-      RespWriter.error(out, RespErrors.unexpected(response));
+      RespWriter.error(out, RespErrors.of(response));
     }
     return null;
   }

@@ -172,6 +172,7 @@ final class RewriteRound {
     return new Request.Get(target.keyspace(), target.key(), ReadOptions.DEFAULT);
   }
 
+  /** Moves the waiting members into the round. */
   private void admit() {
     for (Member member = waiting.poll(); member != null; member = waiting.poll()) {
       members.add(member);

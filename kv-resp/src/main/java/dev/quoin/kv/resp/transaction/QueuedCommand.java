@@ -17,6 +17,7 @@ import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param reply writes the command's reply from the responses to those requests
  */
 public record QueuedCommand(List<Request> parts, Reply reply) {
-  /** Writes the reply of a queued command. */
   @FunctionalInterface
   public interface Reply {
     void write(List<Response> responses, ByteBuf out);
@@ -150,12 +150,8 @@ public record QueuedCommand(List<Request> parts, Reply reply) {
         (responses, out) -> RespWriter.bulkOrNull(out, session, value(responses.get(0))));
   }
 
-  private static Bytes key(Request of) {
-    Bytes key = of.key();
-    if (key == null) {
-      throw new IllegalArgumentException("request has no key: " + of);
-    }
-    return key;
+  private static Bytes key(Request request) {
+    return Objects.requireNonNull(request.key());
   }
 
   /** Translates a single-key command, or returns null if it is not supported in a transaction. */

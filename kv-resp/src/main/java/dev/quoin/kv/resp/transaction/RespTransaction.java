@@ -23,7 +23,7 @@ public final class RespTransaction {
   private long heldBytes;
   private boolean begun;
   private boolean refused;
-  private boolean lost;
+  private boolean watchFailed;
 
   public RespTransaction(ConnectionContext connection) {
     this.connection = connection;
@@ -87,12 +87,12 @@ public final class RespTransaction {
   }
 
   /** Records that a key could not be watched, so that EXEC acts as if the key had changed. */
-  public void lose() {
-    lost = true;
+  public void markWatchFailed() {
+    watchFailed = true;
   }
 
-  public boolean isLost() {
-    return lost;
+  public boolean isWatchFailed() {
+    return watchFailed;
   }
 
   public List<Check> watched() {
@@ -107,7 +107,7 @@ public final class RespTransaction {
   public void end() {
     begun = false;
     refused = false;
-    lost = false;
+    watchFailed = false;
     queued.clear();
     watched.clear();
     heldBytes = 0;

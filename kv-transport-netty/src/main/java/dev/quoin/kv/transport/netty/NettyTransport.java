@@ -19,8 +19,6 @@ import dev.quoin.kv.transport.netty.json.JsonProtocol;
 import dev.quoin.kv.transport.netty.peer.NettyPeers;
 import dev.quoin.kv.transport.netty.peer.PeerSettings;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /**
  * Factory methods for the Netty transport, which runs over TCP with optional TLS. Clients and nodes
@@ -42,7 +40,7 @@ public final class NettyTransport {
     return new NettyClient(
         NAME,
         EventLoops.open(
-            "quoin-netty-client", options.threadsOr(defaultClientThreads()), options.epoll()),
+            "quoin-netty-client", options.threadsOr(Math.min(2, processors())), options.epoll()),
         new ClientSettings(
             options.platform(),
             options.maxFrameBytes(),
@@ -61,19 +59,7 @@ public final class NettyTransport {
    * listener is closed.
    */
   public static ServerTransport server(NettyOptions options) {
-    NettyServer server = new NettyServer(protocols(options));
-    return new NettyServerTransport(
-        NAME,
-        server,
-        () ->
-            EventLoops.open("quoin-netty-server", options.threadsOr(processors()), options.epoll()),
-        (listen, handler) ->
-            new ListenerContext(
-                handler,
-                listen,
-                options.platform().clock(),
-                options.defaultKeyspace(),
-                MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes())));
+    return new NettyServerTransport(NAME, new NettyServer(protocols(options)), options);
   }
 
   /** Returns a new node-to-node transport with the default options. The caller must close it. */
@@ -107,23 +93,8 @@ public final class NettyTransport {
     return Runtime.getRuntime().availableProcessors();
   }
 
-  private static int defaultClientThreads() {
-    return Math.min(2, processors());
-  }
-
-  /**
-   * The server transport for the native protocol, RESP and JSON lines.
-   *
-   * @param name the name of the transport
-   * @param server binds the listeners
-   * @param loops creates the event loops of a listener
-   * @param service creates the state that the connections of a listener share
-   */
-  private record NettyServerTransport(
-      String name,
-      NettyServer server,
-      Supplier<EventLoops> loops,
-      BiFunction<ListenOptions, RequestHandler, ListenerContext> service)
+  /** The server transport for the native protocol, RESP and JSON lines. */
+  private record NettyServerTransport(String name, NettyServer server, NettyOptions options)
       implements ServerTransport {
     @Override
     public boolean hasTls() {
@@ -131,8 +102,12 @@ public final class NettyTransport {
     }
 
     @Override
-    public Listener listen(ListenOptions options, RequestHandler handler) {
-      return server.listen(loops.get(), service.apply(options, handler));
+    public Listener listen(ListenOptions listen, RequestHandler handler) {
+      MemoryBudget memory = MemoryBudget.of(options.heldBytes(), listen.maxFrameBytes());
+      return server.listen(
+          EventLoops.open("quoin-netty-server", options.threadsOr(processors()), options.epoll()),
+          new ListenerContext(
+              handler, listen, options.platform().clock(), options.defaultKeyspace(), memory));
     }
   }
 }

@@ -30,8 +30,8 @@ public final class NettyTransportModule extends AbstractModule {
   }
 
   /** Binds a lazy singleton. Guice's own singletons are created eagerly in Stage.PRODUCTION. */
-  private <T> void bindOnce(Class<T> type, Supplier<T> maker) {
-    Provider<T> provider = new Once<>(maker)::get;
+  private <T> void bindOnce(Class<T> type, Supplier<T> factory) {
+    Provider<T> provider = new Once<>(factory)::get;
     bind(type).toProvider(provider);
   }
 }

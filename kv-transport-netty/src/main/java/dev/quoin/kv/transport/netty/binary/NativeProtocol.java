@@ -14,11 +14,7 @@ import io.netty.channel.ChannelPipeline;
 
 /** The server side of the native binary protocol for clients: a handshake followed by frames. */
 public final class NativeProtocol implements WireProtocol {
-  /** The name of the protocol. */
   public static final String NAME = "native";
-
-  /** Creates the protocol. */
-  public NativeProtocol() {}
 
   @Override
   public String name() {
@@ -27,10 +23,7 @@ public final class NativeProtocol implements WireProtocol {
 
   @Override
   public Match recognise(ByteBuf firstBytes) {
-    if (!Handshake.isMagic(firstBytes)) {
-      return Match.NO;
-    }
-    return Handshake.hasMagic(firstBytes) ? Match.YES : Match.MORE;
+    return Handshake.recognise(firstBytes);
   }
 
   @Override

@@ -99,7 +99,7 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   @SuppressWarnings("NonAtomicVolatileUpdate") // The handler produces one response at a time.
   private void emit(Response response) {
     produced++;
-    connection.post(new Part(this, response));
+    connection.post(new Part(response));
     isReady();
   }
 
@@ -228,8 +228,8 @@ final class NativeResponder extends Mailbox.Task implements Responder {
 
   /** Adds flow-control credit and sends the responses that were waiting for it. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop grants credit.
-  void grant(long answers) {
-    granted = Math.min(Long.MAX_VALUE / 2, granted + answers);
+  void grant(long responses) {
+    granted = Math.min(Long.MAX_VALUE / 2, granted + responses);
     while (withheld != null && !withheld.isEmpty() && !delivered) {
       Object next = withheld.element();
       if (next instanceof Response && sent >= granted) {
@@ -278,18 +278,16 @@ final class NativeResponder extends Mailbox.Task implements Responder {
   }
 
   /** A non-final response in transit to the event loop. */
-  private static final class Part extends Mailbox.Task {
-    private final NativeResponder call;
+  private final class Part extends Mailbox.Task {
     private final Response response;
 
-    Part(NativeResponder call, Response response) {
-      this.call = call;
+    Part(Response response) {
       this.response = response;
     }
 
     @Override
     protected void deliver() {
-      call.arrive(response);
+      arrive(response);
     }
   }
 }

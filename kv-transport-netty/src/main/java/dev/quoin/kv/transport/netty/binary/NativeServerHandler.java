@@ -5,8 +5,7 @@ import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.netty.loop.Mailbox;
 import dev.quoin.kv.netty.server.ConnectionContext;
-import dev.quoin.kv.netty.server.DrainEvent;
-import dev.quoin.kv.netty.server.ResumeEvent;
+import dev.quoin.kv.netty.server.ConnectionEvent;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.Response;
@@ -18,7 +17,6 @@ import dev.quoin.kv.transport.netty.codec.FrameWriter;
 import dev.quoin.kv.transport.netty.codec.Outbox;
 import dev.quoin.kv.transport.netty.codec.RequestCodec;
 import dev.quoin.kv.transport.netty.codec.ResponseCodec;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.collection.IntObjectHashMap;
@@ -108,11 +106,11 @@ final class NativeServerHandler extends FrameHandler {
       }
       case Frame.CREDIT -> {
         frame.flags(0);
-        int answers = frame.varInt();
+        int responses = frame.varInt();
         frame.expectEnd();
         NativeResponder call = calls.get(frame.id());
         if (call != null) {
-          call.grant(Integer.toUnsignedLong(answers));
+          call.grant(Integer.toUnsignedLong(responses));
         }
       }
       case Frame.PING -> {
@@ -182,10 +180,12 @@ final class NativeServerHandler extends FrameHandler {
   /** Fails a call whose ready callback threw an exception. */
   void failed(NativeResponder responder, Throwable thrown) {
     LOG.log(Level.WARNING, "a request handler threw an exception", thrown);
-    Outcome outcome = responder.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
-    responder.fail(
-        new KvException(
-            ErrorCode.INTERNAL, outcome, "internal error in the node: " + thrown, thrown));
+    responder.fail(internal(responder, "internal error in the node: ", thrown));
+  }
+
+  private static KvException internal(NativeResponder call, String prefix, Throwable cause) {
+    Outcome outcome = call.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+    return new KvException(ErrorCode.INTERNAL, outcome, prefix + cause, cause);
   }
 
   @Override
@@ -205,13 +205,7 @@ final class NativeServerHandler extends FrameHandler {
   protected void broken(ChannelHandlerContext handlerContext, KvException why) {
     dispatch();
     outbox().flush();
-    ByteBuf finalMessage = handlerContext.alloc().buffer(128);
-    FrameWriter out = new FrameWriter();
-    out.begin(finalMessage, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
-    out.varInt(why.code().number());
-    out.text(String.valueOf(why.getMessage()));
-    out.end();
-    context.close(finalMessage);
+    context.close(goAway(handlerContext, why));
   }
 
   // ---- outgoing responses
@@ -266,10 +260,7 @@ final class NativeServerHandler extends FrameHandler {
     } catch (RuntimeException e) {
       out.discard();
       LOG.log(Level.WARNING, "cannot encode a response", e);
-      Outcome outcome = call.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
-      writeFailure(
-          call.id(),
-          new KvException(ErrorCode.INTERNAL, outcome, "cannot encode the response: " + e, e));
+      writeFailure(call.id(), internal(call, "cannot encode the response: ", e));
     }
     return false;
   }
@@ -300,9 +291,9 @@ final class NativeServerHandler extends FrameHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext handlerContext, Object event) {
-    if (event == ResumeEvent.INSTANCE) {
+    if (event == ConnectionEvent.RESUME) {
       resume(handlerContext);
-    } else if (event == DrainEvent.INSTANCE) {
+    } else if (event == ConnectionEvent.DRAIN) {
       FrameWriter out = outbox().begin(Frame.GO_AWAY, 0, 0);
       out.varInt(0);
       out.text("the node is shutting down");

@@ -32,11 +32,7 @@ final class CallTable {
   private @Nullable Future<?> timer;
   private long timerAt;
 
-  /**
-   * Creates an empty table.
-   *
-   * @param expired receives each call whose deadline has passed, and must remove it
-   */
+  /** Creates a table. {@code expired} receives each call that times out, and must remove it. */
   CallTable(EventLoop loop, Clock clock, Consumer<PendingCall> expired) {
     this.loop = loop;
     this.clock = clock;
@@ -95,9 +91,9 @@ final class CallTable {
 
   /** Removes and returns all calls, and cancels the timer. */
   List<PendingCall> takeAll() {
-    List<PendingCall> all = new ArrayList<>(sent.values());
-    all.addAll(takeWaiting());
+    List<PendingCall> all = all();
     sent.clear();
+    waiting.clear();
     if (timer != null) {
       timer.cancel(false);
       timer = null;
@@ -117,8 +113,8 @@ final class CallTable {
       timer.cancel(false);
     }
     timerAt = deadline;
-    long pause = Math.max(MIN_DELAY_NANOS, deadline - clock.nanos());
-    timer = loop.schedule(this::sweep, pause, TimeUnit.NANOSECONDS);
+    long delay = Math.max(MIN_DELAY_NANOS, deadline - clock.nanos());
+    timer = loop.schedule(this::sweep, delay, TimeUnit.NANOSECONDS);
   }
 
   private void sweep() {

@@ -1,8 +1,6 @@
 package dev.quoin.kv.transport.netty.client;
 
 import dev.quoin.kv.transport.netty.codec.Frame;
-import dev.quoin.kv.transport.netty.codec.FrameWriter;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
@@ -17,18 +15,14 @@ import org.jspecify.annotations.Nullable;
  * after the handshake.
  */
 public final class KeepAlive extends ChannelInboundHandlerAdapter {
-  private final long pauseNanos;
+  private final long intervalNanos;
   private boolean received;
   private boolean pinged;
   private @Nullable Future<?> timer;
 
-  /**
-   * Creates a handler for one connection.
-   *
-   * @param pause the idle time before a ping, and the time allowed for the reply
-   */
-  public KeepAlive(Duration pause) {
-    this.pauseNanos = pause.toNanos();
+  /** Creates a handler. {@code interval} is the idle time before a ping, and the ping's timeout. */
+  public KeepAlive(Duration interval) {
+    this.intervalNanos = interval.toNanos();
   }
 
   @Override
@@ -38,7 +32,8 @@ public final class KeepAlive extends ChannelInboundHandlerAdapter {
     }
     timer =
         ctx.executor()
-            .scheduleWithFixedDelay(() -> check(ctx), pauseNanos, pauseNanos, TimeUnit.NANOSECONDS);
+            .scheduleWithFixedDelay(
+                () -> check(ctx), intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -66,16 +61,12 @@ public final class KeepAlive extends ChannelInboundHandlerAdapter {
       pinged = false;
     } else if (!pinged) {
       pinged = true;
-      ByteBuf ping = ctx.alloc().ioBuffer(Frame.LENGTH_BYTES + Frame.HEAD_BYTES);
-      FrameWriter out = new FrameWriter();
-      out.begin(ping, Frame.HEAD_BYTES, Frame.PING, 0, 0);
-      out.end();
-      ctx.writeAndFlush(ping);
+      ctx.writeAndFlush(Frame.empty(ctx.alloc(), Frame.PING, 0));
     } else {
       ctx.fireExceptionCaught(
           new IOException(
               "no data received for more than "
-                  + TimeUnit.NANOSECONDS.toMillis(2 * pauseNanos)
+                  + TimeUnit.NANOSECONDS.toMillis(2 * intervalNanos)
                   + " ms"));
     }
   }

@@ -70,10 +70,9 @@ final class NativeClientHandler extends FrameHandler {
     outbox = new Outbox(added, node.maxFrameBytes());
   }
 
-  /** Enables keep-alive pings. */
   void keepAlive(Duration pause) {
-    ChannelHandlerContext own = Objects.requireNonNull(ctx);
-    own.pipeline().addBefore(own.name(), null, new KeepAlive(pause));
+    ChannelHandlerContext handlerContext = Objects.requireNonNull(ctx);
+    handlerContext.pipeline().addBefore(handlerContext.name(), null, new KeepAlive(pause));
   }
 
   /** Runs a task on the event loop when the connection closes, or right away if it is closed. */
@@ -149,8 +148,8 @@ final class NativeClientHandler extends FrameHandler {
   }
 
   /** Grants the node credit for more responses to a call. */
-  void credit(PendingCall call, int answers) {
-    outbox().begin(Frame.CREDIT, 0, call.id()).varInt(answers);
+  void credit(PendingCall call, int responses) {
+    outbox().begin(Frame.CREDIT, 0, call.id()).varInt(responses);
     outbox().end();
   }
 

@@ -23,11 +23,7 @@ public final class NettyClient implements ClientTransport {
   private final Set<Dial> dials = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /**
-   * Creates a client.
-   *
-   * @param loops the event loops, which the client takes ownership of
-   */
+  /** Creates a client, which takes ownership of the event loops. */
   public NettyClient(String name, EventLoops loops, ClientSettings settings) {
     this.name = name;
     this.loops = loops;
@@ -49,7 +45,7 @@ public final class NettyClient implements ClientTransport {
       Endpoint endpoint, Duration timeout, Credentials credentials) {
     CompletableFuture<Connection> result = new CompletableFuture<>();
     if (closed) {
-      result.completeExceptionally(isClosed(endpoint));
+      result.completeExceptionally(closedError(endpoint));
       return result;
     }
     EventLoop loop = loops.group().next();
@@ -57,12 +53,12 @@ public final class NettyClient implements ClientTransport {
     dials.add(attempt.dial);
     attempt.dial.start(settings.platform().scheduler());
     if (closed) {
-      attempt.dial.abort(String.valueOf(isClosed(endpoint).getMessage()));
+      attempt.dial.abort(String.valueOf(closedError(endpoint).getMessage()));
     }
     return result;
   }
 
-  private static KvException isClosed(Endpoint endpoint) {
+  private static KvException closedError(Endpoint endpoint) {
     return KvException.notApplied(ErrorCode.CLOSED, endpoint + ": the transport is closed");
   }
 
@@ -111,7 +107,7 @@ public final class NettyClient implements ClientTransport {
               why -> {
                 ended();
                 // After close(), the failure comes from the shutdown and not from the endpoint.
-                result.completeExceptionally(closed ? isClosed(endpoint) : why);
+                result.completeExceptionally(closed ? closedError(endpoint) : why);
               });
     }
 
@@ -125,7 +121,7 @@ public final class NettyClient implements ClientTransport {
     connection.loopHandler().onClose(() -> connections.remove(connection));
     if (closed) {
       connection.close(connection.endpoint() + ": the transport is closed");
-      result.completeExceptionally(isClosed(connection.endpoint()));
+      result.completeExceptionally(closedError(connection.endpoint()));
     } else {
       result.complete(connection);
     }

@@ -62,7 +62,6 @@ final class NettyConnection implements Connection {
     return call;
   }
 
-  /** Queues a task for the event loop. */
   void post(Mailbox.Task task) {
     loopHandler.post(task);
   }
@@ -95,7 +94,13 @@ final class NettyConnection implements Connection {
   /** Closes the connection, failing its calls with the given message. */
   void close(String why) {
     refuseCalls(KvException.notApplied(ErrorCode.CLOSED, why), false);
-    post(new Close(loopHandler, why));
+    post(
+        new Mailbox.Task() {
+          @Override
+          protected void deliver() {
+            loopHandler.end(ErrorCode.CLOSED, why);
+          }
+        });
   }
 
   /**
@@ -118,27 +123,12 @@ final class NettyConnection implements Connection {
     return first != null && first.code() == ErrorCode.CLOSED ? first : reason;
   }
 
-  private static final class Close extends Mailbox.Task {
-    private final NativeClientHandler loopHandler;
-    private final String why;
-
-    Close(NativeClientHandler loopHandler, String why) {
-      this.loopHandler = loopHandler;
-      this.why = why;
-    }
-
-    @Override
-    protected void deliver() {
-      loopHandler.end(ErrorCode.CLOSED, why);
-    }
-  }
-
   /** The handle for a call that failed immediately. */
   private enum EndedCall implements Call {
     INSTANCE;
 
     @Override
-    public void request(int answers) {}
+    public void request(int responses) {}
 
     @Override
     public void cancel() {}

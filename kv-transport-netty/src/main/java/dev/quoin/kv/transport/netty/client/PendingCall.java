@@ -66,17 +66,17 @@ final class PendingCall extends Mailbox.Task implements Call {
   // ---- called by the application
 
   @Override
-  public void request(int answers) {
-    if (answers <= 0) {
-      throw new IllegalArgumentException("responses: " + answers + " (expected: > 0)");
+  public void request(int responses) {
+    if (responses <= 0) {
+      throw new IllegalArgumentException("responses: " + responses + " (expected: > 0)");
     }
-    connection.post(new Credit(this, answers));
+    connection.post(new Credit(responses));
   }
 
   @Override
   public void cancel() {
     cancelled = true;
-    connection.post(new Cancel(this));
+    connection.post(new Cancel());
   }
 
   // ---- called on the event loop
@@ -132,7 +132,8 @@ final class PendingCall extends Mailbox.Task implements Call {
 
   /** Fails the call. The outcome is {@code IN_DOUBT} if it is a write that was already sent. */
   void failed(ErrorCode code, String message) {
-    failed(new KvException(code, outcome(), message));
+    Outcome outcome = sent && request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
+    failed(new KvException(code, outcome, message));
   }
 
   /** Finishes the call without notifying its listener, which has thrown an exception. */
@@ -140,48 +141,36 @@ final class PendingCall extends Mailbox.Task implements Call {
     end();
   }
 
-  private Outcome outcome() {
-    return sent && request.isWrite() ? Outcome.IN_DOUBT : Outcome.NOT_APPLIED;
-  }
-
   private void end() {
     ended = true;
     connection.ended();
   }
 
-  private static final class Credit extends Mailbox.Task {
-    private final PendingCall call;
-    private final int answers;
+  private final class Credit extends Mailbox.Task {
+    private final int responses;
 
-    Credit(PendingCall call, int answers) {
-      this.call = call;
-      this.answers = answers;
+    Credit(int responses) {
+      this.responses = responses;
     }
 
     @Override
     protected void deliver() {
-      if (call.ended) {
+      if (ended) {
         return;
       }
-      if (call.sent) {
-        call.connection.loopHandler().credit(call, answers);
+      if (sent) {
+        connection.loopHandler().credit(PendingCall.this, responses);
       } else {
-        call.earlyCredit += answers;
+        earlyCredit += responses;
       }
     }
   }
 
-  private static final class Cancel extends Mailbox.Task {
-    private final PendingCall call;
-
-    Cancel(PendingCall call) {
-      this.call = call;
-    }
-
+  private final class Cancel extends Mailbox.Task {
     @Override
     protected void deliver() {
-      if (!call.ended) {
-        call.connection.loopHandler().cancel(call);
+      if (!ended) {
+        connection.loopHandler().cancel(PendingCall.this);
       }
     }
   }

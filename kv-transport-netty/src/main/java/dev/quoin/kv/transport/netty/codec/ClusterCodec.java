@@ -10,8 +10,6 @@ import dev.quoin.kv.spi.message.Response;
 import dev.quoin.kv.spi.routing.PoolMode;
 import dev.quoin.kv.spi.routing.RouteRule;
 import dev.quoin.kv.spi.routing.ShardMap;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,14 +157,9 @@ final class ClusterCodec {
       case MOVED -> new Response.Moved(in.varLong(), optionalText(in), in.varLong());
       case MAPPED -> new Response.Mapped(map(in.bytes()));
       case EXPORTED -> new Response.Exported(in.bytes());
-      case REPLICAS -> {
-        int count = in.count(MIN_REPLICA_BYTES, "number of replicas");
-        List<ReplicaStatus> replicas = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          replicas.add(replica(in));
-        }
-        yield new Response.Replicas(replicas);
-      }
+      case REPLICAS ->
+          new Response.Replicas(
+              in.list(MIN_REPLICA_BYTES, "number of replicas", ClusterCodec::replica));
       default -> throw Frame.malformed("response type: " + type + " (expected: 1 to 21)");
     };
   }

@@ -2,6 +2,8 @@ package dev.quoin.kv.transport.netty.codec;
 
 import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 
 /**
  * The layout and constants of a native protocol frame. Fixed-width integers are big-endian.
@@ -58,6 +60,12 @@ public final class Frame {
   public static final int LAST = 1;
 
   private Frame() {}
+
+  /** Returns a new buffer with a frame that has no body. */
+  public static ByteBuf empty(ByteBufAllocator allocator, int kind, int id) {
+    ByteBuf frame = allocator.ioBuffer(LENGTH_BYTES + HEAD_BYTES);
+    return frame.writeInt(HEAD_BYTES).writeByte(kind).writeByte(0).writeInt(id);
+  }
 
   /** Returns the error for a malformed frame, which closes the connection. */
   public static KvException malformed(String what) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * rather than with the declared length.
  */
 public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
-  /** The most that is allocated for a frame on the strength of its declared length alone. */
+  /** The maximum number of bytes allocated for a frame before its data has arrived. */
   private static final int TRUSTED_BYTES = 64 << 10;
 
   /** The offset at which the body of a frame starts. */
@@ -34,7 +34,6 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
   private boolean ended;
 
-  /** Creates a handler that accepts frames of up to {@code maxFrameBytes}. */
   protected FrameHandler(int maxFrameBytes) {
     this.maxFrameBytes = maxFrameBytes;
   }
@@ -83,6 +82,17 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   /** Stops delivering frames. */
   protected final void end() {
     ended = true;
+  }
+
+  /** Returns a new buffer with a {@link Frame#GO_AWAY} frame that reports an error. */
+  protected static ByteBuf goAway(ChannelHandlerContext ctx, KvException why) {
+    ByteBuf frame = ctx.alloc().buffer(128);
+    FrameWriter out = new FrameWriter();
+    out.begin(frame, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
+    out.varInt(why.code().number());
+    out.text(String.valueOf(why.getMessage()));
+    out.end();
+    return frame;
   }
 
   @Override

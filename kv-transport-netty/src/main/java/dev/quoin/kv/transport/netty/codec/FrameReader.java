@@ -4,7 +4,11 @@ import dev.quoin.kv.Bytes;
 import dev.quoin.kv.UnsafeBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads the fields of a frame from a buffer, and can be reused for the next frame. Each field is
@@ -13,7 +17,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class FrameReader {
   private static final byte[] NOTHING = new byte[0];
-  private static final ByteBuf NO_BUFFER = io.netty.buffer.Unpooled.EMPTY_BUFFER;
+  private static final ByteBuf NO_BUFFER = Unpooled.EMPTY_BUFFER;
   private static final int MAX_CACHED_NAME_BYTES = 64;
 
   private ByteBuf in = NO_BUFFER;
@@ -23,9 +27,6 @@ public final class FrameReader {
   private int id;
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
-
-  /** Creates a reader with no current frame. */
-  public FrameReader() {}
 
   /**
    * Starts reading a frame whose length field has already been consumed.
@@ -60,7 +61,6 @@ public final class FrameReader {
     }
   }
 
-  /** Returns the kind of the frame. */
   public int kind() {
     return kind;
   }
@@ -75,7 +75,6 @@ public final class FrameReader {
     return flags;
   }
 
-  /** Returns the call ID. */
   public int id() {
     return id;
   }
@@ -85,7 +84,6 @@ public final class FrameReader {
     return end - in.readerIndex();
   }
 
-  /** Reads an unsigned byte. */
   int unsignedByte() {
     need(1, "a byte");
     return in.readUnsignedByte();
@@ -96,13 +94,11 @@ public final class FrameReader {
     return in.readInt();
   }
 
-  /** Reads an 8-byte integer. */
   public long fixedLong() {
     need(8, "an 8-byte integer");
     return in.readLong();
   }
 
-  /** Reads a 32-bit varint. */
   public int varInt() {
     long value = varLong();
     if (value >>> 32 != 0) {
@@ -111,7 +107,6 @@ public final class FrameReader {
     return (int) value;
   }
 
-  /** Reads a 64-bit varint. */
   public long varLong() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
@@ -128,7 +123,7 @@ public final class FrameReader {
     throw Frame.malformed("a varint is longer than 64 bits");
   }
 
-  /** Reads a count and checks that so many elements of {@code minBytes} fit in the frame. */
+  /** Reads a count, and checks that the frame can hold that many elements of {@code minBytes}. */
   int count(int minBytes, String what) {
     long value = varLong();
     if (value < 0 || value > remaining() / minBytes) {
@@ -137,6 +132,16 @@ public final class FrameReader {
               .formatted(what, Long.toUnsignedString(value), remaining() / minBytes, remaining()));
     }
     return (int) value;
+  }
+
+  /** Reads a {@link #count} and then that many elements. */
+  <T> List<T> list(int minBytes, String what, Function<FrameReader, T> element) {
+    int count = count(minBytes, what);
+    List<T> elements = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      elements.add(element.apply(this));
+    }
+    return elements;
   }
 
   /** Reads length-prefixed bytes. */

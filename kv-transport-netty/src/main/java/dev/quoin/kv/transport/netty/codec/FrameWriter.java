@@ -5,6 +5,7 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.UnsafeBytes;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -17,14 +18,11 @@ public final class FrameWriter {
   private static final byte[] NOTHING = new byte[0];
   private static final int MAX_CACHED_NAME_BYTES = 64;
 
-  private ByteBuf out = io.netty.buffer.Unpooled.EMPTY_BUFFER;
+  private ByteBuf out = Unpooled.EMPTY_BUFFER;
   private int start;
   private int limit;
   private byte[] lastNameBytes = NOTHING;
   private String lastName = "";
-
-  /** Creates a writer with no current frame. */
-  public FrameWriter() {}
 
   /**
    * Starts a frame at the end of a buffer.
@@ -51,13 +49,13 @@ public final class FrameWriter {
   public void end() {
     need(0);
     out.setInt(start, length());
-    out = io.netty.buffer.Unpooled.EMPTY_BUFFER;
+    out = Unpooled.EMPTY_BUFFER;
   }
 
   /** Removes the unfinished frame from the buffer. */
   public void discard() {
     out.writerIndex(start);
-    out = io.netty.buffer.Unpooled.EMPTY_BUFFER;
+    out = Unpooled.EMPTY_BUFFER;
   }
 
   private int length() {
@@ -72,12 +70,10 @@ public final class FrameWriter {
     out.writeInt(value);
   }
 
-  /** Writes an 8-byte integer. */
   public void fixedLong(long value) {
     out.writeLong(value);
   }
 
-  /** Writes a 32-bit varint. */
   public void varInt(int value) {
     int rest = value;
     while ((rest & ~0x7F) != 0) {
@@ -87,7 +83,6 @@ public final class FrameWriter {
     out.writeByte(rest);
   }
 
-  /** Writes a 64-bit varint. */
   public void varLong(long value) {
     long rest = value;
     while ((rest & ~0x7FL) != 0) {

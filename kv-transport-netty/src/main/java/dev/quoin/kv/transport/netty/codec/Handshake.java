@@ -1,5 +1,6 @@
 package dev.quoin.kv.transport.netty.codec;
 
+import dev.quoin.kv.netty.server.Match;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
@@ -27,9 +28,12 @@ public final class Handshake {
     return true;
   }
 
-  /** Returns whether the buffer starts with the complete magic bytes. */
-  public static boolean hasMagic(ByteBuf buffer) {
-    return buffer.readableBytes() >= MAGIC.length && isMagic(buffer);
+  /** Returns whether a connection's first bytes are the magic bytes. */
+  public static Match recognise(ByteBuf buffer) {
+    if (!isMagic(buffer)) {
+      return Match.NO;
+    }
+    return buffer.readableBytes() >= MAGIC.length ? Match.YES : Match.MORE;
   }
 
   /** Returns whether the buffer holds a complete handshake message; throws if it is too long. */

@@ -51,7 +51,6 @@ public record Hello(
     return new Hello(VERSION, VERSION, 0, maxFrameBytes, role, clusterId, node, Credentials.NONE);
   }
 
-  /** Returns a copy with the given credentials. */
   public Hello withCredentials(Credentials caller) {
     return new Hello(lowest, highest, features, maxFrameBytes, role, clusterId, node, caller);
   }

@@ -104,12 +104,12 @@ public final class HelloHandler extends ByteToMessageDecoder {
               ? "this port is for other nodes; connect to the client port"
               : "this port is for clients; connect to the peer port");
     }
-    String ours = options.clusterId();
+    String localId = options.clusterId();
     boolean named = !hello.clusterId().isEmpty() || role == Hello.PEER;
-    if (!ours.isEmpty() && named && !hello.clusterId().equals(ours)) {
+    if (!localId.isEmpty() && named && !hello.clusterId().equals(localId)) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "this node belongs to cluster '" + ours + "', not '" + hello.clusterId() + "'");
+          "this node belongs to cluster '" + localId + "', not '" + hello.clusterId() + "'");
     }
     if (hello.maxFrameBytes() < Handshake.MAX_BYTES) {
       throw KvException.notApplied(

@@ -22,11 +22,7 @@ public final class Outbox {
   private int typicalBytes = MIN_BYTES;
   private boolean written;
 
-  /**
-   * Creates an empty outbox.
-   *
-   * @param maxFrameBytes the maximum frame size that the receiver accepts
-   */
+  /** Creates an outbox for a receiver that accepts frames of up to {@code maxFrameBytes}. */
   public Outbox(ChannelHandlerContext ctx, int maxFrameBytes) {
     this.ctx = ctx;
     this.maxFrameBytes = maxFrameBytes;
@@ -43,7 +39,6 @@ public final class Outbox {
     return writer;
   }
 
-  /** Completes the current frame. */
   public void end() {
     writer.end();
     if (out != null && out.readableBytes() >= FULL_BYTES) {

@@ -7,7 +7,6 @@ import dev.quoin.kv.Scan;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestContext;
 import dev.quoin.kv.spi.message.RequestType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -231,11 +230,7 @@ public final class RequestCodec {
 
   private static Request readGetAll(FrameReader in) {
     String keyspace = in.name();
-    int count = in.count(1, "number of keys");
-    List<Bytes> keys = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      keys.add(in.bytes());
-    }
+    List<Bytes> keys = in.list(1, "number of keys", FrameReader::bytes);
     return new Request.GetAll(keyspace, keys, ValueCodec.readOptions(in));
   }
 
@@ -276,11 +271,7 @@ public final class RequestCodec {
   }
 
   static List<Request> readParts(FrameReader in) {
-    int count = in.count(MIN_PART_BYTES, "number of requests");
-    List<Request> parts = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      parts.add(readPart(in, in.unsignedByte()));
-    }
-    return parts;
+    return in.list(
+        MIN_PART_BYTES, "number of requests", part -> readPart(part, part.unsignedByte()));
   }
 }

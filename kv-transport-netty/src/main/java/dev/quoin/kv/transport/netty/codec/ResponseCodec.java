@@ -6,7 +6,6 @@ import dev.quoin.kv.ErrorCode;
 import dev.quoin.kv.KvException;
 import dev.quoin.kv.Outcome;
 import dev.quoin.kv.spi.message.Response;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -226,7 +225,7 @@ public final class ResponseCodec {
       case REMOVED ->
           new Response.Removed(in.varLong(), ValueCodec.flag(in, "more-to-remove flag"));
       case DESCRIBED -> readDescribed(in);
-      case NAMES -> readNames(in);
+      case NAMES -> new Response.Names(in.list(1, "number of names", FrameReader::text));
       case FAILED -> readFailed(in);
       case UpdateCodec.UPDATED -> UpdateCodec.updated(in);
       case UpdateCodec.LIFETIME -> UpdateCodec.lifetime(in);
@@ -235,12 +234,7 @@ public final class ResponseCodec {
   }
 
   static List<Response> readParts(FrameReader in) {
-    int count = in.count(1, "number of responses");
-    List<Response> parts = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      parts.add(readPart(in, in.unsignedByte()));
-    }
-    return parts;
+    return in.list(1, "number of responses", part -> readPart(part, part.unsignedByte()));
   }
 
   private static Response readDescribed(FrameReader in) {
@@ -250,15 +244,6 @@ public final class ResponseCodec {
       facts.put(in.text(), in.text());
     }
     return new Response.Described(facts);
-  }
-
-  private static Response readNames(FrameReader in) {
-    int count = in.count(1, "number of names");
-    List<String> names = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      names.add(in.text());
-    }
-    return new Response.Names(names);
   }
 
   private static Response.Failed readFailed(FrameReader in) {

@@ -3,7 +3,6 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.spi.message.Check;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -64,11 +63,7 @@ final class TransactionCodec {
   }
 
   static Request transact(FrameReader in) {
-    int count = in.count(MIN_CHECK_BYTES, "number of checks");
-    List<Check> checks = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      checks.add(check(in));
-    }
+    List<Check> checks = in.list(MIN_CHECK_BYTES, "number of checks", TransactionCodec::check);
     List<Request> then = RequestCodec.readParts(in);
     List<Request> otherwise = RequestCodec.readParts(in);
     try {

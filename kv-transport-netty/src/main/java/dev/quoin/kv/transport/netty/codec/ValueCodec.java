@@ -9,7 +9,6 @@ import dev.quoin.kv.KeyRange;
 import dev.quoin.kv.PutOptions;
 import dev.quoin.kv.ReadOptions;
 import dev.quoin.kv.Version;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -91,12 +90,7 @@ final class ValueCodec {
   }
 
   static List<Entry> entries(FrameReader in) {
-    int count = in.count(MIN_ENTRY_BYTES, "number of entries");
-    List<Entry> entries = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      entries.add(entry(in));
-    }
-    return entries;
+    return in.list(MIN_ENTRY_BYTES, "number of entries", ValueCodec::entry);
   }
 
   static void write(FrameWriter out, KeyRange range) {
@@ -174,14 +168,14 @@ final class ValueCodec {
           case IF_ABSENT -> PutOptions.ifAbsent();
           default -> throw Frame.malformed("put condition: " + condition + " (expected: 0 to 2)");
         };
-    Acknowledgement by = acknowledgement(tag);
-    options = by == null ? options : options.acknowledged(by);
+    Acknowledgement ack = acknowledgement(tag);
+    options = ack == null ? options : options.acknowledged(ack);
     int expiry = tag >> EXPIRY_SHIFT & CONDITION;
     return expiry == UpdateCodec.NEVER ? options : options.expires(UpdateCodec.expiry(in, expiry));
   }
 
-  private static int tag(@Nullable Acknowledgement by) {
-    return by == null ? 0 : (by == Acknowledgement.FAST ? 1 : 2) << ACKNOWLEDGEMENT_SHIFT;
+  private static int tag(@Nullable Acknowledgement ack) {
+    return ack == null ? 0 : (ack == Acknowledgement.FAST ? 1 : 2) << ACKNOWLEDGEMENT_SHIFT;
   }
 
   private static @Nullable Acknowledgement acknowledgement(int tag) {
@@ -209,8 +203,8 @@ final class ValueCodec {
     }
     DeleteOptions options =
         condition == ALWAYS ? DeleteOptions.ALWAYS : DeleteOptions.ifVersion(version(in));
-    Acknowledgement by = acknowledgement(tag);
-    return by == null ? options : options.acknowledged(by);
+    Acknowledgement ack = acknowledgement(tag);
+    return ack == null ? options : options.acknowledged(ack);
   }
 
   static boolean flag(FrameReader in, String what) {

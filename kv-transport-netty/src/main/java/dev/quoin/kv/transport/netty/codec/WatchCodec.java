@@ -3,8 +3,6 @@ package dev.quoin.kv.transport.netty.codec;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.Response;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,30 +75,26 @@ final class WatchCodec {
   }
 
   static Response changes(FrameReader in) {
-    int keyspace = in.varInt();
-    int count = in.count(MIN_PART_BYTES, "number of parts");
-    List<Response.Changes.Part> parts = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      parts.add(new Response.Changes.Part(in.varLong(), in.varLong(), changed(in)));
-    }
-    return new Response.Changes(keyspace, parts);
+    return new Response.Changes(
+        in.varInt(), in.list(MIN_PART_BYTES, "number of parts", WatchCodec::part));
   }
 
-  private static List<Response.Changed> changed(FrameReader in) {
-    int count = in.count(MIN_CHANGE_BYTES, "number of changes");
-    List<Response.Changed> changes = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      changes.add(
-          new Response.Changed(
-              in.varLong(),
-              in.bytes(),
-              optionalBytes(in),
-              ValueCodec.version(in),
-              in.varLong(),
-              optionalBytes(in),
-              flag(in)));
-    }
-    return changes;
+  private static Response.Changes.Part part(FrameReader in) {
+    return new Response.Changes.Part(
+        in.varLong(),
+        in.varLong(),
+        in.list(MIN_CHANGE_BYTES, "number of changes", WatchCodec::change));
+  }
+
+  private static Response.Changed change(FrameReader in) {
+    return new Response.Changed(
+        in.varLong(),
+        in.bytes(),
+        optionalBytes(in),
+        ValueCodec.version(in),
+        in.varLong(),
+        optionalBytes(in),
+        flag(in));
   }
 
   private static void writeOptional(FrameWriter out, @Nullable Bytes value) {
@@ -115,10 +109,6 @@ final class WatchCodec {
   }
 
   private static boolean flag(FrameReader in) {
-    int tag = in.unsignedByte();
-    if (tag > 1) {
-      throw Frame.malformed("boolean flag: " + tag + " (expected: 0 or 1)");
-    }
-    return tag == 1;
+    return ValueCodec.flag(in, "boolean flag");
   }
 }

@@ -58,7 +58,6 @@ public record Welcome(
         text.length() <= maxChars ? text : text.substring(0, maxChars));
   }
 
-  /** Returns whether the connection was refused. */
   public boolean isRefusal() {
     return status != 0;
   }

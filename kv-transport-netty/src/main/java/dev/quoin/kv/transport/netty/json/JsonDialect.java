@@ -2,13 +2,11 @@ package dev.quoin.kv.transport.netty.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.quoin.kv.netty.json.InvalidRequestException;
+import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.netty.text.Dialect;
 import dev.quoin.kv.netty.text.Step;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +52,7 @@ final class JsonDialect implements Dialect {
   }
 
   private Step step(byte[] line) {
-    // Jackson accepts overlong UTF-8, which would let different byte sequences name the same key.
-    if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(line), StandardCharsets.UTF_8)) {
+    if (!JsonText.isUtf8(line)) {
       return finalReply(
           "invalid JSON: the line is not valid UTF-8; send binary data as {\"base64\":\"…\"}");
     }

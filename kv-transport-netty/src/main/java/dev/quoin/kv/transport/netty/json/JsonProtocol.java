@@ -19,7 +19,6 @@ import java.time.Duration;
 public final class JsonProtocol implements WireProtocol {
   private final Duration timeout;
 
-  /** Creates the protocol with the given request timeout. */
   public JsonProtocol(Duration timeout) {
     this.timeout = timeout;
   }

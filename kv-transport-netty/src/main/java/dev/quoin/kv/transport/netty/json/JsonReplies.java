@@ -1,6 +1,5 @@
 package dev.quoin.kv.transport.netty.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Entry;
 import dev.quoin.kv.Outcome;
@@ -8,8 +7,6 @@ import dev.quoin.kv.netty.json.JsonText;
 import dev.quoin.kv.spi.message.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -18,11 +15,6 @@ final class JsonReplies {
   private static final byte[] OK_NULL = "{\"Ok\":null}\n".getBytes(StandardCharsets.US_ASCII);
 
   private JsonReplies() {}
-
-  @FunctionalInterface
-  private interface Content {
-    void writeTo(JsonGenerator json) throws IOException;
-  }
 
   static void done(ByteBuf out) {
     out.writeBytes(OK_NULL);
@@ -55,21 +47,19 @@ final class JsonReplies {
     out.writeByte('\n');
   }
 
-  static void error(ByteBuf out, Response.Failed failed) {
-    error(out, text(failed));
+  static void error(ByteBuf out, Response failure) {
+    error(out, text(failure));
   }
 
-  /** Formats a failure as its code and message, with a suffix if it may have been applied. */
-  private static String text(Response.Failed failed) {
+  /** Formats an unexpected response or a failure, with a suffix if it may have been applied. */
+  private static String text(Response response) {
+    if (!(response instanceof Response.Failed failed)) {
+      return "INTERNAL: unexpected response type: " + response.getClass().getSimpleName();
+    }
     return failed.code()
         + ": "
         + failed.message()
         + (failed.outcome() == Outcome.NOT_APPLIED ? "" : " (in doubt)");
-  }
-
-  /** Returns the error text for a response whose type does not match the request. */
-  static String unexpected(Response response) {
-    return "INTERNAL: unexpected response type: " + response.getClass().getSimpleName();
   }
 
   static void beginEntries(ByteBuf out) {
@@ -101,17 +91,13 @@ final class JsonReplies {
 
   /** Ends the reply of a scan that failed partway: {@code {"Ok":[…],"Err":"…"}}. */
   static void endEntries(ByteBuf out, Response failure) {
-    String message = failure instanceof Response.Failed failed ? text(failed) : unexpected(failure);
+    String message = text(failure);
     out.writeCharSequence("],\"Err\":", StandardCharsets.US_ASCII);
     json(out, json -> json.writeString(message));
     out.writeCharSequence("}\n", StandardCharsets.US_ASCII);
   }
 
-  private static void json(ByteBuf out, Content content) {
-    try (JsonGenerator json = JsonText.generator(new ByteBufOutputStream(out))) {
-      content.writeTo(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to a buffer", e);
-    }
+  private static void json(ByteBuf out, JsonText.Content content) {
+    JsonText.generate(new ByteBufOutputStream(out), content);
   }
 }

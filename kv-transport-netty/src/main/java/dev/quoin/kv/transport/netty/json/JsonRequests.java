@@ -129,13 +129,13 @@ final class JsonRequests {
 
   private Step set(JsonFields fields) throws InvalidRequestException {
     PutOptions options = PutOptions.ALWAYS.expires(fields.expiry());
-    Acknowledgement by = fields.acknowledgement();
+    Acknowledgement ack = fields.acknowledgement();
     return new JsonCall<>(
         new Request.Put(
             fields.keyspace(defaultKeyspace),
             fields.bytes(KEY),
             fields.bytes(VALUE),
-            by == null ? options : options.acknowledged(by)),
+            ack == null ? options : options.acknowledged(ack)),
         Response.Written.class,
         (written, out) -> JsonReplies.done(out));
   }
@@ -186,12 +186,12 @@ final class JsonRequests {
   }
 
   private Step remove(JsonFields fields) throws InvalidRequestException {
-    Acknowledgement by = fields.acknowledgement();
+    Acknowledgement ack = fields.acknowledgement();
     return new JsonCall<>(
         new Request.Delete(
             fields.keyspace(defaultKeyspace),
             fields.bytes(KEY),
-            by == null ? DeleteOptions.ALWAYS : DeleteOptions.ALWAYS.acknowledged(by)),
+            ack == null ? DeleteOptions.ALWAYS : DeleteOptions.ALWAYS.acknowledged(ack)),
         Response.Counted.class,
         (counted, out) -> doneIf(counted.count() != 0, out));
   }
@@ -213,11 +213,6 @@ final class JsonRequests {
   /**
    * A step that sends one request and writes one reply. A failure or a response of the wrong type
    * is written as an error.
-   *
-   * @param request the request to send
-   * @param expected the expected response type
-   * @param reply writes the reply for a response of that type
-   * @param <R> the expected response type
    */
   private record JsonCall<R extends Response>(
       Request request, Class<R> expected, BiConsumer<R, ByteBuf> reply) implements Step.Call {
@@ -225,10 +220,8 @@ final class JsonRequests {
     public @Nullable Step onResponse(Response response, ByteBuf out) {
       if (expected.isInstance(response)) {
         reply.accept(expected.cast(response), out);
-      } else if (response instanceof Response.Failed failed) {
-        JsonReplies.error(out, failed);
       } else {
-        JsonReplies.error(out, JsonReplies.unexpected(response));
+        JsonReplies.error(out, response);
       }
       return null;
     }
@@ -238,7 +231,6 @@ final class JsonRequests {
    * A paged scan. The next page is requested only while the client keeps up with the reply, so
    * memory use is bounded for a keyspace of any size. Each page is read at a single point in time.
    *
-   * @param keyspace the name of the keyspace
    * @param scan the remainder of the scan
    * @param begun whether part of the reply has been written
    */
@@ -262,10 +254,8 @@ final class JsonRequests {
       }
       if (begun) {
         JsonReplies.endEntries(out, response);
-      } else if (response instanceof Response.Failed failed) {
-        JsonReplies.error(out, failed);
       } else {
-        JsonReplies.error(out, JsonReplies.unexpected(response));
+        JsonReplies.error(out, response);
       }
       return null;
     }

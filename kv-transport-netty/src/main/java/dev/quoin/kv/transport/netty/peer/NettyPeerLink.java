@@ -13,7 +13,6 @@ import dev.quoin.kv.transport.netty.codec.Hello;
 import io.netty.channel.EventLoop;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -224,8 +223,7 @@ final class NettyPeerLink implements PeerLink {
   }
 
   private long maxBackoffMillis() {
-    Duration longest = settings.longestPause();
-    return Math.max(MIN_BACKOFF_MILLIS, longest.toMillis());
+    return Math.max(MIN_BACKOFF_MILLIS, settings.longestPause().toMillis());
   }
 
   private void dropWaiting() {

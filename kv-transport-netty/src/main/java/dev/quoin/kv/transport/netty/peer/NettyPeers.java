@@ -39,11 +39,7 @@ public final class NettyPeers implements PeerTransport {
   private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
   private final Set<NettyPeerLink> links = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates a transport.
-   *
-   * @param loopsByName creates event loops with the given thread name prefix
-   */
+  /** Creates a transport. {@code loopsByName} creates event loops, given a thread name prefix. */
   public NettyPeers(Function<String, EventLoops> loopsByName, PeerSettings settings) {
     this.loopsByName = loopsByName;
     this.settings = settings;
@@ -52,7 +48,7 @@ public final class NettyPeers implements PeerTransport {
 
   @Override
   public Listener listen(ListenOptions options, PeerHandler handler) {
-    ListenerContext service =
+    ListenerContext shared =
         new ListenerContext(
             NO_CLIENTS,
             settings.tls() == null ? options : options.tls(settings.tls()),
@@ -61,7 +57,7 @@ public final class NettyPeers implements PeerTransport {
             MemoryBudget.of(0, options.maxFrameBytes()));
     Listener listener =
         new NettyServer(List.of(new PeerProtocol(handler)))
-            .listen(loopsByName.apply("quoin-netty-peer"), service);
+            .listen(loopsByName.apply("quoin-netty-peer"), shared);
     listeners.add(listener);
     return listener;
   }

@@ -30,10 +30,7 @@ final class PeerProtocol implements WireProtocol {
 
   @Override
   public Match recognise(ByteBuf firstBytes) {
-    if (!Handshake.isMagic(firstBytes)) {
-      return Match.NO;
-    }
-    return Handshake.hasMagic(firstBytes) ? Match.YES : Match.MORE;
+    return Handshake.recognise(firstBytes);
   }
 
   @Override

@@ -7,8 +7,6 @@ import dev.quoin.kv.spi.transport.PeerHandler;
 import dev.quoin.kv.transport.netty.codec.Frame;
 import dev.quoin.kv.transport.netty.codec.FrameHandler;
 import dev.quoin.kv.transport.netty.codec.FrameReader;
-import dev.quoin.kv.transport.netty.codec.FrameWriter;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.lang.System.Logger;
@@ -36,11 +34,7 @@ final class PeerServerHandler extends FrameHandler {
       received(frame.fixedLong(), frame.rest());
     } else if (frame.kind() == Frame.PING) {
       frame.expectEnd();
-      ByteBuf pong = ctx.alloc().ioBuffer(Frame.LENGTH_BYTES + Frame.HEAD_BYTES);
-      FrameWriter out = new FrameWriter();
-      out.begin(pong, Frame.HEAD_BYTES, Frame.PONG, 0, frame.id());
-      out.end();
-      ctx.write(pong);
+      ctx.write(Frame.empty(ctx.alloc(), Frame.PONG, frame.id()));
     } else {
       throw Frame.malformed("unexpected kind " + frame.kind() + " (expected: 6 ping or 9 peer)");
     }
@@ -62,13 +56,7 @@ final class PeerServerHandler extends FrameHandler {
   @Override
   protected void broken(ChannelHandlerContext ctx, KvException why) {
     LOG.log(Level.WARNING, "closing the link from node " + node + ": " + why.getMessage());
-    ByteBuf finalMessage = ctx.alloc().buffer(128);
-    FrameWriter out = new FrameWriter();
-    out.begin(finalMessage, Integer.MAX_VALUE, Frame.GO_AWAY, 0, 0);
-    out.varInt(why.code().number());
-    out.text(String.valueOf(why.getMessage()));
-    out.end();
-    context.close(finalMessage);
+    context.close(goAway(ctx, why));
   }
 
   @Override
