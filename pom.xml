@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Quoin</name>
-  <description>A layered key-value SDK: engines, transports and replication behind small contracts.</description>
+  <description>A layered key-value SDK for Java: embedded, behind a server, or replicated.</description>
   <url>https://quoin.dev</url>
 
   <licenses>
@@ -69,7 +69,7 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What a module may set for itself. -->
+    <!-- Properties that a module may override. -->
     <!-- Module name; in the manifest, for modules without a module-info. -->
     <quoin.module.name/>
     <!-- True for a module that is not published. -->
@@ -82,7 +82,7 @@
     <!-- JVMs that share a module's test classes. Each costs start-up and JIT time, so only the
          modules that the rest of the build waits for have more than one. -->
     <quoin.test.forks>1</quoin.test.forks>
-    <!-- Tests end before the second compiler has paid for itself: half of the processor time. -->
+    <!-- Tests finish before the C2 compiler pays off; without it they need half the CPU time. -->
     <quoin.test.jit>-XX:TieredStopAtLevel=1</quoin.test.jit>
     <!-- Further flags for the JVMs of tests, from the command line. -->
     <quoin.test.flags/>
@@ -106,7 +106,7 @@
     <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
     <guice.version>7.0.0</guice.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <!-- What micrometer-registry-prometheus is built with. -->
+    <!-- The version that micrometer-registry-prometheus is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
@@ -114,12 +114,12 @@
     <jose4j.version>0.9.7</jose4j.version>
     <jackson.version>2.22.4</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- The newest whose native epoll is there for both processors. -->
+    <!-- The newest version with native epoll for both x86-64 and ARM64. -->
     <netty.version>4.2.18.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- What grpc-protobuf is built with. -->
+    <!-- The version that grpc-protobuf is built with. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <!-- The last line of it that runs on Maven 3.8. -->
+    <!-- The last release line that runs on Maven 3.8. -->
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <microraft.version>0.7</microraft.version>
@@ -137,7 +137,7 @@
     <fabric8.version>8.0.0</fabric8.version>
     <snakeyaml.version>2.5</snakeyaml.version>
 
-    <!-- What the benchmarks compare against. -->
+    <!-- The stores that the benchmarks compare against. -->
     <h2.version>2.4.240</h2.version>
     <xodus.version>2.0.1</xodus.version>
     <mapdb.version>3.1.0</mapdb.version>
@@ -145,7 +145,7 @@
     <jetcd.version>0.8.7</jetcd.version>
     <ycsb.version>0.17.0</ycsb.version>
 
-    <!-- Versions of what those bring, made one. -->
+    <!-- Their transitive dependencies, pinned to one version each. -->
     <guava.version>33.8.0-jre</guava.version>
     <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
@@ -163,18 +163,18 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <jacoco.version>0.8.15</jacoco.version>
 
-    <!-- Lint: everything, but what is noise for us. A guard in try-with-resources is not referenced
-         in its body (try), exceptions are not meant to be serialised (serial). -->
+    <!-- All lint checks except those that are only noise here. For example, a try-with-resources guard is
+         not referenced in its body (try), and exceptions are never serialized (serial). -->
     <javac.lint>all,-processing,-classfile,-options,-try,-serial,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-exports</javac.lint>
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/analysis/generated-.*</errorprone.args>
     <nullaway.args>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.quoin -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.ArgGroup</nullaway.args>
-    <!-- Judging type arguments too needs a newer javac; see the profiles. -->
+    <!-- Checking type arguments too needs a newer javac; see the profiles. -->
     <nullaway.jspecify/>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Ours. -->
+      <!-- Quoin's modules. -->
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>kv-api</artifactId>
@@ -295,7 +295,7 @@
         <artifactId>kv-examples</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- Published modules stand on these. -->
+      <!-- Dependencies of the published modules. -->
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
@@ -431,7 +431,7 @@
         <artifactId>microraft</artifactId>
         <version>${microraft.version}</version>
         <exclusions>
-          <!-- Its parent names a Maven plugin as a dependency, with all that needs. -->
+          <!-- Its parent POM declares a Maven plugin as a dependency. -->
           <exclusion>
             <groupId>net.ju-n.maven.plugins</groupId>
             <artifactId>checksum-maven-plugin</artifactId>
@@ -527,7 +527,7 @@
         </exclusions>
       </dependency>
 
-      <!-- Where libraries disagree about another one, or ask for a range of versions. -->
+      <!-- Versions that libraries disagree on, or declare as a range. -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
@@ -638,7 +638,7 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <!-- As they run; see the configuration of Surefire. -->
+                <!-- Tests are compiled on the class path, where Surefire runs them. -->
                 <useModulePath>false</useModulePath>
               </configuration>
             </execution>
@@ -661,7 +661,7 @@
               <quoin.tck.scale>${quoin.tck.scale}</quoin.tck.scale>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A test that hangs says where, and ends the build. -->
+            <!-- A test that hangs prints its stack and fails the build. -->
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 8 m
@@ -710,7 +710,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- One site for all: by packages, as not every module has a descriptor. -->
+            <!-- One Javadoc site, organized by package because some modules have no module-info. -->
             <legacyMode>true</legacyMode>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
@@ -801,7 +801,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- Measures; CoverageTest in kv-architecture judges what all tests reach together. -->
+          <!-- Collects coverage. CoverageTest in kv-architecture checks the combined result. -->
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
           <version>${jacoco.version}</version>
@@ -1019,7 +1019,7 @@
       </build>
     </profile>
     <profile>
-      <!-- While working on one module: -Pquick leaves out what does not concern its tests. -->
+      <!-- For work on one module: -Pquick skips the format and dependency checks. -->
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
@@ -1037,8 +1037,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- Older javacs (17.0.18, 21.0.7 and before) do not tell NullAway of annotations on type
-           arguments in class files. -->
+      <!-- Older javacs (up to 17.0.18 and 21.0.7) hide annotations on type arguments in class files from
+           NullAway. -->
       <id>jdk-22-jspecify</id>
       <activation>
         <jdk>[22,)</jdk>
@@ -1057,8 +1057,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- google-java-format 1.28 does not run on JDK 25, and later ones not on 17: the format is
-           judged by the builds on 17 to 24. -->
+      <!-- google-java-format 1.28 does not run on JDK 25, and later versions do not run on 17, so only builds
+           on 17 to 24 check the format. -->
       <id>jdk-25-format</id>
       <activation>
         <jdk>[25,)</jdk>

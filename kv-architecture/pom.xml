@@ -13,7 +13,7 @@
   <artifactId>kv-architecture</artifactId>
 
   <name>Quoin :: kv-architecture</name>
-  <description>The rules of the house, as tests. Never published.</description>
+  <description>Tests of the architecture, of compatibility and of the manual. Never published.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.architecture</quoin.module.name>
@@ -165,7 +165,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For the fixture that shows Guice where it may not be. -->
+      <!-- For the fixture that violates the rule on Guice. -->
       <groupId>com.google.inject</groupId>
       <artifactId>guice</artifactId>
       <scope>test</scope>

@@ -134,8 +134,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Published without its parent: who imports this gets the versions of Quoin and of
-             nothing else. -->
+        <!-- Published without its parent, so that importing it sets only the versions of Quoin. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <executions>

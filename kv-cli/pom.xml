@@ -18,7 +18,7 @@
   <properties>
     <quoin.module.name>dev.quoin.kv.cli</quoin.module.name>
     <quoin.test.forks>2</quoin.test.forks>
-    <!-- Hashing passwords is several times slower without the second compiler. -->
+    <!-- Password hashing is several times slower without the C2 compiler. -->
     <quoin.test.jit/>
     <quoin.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</quoin.jvm.opens>
   </properties>
@@ -53,7 +53,7 @@
       <artifactId>kv-transport-netty</artifactId>
     </dependency>
     <dependency>
-      <!-- Found as a service, as a node speaks it and this command does not. -->
+      <!-- Loaded as a service: nodes serve this protocol, but the command never calls it. -->
       <groupId>dev.quoin</groupId>
       <artifactId>kv-http</artifactId>
       <scope>runtime</scope>
@@ -84,7 +84,7 @@
       <artifactId>jline-reader</artifactId>
     </dependency>
     <dependency>
-      <!-- Asks the terminal by a native library, without an stty for each question. -->
+      <!-- Queries the terminal through a native library instead of running stty. -->
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-jni</artifactId>
     </dependency>
@@ -93,12 +93,12 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <!-- With it nodes have metrics. -->
+      <!-- Enables the metrics of nodes. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>runtime</scope>
       <exclusions>
-        <!-- The text without the Protocol Buffers, of which gRPC brings its own. -->
+        <!-- The text format only, because gRPC brings its own Protocol Buffers. -->
         <exclusion>
           <groupId>io.prometheus</groupId>
           <artifactId>prometheus-metrics-exposition-formats</artifactId>
@@ -120,7 +120,7 @@
       <artifactId>kv-tck</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Clients of Redis, which nodes must satisfy. -->
+    <!-- Redis clients that nodes are tested with. -->
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>

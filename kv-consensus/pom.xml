@@ -13,7 +13,7 @@
   <artifactId>kv-consensus</artifactId>
 
   <name>Quoin :: kv-consensus</name>
-  <description>How replicas agree.</description>
+  <description>Replication: Raft groups, eventual pools, the catalog and cluster membership.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.consensus</quoin.module.name>
@@ -40,7 +40,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- MicroRaft tells its failures to a log only. -->
+      <!-- MicroRaft reports some failures only through SLF4J. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>

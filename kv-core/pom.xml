@@ -13,7 +13,7 @@
   <artifactId>kv-core</artifactId>
 
   <name>Quoin :: kv-core</name>
-  <description>What a keyspace means in every mode: value header, commands, state machine, sessions, the embedded API.</description>
+  <description>Operations, the state machine, sessions and the embedded store.</description>
 
   <properties>
     <quoin.module.name>dev.quoin.kv.core</quoin.module.name>

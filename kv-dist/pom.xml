@@ -146,6 +146,12 @@
                 <exclude>jni/*-*BSD/**</exclude>
                 <exclude>jni/*-SunOS/**</exclude>
                 <exclude>jni/*-Windows/**</exclude>
+                <exclude>jni/i386-Linux/**</exclude>
+                <exclude>jni/loongarch64-Linux/**</exclude>
+                <exclude>jni/mips*-Linux/**</exclude>
+                <exclude>jni/ppc*-Linux/**</exclude>
+                <exclude>jni/s390x-Linux/**</exclude>
+                <exclude>jni/sparc*-Linux/**</exclude>
               </excludes>
             </filter>
             <filter>

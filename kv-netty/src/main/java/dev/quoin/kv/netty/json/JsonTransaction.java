@@ -46,7 +46,7 @@ public final class JsonTransaction {
     return request;
   }
 
-  /** Writes the {@code succeeded} and {@code results} fields of the result. */
+  /** Writes the JSON fields "succeeded" and "results". */
   public void write(JsonGenerator json, TransactionResult result) throws IOException {
     json.writeBooleanField("succeeded", result.succeeded());
     json.writeArrayFieldStart("results");

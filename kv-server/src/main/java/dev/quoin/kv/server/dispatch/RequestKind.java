@@ -3,9 +3,11 @@ package dev.quoin.kv.server.dispatch;
 import dev.quoin.kv.spi.message.Request;
 import dev.quoin.kv.spi.message.RequestType;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The kinds of requests that a {@link DispatchListener} sees, one per {@link RequestType}. */
 public enum RequestKind {
@@ -44,13 +46,18 @@ public enum RequestKind {
   public static final Set<RequestKind> WRITES =
       Collections.unmodifiableSet(EnumSet.of(PUT, UPDATE, DELETE, DELETE_RANGE, BATCH));
 
-  private static final RequestKind[] BY_TYPE =
-      Stream.of(RequestType.values()).map(type -> valueOf(type.name())).toArray(RequestKind[]::new);
+  private static final Map<RequestType, RequestKind> BY_TYPE = new EnumMap<>(RequestType.class);
+
+  static {
+    for (RequestType type : RequestType.values()) {
+      BY_TYPE.put(type, valueOf(type.name()));
+    }
+  }
 
   private final RequestType type = RequestType.valueOf(name());
 
   public static RequestKind of(Request request) {
-    return BY_TYPE[RequestType.of(request).ordinal()];
+    return Objects.requireNonNull(BY_TYPE.get(RequestType.of(request)));
   }
 
   /** Returns the name used in metrics. */
