@@ -45,7 +45,8 @@ public sealed interface Expiry {
     /** Creates an expiry, throwing {@link IllegalArgumentException} unless the time is positive. */
     public After {
       if (time.isNegative() || time.isZero()) {
-        throw new IllegalArgumentException("expiry after " + time + " (expected: > 0)");
+        throw new IllegalArgumentException(
+            "the time until expiry must be positive, but is " + time);
       }
     }
 

@@ -84,7 +84,7 @@ record TypedCodecs<K, V>(String keyspace, Codec<K> keys, Codec<V> values) {
   private KvException unreadable(Bytes key, Bytes bytes, String what, RuntimeException cause) {
     return KvException.notApplied(
         ErrorCode.INVALID_ARGUMENT,
-        ("keyspace %s, key %s: %s of %s bytes that its codec cannot read;"
+        ("keyspace %s, key %s: the codec cannot decode %s of %s bytes;"
                 + " check that the entry was written with the same codec")
             .formatted(keyspace, key, what, bytes.length()),
         cause);

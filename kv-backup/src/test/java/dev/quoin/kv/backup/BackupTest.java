@@ -205,7 +205,7 @@ final class BackupTest extends Fixture {
     StorageEngine engine = engine();
     assertFails(ErrorCode.DAMAGED, "keyspace users", () -> backups.latest().into(engine));
     assertFails(ErrorCode.INVALID_ARGUMENT, "holds data", () -> backups.latest().into(engine));
-    assertFails(ErrorCode.INVALID_ARGUMENT, "cut off", () -> store(engine));
+    assertFails(ErrorCode.INVALID_ARGUMENT, "did not finish", () -> store(engine));
   }
 
   @Test

@@ -33,11 +33,16 @@ import dev.quoin.kv.cli.server.ClusterCommand;
 import dev.quoin.kv.cli.server.ConfigCommand;
 import dev.quoin.kv.cli.server.ServerCommand;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Member;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.IFactory;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Builds the picocli command tree of {@code kv}. When the arguments name a built-in command, only
@@ -105,7 +110,7 @@ public final class CommandTree {
     }
     CommandLine kv = new CommandLine(new KvCommand(), factory);
     kv.addSubcommand(new CommandLine(type, factory));
-    return kv;
+    return kv.setHelpFactory(OwnOptionsFirst::new);
   }
 
   private static CommandLine whole(IFactory factory) {
@@ -121,7 +126,7 @@ public final class CommandTree {
     for (CommandContribution contribution : ServiceLoader.load(CommandContribution.class)) {
       kv.addSubcommand(contribution.command());
     }
-    return kv;
+    return kv.setHelpFactory(OwnOptionsFirst::new);
   }
 
   /** Instantiates commands for picocli, passing the terminal to each {@link TerminalCommand}. */
@@ -135,6 +140,21 @@ public final class CommandTree {
         return constructor.newInstance(terminal);
       }
       return CommandLine.defaultFactory().create(type);
+    }
+  }
+
+  /** Lists a command's own options before the options that many commands share. */
+  private static final class OwnOptionsFirst extends Help {
+    OwnOptionsFirst(CommandSpec command, ColorScheme colors) {
+      super(command, colors);
+    }
+
+    @Override
+    public Comparator<OptionSpec> createDefaultOptionSort() {
+      return Comparator.comparing(
+          option ->
+              option.userObject() instanceof Member member
+                  && member.getDeclaringClass().getPackage() == TerminalCommand.class.getPackage());
     }
   }
 }

@@ -43,6 +43,8 @@ class CommandsTest {
     Answer missing = run(data, engine, "get", "user:1");
     assertThat(missing.code()).isEqualTo(1);
     assertThat(missing.err()).isEqualTo("kv: key user:1 not found\n");
+    assertThat(kv.run("get", "user:1", "--keyspace", "usres", "--data", data).err())
+        .isEqualTo("kv: key user:1 not found in keyspace usres\n");
     assertThat(run(data, engine, "verify", "-w", "json").out())
         .contains("\"entries\":1", "\"damaged\":0");
   }
@@ -162,7 +164,11 @@ class CommandsTest {
     }
     assertThat(kv.run("get", "k", "--endpoint", "localhost:1").err())
         .contains("did you mean", "--endpoints");
-    assertThat(kv.run("put", "k", "-x", "--data", data).err()).contains("put -- before");
+    assertThat(kv.run("get", "k", "--port", "1").err()).contains("did you mean --endpoints?");
+    assertThat(kv.run("help", "put").out())
+        .containsSubsequence("--ttl=", "--keyspace=")
+        .doesNotContainPattern("(?s)\\n +--keyspace=.*\\n +--ttl=");
+    assertThat(kv.run("put", "k", "-x", "--data", data).err()).contains("write '--' before");
     Answer missing = kv.run("load", directory.resolve("missing.tsv"), "--data", data);
     assertThat(missing.code()).isEqualTo(3);
     assertThat(missing.err()).contains("missing.tsv does not exist");
@@ -181,7 +187,8 @@ class CommandsTest {
     for (Path data : List.of(link, link.resolve("store"))) {
       Answer put = run(data, engine, "put", "k", "v");
       assertThat(put.code()).isEqualTo(3);
-      assertThat(put.err()).contains(link + ": a link to " + directory.resolve("not-mounted"));
+      assertThat(put.err())
+          .contains(link + ": symbolic link to " + directory.resolve("not-mounted"));
     }
     assertThat(run(directory.resolve("store"), engine, "load", link).err())
         .contains(link + " is a link to " + directory.resolve("not-mounted"));

@@ -35,7 +35,7 @@ record EmbeddedWatches(EmbeddedStore store) implements WatchableStore {
         throw KvException.notApplied(
             ErrorCode.HISTORY_GONE,
             "the watch token predates a restart of the store, whose change history is kept only in"
-                + " memory; scan the range again and start a new watch");
+                + " memory; start a new watch, then scan the range again");
       }
     }
     Query.ReadChanges query =

@@ -135,10 +135,10 @@ class EmbeddedKvTest {
     assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(failed)
         .hasMessage(
-            "keyspace users, key a: version %s (expected: version %s)"
+            "keyspace users, key a: the entry has version %s, but the write requires version %s"
                 .formatted(second.orElseThrow(), first.orElseThrow()));
     assertThatThrownBy(() -> users.put(utf8("a"), utf8("5"), PutOptions.ifAbsent()))
-        .hasMessageContaining("(expected: absent)");
+        .hasMessageContaining("the entry already exists");
     assertThat(users.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("3"));
     users.put(utf8("a"), utf8("6"), PutOptions.ifVersion(second.orElseThrow()));
     users.put(utf8("n"), utf8("7"), PutOptions.ifAbsent());
@@ -157,7 +157,7 @@ class EmbeddedKvTest {
     assertThat(failure(() -> users.delete(utf8("b"), wrong)).code())
         .isEqualTo(ErrorCode.CONDITION_FAILED);
     assertThat(failure(() -> kv.keyspace("new").delete(utf8("b"), wrong)))
-        .hasMessageContaining("absent (expected: version 77.0)");
+        .hasMessageContaining("does not exist, but the write requires version 77.0");
     assertThat(users.delete(utf8("a"), DeleteOptions.ifVersion(version))).isTrue();
     assertThat(users.delete(utf8("a"))).isFalse();
     users.put(utf8("a"), utf8("1"));

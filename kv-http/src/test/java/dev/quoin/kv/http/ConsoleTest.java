@@ -195,7 +195,7 @@ final class ConsoleTest {
       browser.fill("[name=name]", "root");
       browser.fill("[name=password]", "wrong");
       browser.choose("Sign in");
-      browser.awaitText("#sign-in-view .message", "name or password of 'root' is wrong");
+      browser.awaitText("#sign-in-view .message", "wrong user name or password for 'root'");
       browser.fill("[name=password]", "secret");
       browser.choose("Sign in");
       browser.awaitText("#nodes", "up");

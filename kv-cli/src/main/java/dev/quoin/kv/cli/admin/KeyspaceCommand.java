@@ -37,7 +37,7 @@ public final class KeyspaceCommand {
       name = "create",
       description = {
         "Create a keyspace.",
-        "The routing rule selects the part of a key that determines its shard, and cannot be"
+        "The route rule selects the part of a key that determines its shard, and cannot be"
             + " changed later. All keys in a batch must have the same route."
       })
   static final class Create extends NodeAdminCommand {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -31,6 +32,10 @@ public final class Failures {
       Map.of(
           "set", "put", "delete", "del", "rm", "del", "remove", "del", "keys", "scan", "list",
           "scan", "ls", "scan", "import", "load", "export", "dump", "dbsize", "count");
+
+  /** Options with which other tools name a server. */
+  private static final Set<String> ADDRESS_OPTIONS =
+      Set.of("--host", "--port", "--server", "--url");
 
   private Failures() {}
 
@@ -95,17 +100,21 @@ public final class Failures {
     }
     String first = left.get(0);
     boolean isOption = first.startsWith("-");
-    String synonym = SYNONYMS.get(first.toLowerCase(Locale.ROOT));
+    String typed = first.replaceFirst("=.*", "");
+    Set<String> known =
+        isOption
+            ? command.getCommandSpec().optionsMap().keySet()
+            : command.getSubcommands().keySet();
+    String synonym =
+        ADDRESS_OPTIONS.contains(typed)
+            ? "--endpoints"
+            : SYNONYMS.get(typed.toLowerCase(Locale.ROOT));
     List<String> near =
-        synonym != null && command.getSubcommands().containsKey(synonym)
+        synonym != null && known.contains(synonym)
             ? List.of(synonym)
-            : Suggestions.closest(
-                first.replaceFirst("=.*", ""),
-                isOption
-                    ? command.getCommandSpec().optionsMap().keySet()
-                    : command.getSubcommands().keySet());
+            : Suggestions.closest(typed, known);
     return (near.isEmpty() ? "" : " (did you mean " + String.join(" or ", near) + "?)")
-        + (isOption ? "; put -- before a key or value that starts with a hyphen" : "");
+        + (isOption ? "; if it is a key or value, write '--' before it" : "");
   }
 
   /** Reports a failure of a running command and returns the exit code. */

@@ -2,6 +2,7 @@ package dev.quoin.kv.cli.command;
 
 import dev.quoin.kv.Bytes;
 import dev.quoin.kv.Keyspace;
+import dev.quoin.kv.Kv;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -41,7 +42,8 @@ public abstract class StoreCommand extends KeyspaceOptionsCommand {
   }
 
   protected final int notFound(Bytes key) {
-    terminal().err().println("kv: key " + key + " not found");
+    String where = keyspace.equals(Kv.DEFAULT_KEYSPACE) ? "" : " in keyspace " + keyspace;
+    terminal().err().println("kv: key " + key + " not found" + where);
     return Failures.NOT_FOUND;
   }
 

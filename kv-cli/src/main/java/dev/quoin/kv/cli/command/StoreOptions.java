@@ -170,7 +170,7 @@ public final class StoreOptions {
   private static String missing(FileStore files, Path directory) {
     if (files.exists(directory.resolve(DEV_LOCK_FILE))) {
       return directory
-          + " contains a 'kv dev' cluster, not a store; connect to the cluster with --endpoints";
+          + " contains a development cluster, not a store; connect to the cluster with --endpoints";
     }
     return "no store at " + directory + "; 'kv put' or 'kv load' creates one in an empty directory";
   }

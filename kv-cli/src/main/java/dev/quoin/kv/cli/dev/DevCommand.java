@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
     name = "dev",
     description = {
       "Run a development cluster on localhost.",
-      "Each node is a separate process, so you can kill one and restart it with the command that is"
-          + " then printed. Press Ctrl-C to stop the cluster cleanly."
+      "Each node is a separate process, so you can kill one; the command to restart it is then"
+          + " printed. Press Ctrl-C to stop the cluster cleanly."
     })
 public final class DevCommand extends TerminalCommand implements Callable<Integer> {
   private static final int MAX_PORT = 65_535;
@@ -74,8 +74,8 @@ public final class DevCommand extends TerminalCommand implements Callable<Intege
       defaultValue = "7400",
       description =
           "Port of the first node for the native protocol, RESP and JSON lines. gRPC uses PORT+1,"
-              + " HTTP uses PORT+3, and the next node starts at PORT+10. Use 0 to pick free ports"
-              + " (default: ${DEFAULT-VALUE}).")
+              + " traffic between nodes PORT+2 and HTTP PORT+3. The next node starts at PORT+10."
+              + " Use 0 to pick free ports (default: ${DEFAULT-VALUE}).")
   int port = 7400;
 
   @Option(names = "--in-process", description = "Run all nodes in this process.")

@@ -117,7 +117,7 @@ class ClusterStatusTest {
         .containsExactly(
             "node n2 does not answer",
             "1 of 2 groups has no leader",
-            "1 of 2 groups lacks a replica that a node should have");
+            "1 of 2 groups is missing a replica");
     assertThat(print(OutputFormat.SIMPLE, true))
         .contains("\u001b[31mnode n2 does not answer\u001b[0m", "\u001b[31mmissing\u001b[0m");
     assertThat(print(OutputFormat.SIMPLE, false)).doesNotContain("\u001b[31m");

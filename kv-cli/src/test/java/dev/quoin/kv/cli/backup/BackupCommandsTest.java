@@ -66,7 +66,7 @@ final class BackupCommandsTest {
     assertThat(run(2, "server --check --config ~/c.conf")).contains("outside quoin.store.data");
     assertThat(run(2, "backup prune --to ~/b")).contains("--keep-last");
     assertThat(run(2, "restore --from ~/b")).contains("no restore target");
-    assertThat(run(2, "restore --from ~/b --data ~/store")).contains("has files");
+    assertThat(run(2, "restore --from ~/b --data ~/store")).contains("is not empty");
     assertThat(run(2, "restore --from ~/b --data ~/new --at 2026-12-18T14:03:00")).contains("zone");
     assertThat(run(2, "restore --from ~/b --data ~/new --at 5m")).contains("do not cover");
     assertThat(run(2, "restore --from ~/b --data ~/new --nodes a")).contains("whole cluster");

@@ -93,7 +93,7 @@ class LockCommandTest {
       Answer late = lock("--wait 100ms", "touch " + seen);
       assertThat(hold.isValid()).isTrue();
       assertThat(late.code()).isEqualTo(3);
-      assertThat(late.err()).startsWith("kv: lock billing was held by others for PT0.1S");
+      assertThat(late.err()).startsWith("kv: timed out after PT0.1S waiting for lock billing");
     }
     assertThat(seen).doesNotExist();
   }

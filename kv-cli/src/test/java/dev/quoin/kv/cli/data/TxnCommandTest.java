@@ -88,7 +88,7 @@ class TxnCommandTest {
         .isEqualTo(
             "kv: %s: unknown operation \"drop\" (expected: get, put, delete or increment)\n"
                 .formatted(directory.resolve("txn.json")));
-    assertThat(run("txn", file("caf\u00e9", ISO_8859_1)).err()).contains("no UTF-8");
+    assertThat(run("txn", file("caf\u00e9", ISO_8859_1)).err()).contains("not valid UTF-8");
     assertThat(run("txn", directory).code()).isEqualTo(2);
     assertThat(run("txn", directory.resolve("none")).code()).isNotZero();
     assertThat(run("txn", file("{\"then\":[{\"get\":{\"key\":\"a\"}}]}", UTF_8)).err())

@@ -142,7 +142,7 @@ class WatchCommandTest {
     try (Node node = node()) {
       Answer gone = kv.run(words(node, "watch", "--from", token));
       assertThat(gone.code()).isEqualTo(1);
-      assertThat(gone.err()).contains("read the entries anew");
+      assertThat(gone.err()).contains("start a new watch, then scan the range again");
     }
     Answer local = kv.run("watch", "--data", directory.resolve("data"));
     assertThat(local.code()).isEqualTo(2);

@@ -58,11 +58,11 @@ class AccountCommandsTest {
   @Test
   void whatMakesNoSenseIsRefusedWithWhatWasExpected() {
     run("put", "k", "v");
-    refused("as in read,write:carts", "role", "create", "r", "carts");
-    refused("as in read,write:carts", "role", "create", "r", "see:carts");
+    refused("such as read,write:carts", "role", "create", "r", "carts");
+    refused("such as read,write:carts", "role", "create", "r", "see:carts");
     refused("whole keyspaces", "role", "create", "r", "admin:carts/x");
     refused("hexadecimal", "role", "create", "r", "read:carts/%4");
-    refused("another one", "role", "create", "admin", "read:*");
+    refused("built in", "role", "create", "admin", "read:*");
     refused("role r does not exist", "role", "remove", "r");
     refused("user ann does not exist", "user", "remove", "ann");
     refused("user: ann", "user", "roles", "ann", "admin");

@@ -111,7 +111,8 @@ class CertifiedUserTest {
     String name = wire.name().toLowerCase(Locale.ROOT);
     Awaits.until("alice is known", () -> run("alice", name, "put", "k", "v") == 0);
     assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v\n");
-    assertThat(answer("alice", name, "user", "list").err()).contains("user alice may not do this");
+    assertThat(answer("alice", name, "user", "list").err())
+        .contains("permission denied: user alice");
     assertThat(answer("mallory", name, "get", "k").err()).contains("there is no user 'mallory'");
   }
 

@@ -139,7 +139,7 @@ class TextAccessTest {
         for (Map.Entry<String, String> line : LINES.entrySet()) {
           List<String> answers = node.talk(login(caller), line.getKey());
           assertThat(answers.get(0)).doesNotContain("Err");
-          assertThat(answers.get(1).contains("may not do this"))
+          assertThat(answers.get(1).contains("permission denied"))
               .as("%s of %s: %s", line.getKey(), user.getKey(), answers)
               .isEqualTo(!has(user.getValue(), line.getValue()));
         }

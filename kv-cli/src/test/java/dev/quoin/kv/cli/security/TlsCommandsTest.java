@@ -77,9 +77,9 @@ class TlsCommandsTest {
       done("put", "a", "1", "--endpoints", at, "--transport", wire, "--ca", ca);
       assertThat(done("get", "a", "--endpoints", at, "--transport", wire, "--ca", ca))
           .isEqualTo("1\n");
-      assertThat(refused(node, wire)).contains("this port speaks TLS");
+      assertThat(refused(node, wire)).contains("this port requires TLS");
       assertThat(refused(node, wire, "--ca", others.resolve("ca.pem")))
-          .contains("has a certificate of somebody else");
+          .contains("has a certificate that was not issued by the configured CA");
     }
   }
 
@@ -105,12 +105,12 @@ class TlsCommandsTest {
           cert,
           "--key",
           key);
-      assertThat(refused(node, wire, "--ca", ca)).contains("takes this end's certificate");
+      assertThat(refused(node, wire, "--ca", ca)).contains("if it requires a client certificate");
       Path theirs = others.resolve("node.pem");
       assertThat(
               refused(
                   node, wire, "--ca", ca, "--cert", theirs, "--key", others.resolve("node.key")))
-          .contains("takes this end's certificate");
+          .contains("if it requires a client certificate");
     }
   }
 
@@ -119,12 +119,12 @@ class TlsCommandsTest {
   void aNodeOfAnotherNameOrWithoutTlsIsNotSpokenTo(String wire) {
     try (Node node = node(wire, own(others))) {
       assertThat(refused(node, wire, "--ca", others.resolve("ca.pem")))
-          .contains("has a certificate that does not fit")
+          .contains("has a certificate that failed verification")
           .contains("localhost");
     }
     try (Node node = node(wire, "")) {
       assertThat(refused(node, wire, "--ca", certs.resolve("ca.pem")))
-          .contains("expected: a port with TLS 1.3");
+          .contains("check that the port uses TLS 1.3");
     }
   }
 
@@ -159,7 +159,7 @@ class TlsCommandsTest {
     assertThat(KV.run("get", "a", "--ca", cert, "--data", directory).err())
         .contains("--data and --ca cannot be used together");
     assertThat(KV.run("get", "a", "--ca", directory.resolve("none")).err())
-        .contains("there is no such file");
+        .contains("no such file");
     assertThatThrownBy(() -> node("netty", "key = \"a\""))
         .hasMessageContaining("quoin.listeners.main.tls.certificate:  (expected: a file");
   }

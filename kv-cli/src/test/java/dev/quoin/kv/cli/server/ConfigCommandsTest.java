@@ -51,18 +51,19 @@ class ConfigCommandsTest {
             """);
     assertThat(answer.code()).isEqualTo(2);
     assertThat(answer.err())
-        .contains("paper", "is a file", "pigeon", "b.pem", "listens too", "peer.pem", "tokens.pem");
+        .contains(
+            "paper", "is a file", "pigeon", "b.pem", "is also used by", "peer.pem", "tokens.pem");
   }
 
   @Test
   void aCheckNoticesTheDataOfAnotherEngine() throws IOException {
     assertThat(kv.run("put", "a", "1", "--data", directory.resolve("data")).code()).isZero();
-    assertThat(check("store.engine = lmdb").err()).contains("lmdb (expected: mmap");
+    assertThat(check("store.engine = lmdb").err()).contains("is lmdb, but the data in");
   }
 
   @Test
   void aCheckRejectsSettingsThatCannotWork() throws IOException {
-    assertThat(check("security.enabled = true").err()).contains("nobody could log in");
+    assertThat(check("security.enabled = true").err()).contains("no users who could log in");
     assertThat(check("security { enabled = true, administrator.password = sesame }").code())
         .isZero();
     assertThat(check("backup.schedule = \"@daily\"").err()).contains("backup.to");

@@ -67,11 +67,12 @@ class FailedDeviceTest {
   }
 
   private void assertSaidInOneLine(String said) {
-    List<String> lines = said.lines().filter(line -> line.startsWith("kv: the device")).toList();
+    List<String> lines =
+        said.lines().filter(line -> line.startsWith("kv: the storage device")).toList();
     assertThat(lines).as("%s", said).hasSize(1);
     assertThat(lines.get(0))
         .contains(data().toString())
-        .contains("must not be trusted as synced until the node was started again");
+        .contains("may not be durable until it is restarted");
   }
 
   private static void assertInDoubt(Keyspace keyspace) {

@@ -96,7 +96,7 @@ final class RedisNotificationsTest {
       assertThat(listening.get("other")).as("the connection goes on").isEqualTo("1");
       assertThatThrownBy(() -> listening.subscribe(listener, "news"))
           .isInstanceOf(JedisDataException.class)
-          .hasMessageContaining("nothing is ever told on the channel 'news'");
+          .hasMessageContaining("unsupported channel 'news'");
       assertThat(client.configGet("notify-keyspace-events")).containsValue("g$xKE");
     }
   }

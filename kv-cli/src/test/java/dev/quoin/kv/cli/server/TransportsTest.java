@@ -95,7 +95,7 @@ class TransportsTest {
         KvException failure = catchThrowableOfType(KvException.class, call::run);
         assertThat(failure)
             .hasMessageContaining(endpoint)
-            .hasMessageContaining("nobody listens there");
+            .hasMessageContaining("connection refused");
       }
     }
   }

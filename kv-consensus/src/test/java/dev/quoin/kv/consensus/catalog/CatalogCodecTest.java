@@ -192,7 +192,7 @@ class CatalogCodecTest {
     assertThatThrownBy(() -> CatalogResult.decode(bytes("010c016d")))
         .hasMessageContaining("kind: 12 (expected: 0 to 11)");
     assertThatThrownBy(() -> CatalogResult.decode(bytes("0200")))
-        .hasMessage("catalog result of format 2 (expected: <= 1)");
+        .hasMessage("catalog result has format 2 (expected: <= 1)");
     Catalog catalog = rich();
     CatalogState before = catalog.state();
     String good = hex(catalog.snapshot());

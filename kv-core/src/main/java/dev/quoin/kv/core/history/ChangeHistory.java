@@ -396,7 +396,7 @@ public final class ChangeHistory {
   private static KvException gone(long from, long begin) {
     return KvException.notApplied(
         ErrorCode.HISTORY_GONE,
-        "the changes after position %s are no longer retained (the history starts after %s); scan the range again and start a new watch"
+        "the changes after position %s are no longer retained (the history starts after %s); start a new watch, then scan the range again"
             .formatted(from, begin));
   }
 

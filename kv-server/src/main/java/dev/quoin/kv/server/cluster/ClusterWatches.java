@@ -76,7 +76,7 @@ final class ClusterWatches {
       if (!isInitial && from == 0) {
         throw KvException.notApplied(
             ErrorCode.HISTORY_GONE,
-            "the watch token does not belong to this cluster (unknown shard %s); scan the range again and start a new watch"
+            "the watch token does not belong to this cluster (unknown shard %s); start a new watch, then scan the range again"
                 .formatted(shard.group()));
       }
       queries.add(

@@ -217,14 +217,18 @@ public sealed interface Response {
      * @param expected the version that the write required, or null if it required an absent entry
      */
     public KvException toException(String keyspace, Bytes key, @Nullable Version expected) {
+      String state =
+          found == null
+              ? "does not exist"
+              : expected == null ? "already exists with version " + found : "has version " + found;
       return KvException.notApplied(
           ErrorCode.CONDITION_FAILED,
-          "keyspace %s, key %s: %s (expected: %s)"
-              .formatted(keyspace, key, state(found), state(expected)));
-    }
-
-    private static String state(@Nullable Version version) {
-      return version == null ? "absent" : "version " + version;
+          "keyspace %s, key %s: the entry %s%s"
+              .formatted(
+                  keyspace,
+                  key,
+                  state,
+                  expected == null ? "" : ", but the write requires version " + expected));
     }
   }
 

@@ -20,7 +20,7 @@ public final class Names {
     if (!FORM.matcher(name).matches()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "%s: \"%s\" (expected: 1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . or -)"
+          "%s: \"%s\" (expected: 1 to 64 characters of A-Z a-z 0-9 . _ -, not beginning with . or -)"
               .formatted(what, name));
     }
   }

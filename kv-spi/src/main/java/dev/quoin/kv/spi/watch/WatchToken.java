@@ -95,7 +95,7 @@ public record WatchToken(int keyspace, ReadToken positions) {
     } catch (IllegalArgumentException | KvException e) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "token: '%s' (expected: a token returned by a watch)".formatted(text),
+          "invalid watch token '%s'; use a token that a watch returned".formatted(text),
           e);
     }
   }

@@ -102,7 +102,7 @@ class MessagesTest {
     Version found = new Version(3, 1);
     assertThat(new Response.ConditionFailed(found).toException("k", utf8("a"), null))
         .hasMessageContaining("version 3.1")
-        .hasMessageContaining("expected: absent");
+        .hasMessageContaining("already exists");
     KvException gone =
         new Response.ConditionFailed(null).toException("k", utf8("a"), new Version(9, 0));
     assertThat(gone).hasMessageContaining("absent").hasMessageContaining("expected: version 9.0");

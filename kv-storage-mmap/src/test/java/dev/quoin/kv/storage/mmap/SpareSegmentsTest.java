@@ -117,7 +117,7 @@ class SpareSegmentsTest {
         engine.put(table, Bytes.utf8("lost?"), TestWorld.value(i, 300), Durability.BUFFERED);
       }
       CrashableFiles found = disk.afterPowerLoss(round);
-      assertThatThrownBy(engine::close).hasMessageContaining("the simulated power loss");
+      assertThatThrownBy(engine::close).hasMessageContaining("simulated power loss");
       disk = found;
       time = new VirtualTime(round);
       try (MmapEngine after = open()) {

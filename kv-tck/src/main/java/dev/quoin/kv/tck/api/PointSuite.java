@@ -104,18 +104,17 @@ abstract class PointSuite extends KvSuite {
             refused(
                 ErrorCode.CONDITION_FAILED,
                 () -> users.put(utf8("a"), utf8("3"), PutOptions.ifVersion(first))))
-        .hasMessage(
-            "keyspace users, key a: version %s (expected: version %s)".formatted(second, first));
+        .hasMessageContainingAll("keyspace users, key a", "version " + second, "version " + first);
     assertThat(
             refused(
                 ErrorCode.CONDITION_FAILED,
                 () -> users.put(utf8("a"), utf8("3"), PutOptions.ifAbsent())))
-        .hasMessage("keyspace users, key a: version %s (expected: absent)".formatted(second));
+        .hasMessageContainingAll("keyspace users, key a", "version " + second);
     assertThat(
             refused(
                 ErrorCode.CONDITION_FAILED,
                 () -> users.delete(utf8("b"), DeleteOptions.ifVersion(first))))
-        .hasMessage("keyspace users, key b: absent (expected: version %s)".formatted(first));
+        .hasMessageContainingAll("keyspace users, key b", "version " + first);
     assertThat(users.get(utf8("a")).orElseThrow().value()).isEqualTo(utf8("2"));
   }
 

@@ -96,7 +96,7 @@ abstract class TypedSuite extends KvSuite {
   @Test
   void aDecodingFailureNamesTheKey() {
     users.put(utf8("Alice"), utf8("thirty"));
-    String message = "keyspace users, key Alice: a value of 6 bytes that its codec cannot read";
+    String message = "keyspace users, key Alice: the codec cannot decode a value of 6 bytes";
     assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> ages.get("Alice")))
         .hasMessageStartingWith(message)
         .hasCauseInstanceOf(NumberFormatException.class);
@@ -107,7 +107,8 @@ abstract class TypedSuite extends KvSuite {
     refused(ErrorCode.INVALID_ARGUMENT, () -> ages.stream(Scan.all().keysOnly()));
     users.put(Bytes.copyOf(new byte[] {(byte) 0xFF}), utf8("1"));
     assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> ages.keys(Scan.all()).toList()))
-        .hasMessageStartingWith("keyspace users, key \\xff: a key of 1 bytes");
+        .hasMessageStartingWith(
+            "keyspace users, key \\xff: the codec cannot decode a key of 1 bytes");
   }
 
   @Test

@@ -115,7 +115,7 @@ final class LoopbackCall implements Call, Responder {
         "no response from " + connection.endpoint() + " before the deadline");
   }
 
-  // Client side.
+  // Methods that the client calls.
 
   @Override
   public void request(int answers) {
@@ -148,7 +148,7 @@ final class LoopbackCall implements Call, Responder {
     abandon(ErrorCode.CANCELLED, "the caller cancelled the call");
   }
 
-  // Server side.
+  // Methods that the server calls.
 
   @Override
   public void answer(Response response, boolean last) {

@@ -110,7 +110,8 @@ public final class ReferenceEngine implements StorageEngine {
   @Override
   public Table table(String name) {
     if (!TABLE_NAME.matcher(name).matches()) {
-      throw invalid("table name: '%s' (expected: 1 to 64 of A-Z a-z 0-9 . _ -)".formatted(name));
+      throw invalid(
+          "table name: '%s' (expected: 1 to 64 characters of A-Z a-z 0-9 . _ -)".formatted(name));
     }
     return inside(
         () -> {

@@ -147,7 +147,7 @@ class StoreImportTest {
         files.probe(
             (operation, file) -> {
               if (file.startsWith(world.directory("n1")) && left.getAndDecrement() <= 0) {
-                throw new IOException("the simulated power loss");
+                throw new IOException("simulated power loss");
               }
             });
         try {

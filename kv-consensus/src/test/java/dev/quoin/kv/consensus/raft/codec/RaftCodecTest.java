@@ -124,14 +124,14 @@ class RaftCodecTest {
   void whatIsOutOfBoundsIsRefusedWithThePlace() {
     refused(RaftCodec::endpoint, "00", "node id");
     refused(RaftCodec::endpoint, "01ff", "UTF-8");
-    refused(RaftCodec::endpoint, "0561", "the rest");
+    refused(RaftCodec::endpoint, "0561", "is truncated");
     refused(RaftCodec::endpoints, "41", "endpoints: 65 (expected: 0 to 64)");
     refused(RaftCodec::members, "00" + "02" + "016100" + "016101", "duplicate member");
     refused(RaftCodec::members, "ffffffffffffffffff01" + "00", "index: -1");
     refused(RaftCodec::logEntry, "01" + "8080808008" + "0100", "term");
     refused(RaftCodec::logEntry, "01" + "01" + "0300", "kind: 3");
     refused(RaftCodec::logEntry, "01" + "01" + "0204" + "00" + "0161" + "04", "mode: 4");
-    refused(RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "03", "the rest");
+    refused(RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "03", "is truncated");
     refused(RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "0300", "1 bytes follow");
   }
 

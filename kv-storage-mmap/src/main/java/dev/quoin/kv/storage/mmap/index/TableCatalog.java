@@ -47,7 +47,7 @@ public final class TableCatalog {
     if (!NAME.matcher(name).matches()) {
       throw KvException.notApplied(
           ErrorCode.INVALID_ARGUMENT,
-          "table name: '%s' (expected: 1 to 64 of A-Z a-z 0-9 . _ -)".formatted(name));
+          "table name: '%s' (expected: 1 to 64 characters of A-Z a-z 0-9 . _ -)".formatted(name));
     }
     MmapTable known = byName.get(name);
     return known != null ? known : create(name);

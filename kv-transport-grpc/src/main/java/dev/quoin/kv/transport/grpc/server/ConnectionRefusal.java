@@ -42,7 +42,7 @@ final class ConnectionRefusal extends ChannelInboundHandlerAdapter {
   static ConnectionRefusal withoutTls() {
     return new ConnectionRefusal(
         INADEQUATE_SECURITY,
-        "this port speaks TLS; configure the client with TLS and the CA certificate");
+        "this port requires TLS; enable TLS in the client and configure the CA certificate");
   }
 
   @Override
