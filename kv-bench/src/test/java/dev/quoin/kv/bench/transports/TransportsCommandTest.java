@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ class TransportsCommandTest {
   void anUnreachableRedisServerIsReported() throws Exception {
     // A port that is bound but not listening refuses connections.
     try (Socket reserved = new Socket()) {
-      reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String redis = "--redis=127.0.0.1:" + reserved.getLocalPort();
 
       assertThat(execute("--quick", "--keys=10", redis, "--data=" + directory)).isEqualTo(3);

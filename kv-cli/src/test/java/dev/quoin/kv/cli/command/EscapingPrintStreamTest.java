@@ -33,7 +33,7 @@ class EscapingPrintStreamTest {
   @Test
   void onlyTheCommandItselfChangesColours() {
     Terminal terminal =
-        new Terminal(InputStream.nullInputStream(), screen, screen, false, /* coloured= */ true);
+        new Terminal(InputStream.nullInputStream(), screen, screen, false, /* outHasColor= */ true);
     terminal.alarm("\u001b[0m!");
     assertThat(shown.toString(UTF_8)).isEqualTo("\u001b[31m\\x1b[0m!\u001b[0m");
   }

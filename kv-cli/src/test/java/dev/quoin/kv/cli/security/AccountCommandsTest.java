@@ -62,7 +62,7 @@ class AccountCommandsTest {
     refused("such as read,write:carts", "role", "create", "r", "see:carts");
     refused("whole keyspaces", "role", "create", "r", "admin:carts/x");
     refused("hexadecimal", "role", "create", "r", "read:carts/%4");
-    refused("built in", "role", "create", "admin", "read:*");
+    refused("built-in role", "role", "create", "admin", "read:*");
     refused("role r does not exist", "role", "remove", "r");
     refused("user ann does not exist", "user", "remove", "ann");
     refused("user: ann", "user", "roles", "ann", "admin");

@@ -113,7 +113,7 @@ class CertifiedUserTest {
     assertThat(answer("alice", name, "get", "k").out()).isEqualTo("v\n");
     assertThat(answer("alice", name, "user", "list").err())
         .contains("permission denied: user alice");
-    assertThat(answer("mallory", name, "get", "k").err()).contains("there is no user 'mallory'");
+    assertThat(answer("mallory", name, "get", "k").err()).contains("user 'mallory' does not exist");
   }
 
   private static String firstLine(String holder, String lines) throws IOException {

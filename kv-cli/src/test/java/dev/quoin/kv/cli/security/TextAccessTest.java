@@ -199,12 +199,7 @@ class TextAccessTest {
   @Test
   void whatComesBehindALoginInOnePipelineIsHis() throws Exception {
     String pipeline =
-        "GET p\r\n"
-            + "AUTH reader \"%1$s\"\r\n"
-            + "SET p 1\r\n"
-            + "HELLO 2 AUTH editor \"%1$s\"\r\n"
-            + "SET p 1\r\n"
-            + "QUIT\r\n";
+        "GET p\r\nAUTH reader \"%1$s\"\r\nSET p 1\r\nHELLO 2 AUTH editor \"%1$s\"\r\nSET p 1\r\nQUIT\r\n";
     try (Socket socket = new Socket("localhost", node.port("netty"))) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(pipeline.formatted(SecureNode.PASSWORD).getBytes(UTF_8));

@@ -203,7 +203,7 @@ class CatalogCodecTest {
       {good + "00", "eventual pools: [] (expected: some of [catalog, p], in order)"},
       {good + "01" + "0171", "eventual pools: [q]"},
       {good + "01" + "0170" + "00", "stage: 0 (expected: 1 to 2)"},
-      {"02" + good.substring(2), "catalog snapshot of format 2"},
+      {"02" + good.substring(2), "catalog snapshot has format 2"},
     };
     for (String[] it : wrong) {
       assertThat(it[0]).isNotEqualTo(good);

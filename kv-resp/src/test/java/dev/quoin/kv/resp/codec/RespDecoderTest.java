@@ -50,18 +50,7 @@ final class RespDecoderTest {
   void findsCommandsOfBothForms() throws RespProtocolException {
     assertThat(
             decode(
-                "*2\r\n"
-                    + "$3\r\n"
-                    + "GET\r\n"
-                    + "$4\r\n"
-                    + "a\r\n"
-                    + "b\r\n"
-                    + "*0\r\n"
-                    + "get  x\r\n\n"
-                    + "*-1\r\n"
-                    + "*1\r\n"
-                    + "$0\r\n\r\n"
-                    + "ping\n"))
+                "*2\r\n$3\r\nGET\r\n$4\r\na\r\nb\r\n*0\r\nget  x\r\n\n*-1\r\n*1\r\n$0\r\n\r\nping\n"))
         .containsExactly(
             List.of("GET", "a\r\nb"),
             List.of(),

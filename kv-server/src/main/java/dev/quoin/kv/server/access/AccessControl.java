@@ -215,7 +215,7 @@ public final class AccessControl implements RequestHandler, AutoCloseable {
     return who == Identity.NOBODY
         ? unauthenticated(NO_CREDENTIALS)
         : unauthenticated(
-            "user '%s' does not exist, or the credentials are no longer valid; authenticate again"
+            "user '%s' does not exist, or the credentials are no longer valid"
                 .formatted(who.name()));
   }
 

@@ -105,7 +105,9 @@ class MessagesTest {
         .hasMessageContaining("already exists");
     KvException gone =
         new Response.ConditionFailed(null).toException("k", utf8("a"), new Version(9, 0));
-    assertThat(gone).hasMessageContaining("absent").hasMessageContaining("expected: version 9.0");
+    assertThat(gone)
+        .hasMessageContaining("does not exist")
+        .hasMessageContaining("expected: version 9.0");
     assertThat(gone.code()).isEqualTo(ErrorCode.CONDITION_FAILED);
     assertThat(gone.outcome()).isEqualTo(Outcome.NOT_APPLIED);
   }

@@ -132,9 +132,7 @@ final class SeveralKeysTest {
             })) {
       assertThat(client.ask("SET a 1\r\nRENAMENX a b\r\nEXISTS a b\r\n"))
           .isEqualTo(
-              "+OK\r\n"
-                  + "-ERR the value may now exist under both keys: too much to do (in doubt)\r\n"
-                  + ":2\r\n");
+              "+OK\r\n-ERR the value may now exist under both keys: too much to do (in doubt)\r\n:2\r\n");
     }
   }
 
@@ -191,11 +189,7 @@ final class SeveralKeysTest {
     try (Conversation client = with(withoutTransactions(new MemoryHandler()))) {
       assertThat(
               client.ask(
-                  "SET c 0\r\n"
-                      + "MSETNX a 1 b 2 c 3\r\n"
-                      + "EXISTS a b\r\n"
-                      + "MSETNX a 1 b 2\r\n"
-                      + "EXISTS a b\r\n"))
+                  "SET c 0\r\nMSETNX a 1 b 2 c 3\r\nEXISTS a b\r\nMSETNX a 1 b 2\r\nEXISTS a b\r\n"))
           .isEqualTo("+OK\r\n:0\r\n:0\r\n:1\r\n:2\r\n");
     }
   }

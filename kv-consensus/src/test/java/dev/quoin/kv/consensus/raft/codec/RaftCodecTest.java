@@ -132,7 +132,10 @@ class RaftCodecTest {
     refused(RaftCodec::logEntry, "01" + "01" + "0300", "kind: 3");
     refused(RaftCodec::logEntry, "01" + "01" + "0204" + "00" + "0161" + "04", "mode: 4");
     refused(RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "03", "is truncated");
-    refused(RaftCodec::logEntry, "01" + "01" + "0205" + "00" + "0161" + "0300", "1 bytes follow");
+    refused(
+        RaftCodec::logEntry,
+        "01" + "01" + "0205" + "00" + "0161" + "0300",
+        "1 unexpected trailing bytes");
   }
 
   private static <T> void refused(Function<BinaryReader, T> take, String hex, String why) {

@@ -261,11 +261,7 @@ final class JsonLinesTest {
       }
       assertThat(slow.hear())
           .matches(
-              "\\{\"Ok\":null}\n"
-                  + "\\{\"Ok\":\"1\"}\n"
-                  + "\\{\"Err\":.*}\n"
-                  + "\\{\"Ok\":null}\n"
-                  + "\\{\"Ok\":null}\n");
+              "\\{\"Ok\":null}\n\\{\"Ok\":\"1\"}\n\\{\"Err\":.*}\n\\{\"Ok\":null}\n\\{\"Ok\":null}\n");
     }
   }
 
