@@ -80,7 +80,7 @@ final class ShellCommand extends KeyspaceOptionsCommand {
                 : Main.run(inside, this::inherited, words.toArray(String[]::new));
         failure = failure == 0 ? code : failure;
         if (code != 0 && !input.location().isEmpty()) {
-          terminal().err().println("kv: " + input.location() + " failed with exit code " + code);
+          terminal().err().println("kv: " + input.location() + " ended with exit code " + code);
         }
         if (code != 0 && !interactive && !keepGoing) {
           break;

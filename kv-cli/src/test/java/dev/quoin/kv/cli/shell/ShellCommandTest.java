@@ -63,8 +63,7 @@ class ShellCommandTest {
     String commands = "put a 1\nget b\nget a\nnonsense\n";
     Answer stopped = shell(commands);
     assertThat(stopped.out()).isEqualTo("OK\n");
-    assertThat(stopped.err())
-        .isEqualTo("kv: key b not found\nkv: line 2 failed with exit code 1\n");
+    assertThat(stopped.err()).isEqualTo("kv: key b not found\nkv: line 2 ended with exit code 1\n");
     assertThat(stopped.code()).isEqualTo(1);
 
     Answer wentOn = shell(commands, "--keep-going");
@@ -79,7 +78,7 @@ class ShellCommandTest {
     assertThat(shell("").code()).isZero();
     Answer read = shell("get a\nput a 1\n");
     assertThat(read.code()).isEqualTo(2);
-    assertThat(read.err()).contains("no store at ", "line 1 failed with exit code 2");
+    assertThat(read.err()).contains("no store at ", "line 1 ended with exit code 2");
     assertThat(directory).isEmptyDirectory();
     assertThat(shell("get a\nput a 1\nget a\n", "--keep-going").out()).isEqualTo("OK\n1\n");
   }
