@@ -107,7 +107,7 @@ class MessagesTest {
         new Response.ConditionFailed(null).toException("k", utf8("a"), new Version(9, 0));
     assertThat(gone)
         .hasMessageContaining("does not exist")
-        .hasMessageContaining("expected: version 9.0");
+        .hasMessageContaining("requires version 9.0");
     assertThat(gone.code()).isEqualTo(ErrorCode.CONDITION_FAILED);
     assertThat(gone.outcome()).isEqualTo(Outcome.NOT_APPLIED);
   }
