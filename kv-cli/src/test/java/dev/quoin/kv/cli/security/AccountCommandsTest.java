@@ -65,10 +65,10 @@ class AccountCommandsTest {
     refused("built-in role", "role", "create", "admin", "read:*");
     refused("role r does not exist", "role", "remove", "r");
     refused("user ann does not exist", "user", "remove", "ann");
-    refused("user: ann", "user", "roles", "ann", "admin");
+    refused("user ann does not exist", "user", "roles", "ann", "admin");
     refused("is empty; it must contain the password", "user", "create", "ann");
     kv.typing("secret\n");
-    refused("role: r (expected: admin", "user", "create", "ann", "--role", "r");
+    refused("role r does not exist (available: admin", "user", "create", "ann", "--role", "r");
     kv.typing("secret\n");
     done("user", "create", "ann");
     refused("user ann already exists", "user", "create", "ann");

@@ -69,7 +69,7 @@ class ShellCommandTest {
     Answer wentOn = shell(commands, "--keep-going");
     assertThat(wentOn.out()).isEqualTo("OK\n1\n");
     assertThat(wentOn.err())
-        .contains("key b not found", "unknown command: nonsense", "line 4 failed");
+        .contains("key b not found", "unknown command: nonsense", "line 4 ended");
     assertThat(wentOn.code()).isEqualTo(1);
   }
 
